@@ -20,6 +20,9 @@ use super::wire::relay::RoutedHead;
 /// Within this time after an answer on a link, it does not matter whether datagrams arrive as well.
 const ANSWERED_LATELY: Duration = Duration::from_secs(1);
 
+/// A link that has carried data for this long since its last answer is full. There is a ping at least every 550 ms.
+const LATE_AFTER: Duration = Duration::from_millis(600);
+
 /// The paths to the members of this site.
 pub struct Paths {
     context: Arc<ClusterContext>,
@@ -59,8 +62,12 @@ impl Paths {
             own.insert(link.origin, entry);
             links.insert(link.origin, link);
         }
-        let (me, is_changed) =
-            self.sets.with_replication(now, |it| (it.node.me().clone(), state.exchange(it, own, now)));
+        let full: Vec<_> =
+            links.values().filter(|link| link.worked() > link.answered() + LATE_AFTER).collect();
+        let (me, is_changed) = self.sets.with_replication(now, |it| {
+            full.iter().for_each(|link| it.node.handle_full_link(&link.replica, now));
+            (it.node.me().clone(), state.exchange(it, own, now))
+        });
         if is_changed {
             state.paths = state.graph.paths(origin_of(&me), &state.own);
         }
@@ -86,6 +93,7 @@ impl Paths {
             peer.gauge.lock().handle_reading(None, now);
             return None;
         };
+        let worked = link.worked();
         let proof = *link.proof.lock();
         let reading = Reading {
             id: link.id,
@@ -93,8 +101,9 @@ impl Paths {
             is_old: link.is_old(),
             transport: link.transport,
             proof,
+            worked,
             packets: &|| link.packets.read(),
-            is_heard: now < proof.answered + ANSWERED_LATELY || self.transport.hears(&link.replica, now),
+            is_heard: now < worked + ANSWERED_LATELY || self.transport.hears(&link.replica, now),
         };
         let entry = peer.gauge.lock().handle_reading(Some(reading), now)?;
         Some((link, entry))

@@ -113,7 +113,7 @@ pub struct Config {
     /// A crash loses them unless another node has them. A shorter time wears out flash memory sooner.
     pub qos0_write_interval: Duration,
 
-    /// The address for other nodes: UDP for gossip and TCP for links, on the same port. An address other than loopback
+    /// The address for other nodes: UDP for gossip and QUIC, and TCP, on the same port. An address other than loopback
     /// needs a cookie. Port 0 is any free one.
     pub cluster: SocketAddr,
     /// The address for MQTT clients. An address other than loopback needs authentication, or `allow_anonymous`. Port 0

@@ -34,6 +34,8 @@ pub struct History {
     /// The times at which the first device has got the will of a connection.
     pub wills: Vec<(Millis, ConnectionId)>,
     pub incidents: Vec<Incident>,
+    /// The changes of the wiring, each with whether a cable loses a tenth of its packets or more from then on.
+    pub wirings: Vec<(Millis, bool)>,
     /// The retained messages of each node at the end, by topic.
     pub retained: BTreeMap<HostId, BTreeMap<String, String>>,
     /// The `session_copies` of each node at the end.

@@ -135,7 +135,8 @@ fn a_lossy_link_changes_to_quic_and_back_when_it_is_clean() {
         let count = publish_until(&mut script, &publisher, 2_000, |it| quic_links(it, 1) == 1.0);
         let began = script.nodes.world.now();
         publish_numbers(&mut script, &publisher, 100);
-        assert!(script.nodes.world.now() < began + 100 * 100, "TCP takes 200 ms for each loss");
+        // A script looks every 100 ms. TCP would take 200 ms for each loss.
+        assert!(script.nodes.world.now() < began + 100 * 130);
         assert_eq!(script.payloads(&subscriber).len(), count + 100);
         set_lines(&mut script, &[(1, 2)], Line::LAN);
         script.awaits("TCP is back", 180_000, |it| quic_links(it, 1) == 0.0);

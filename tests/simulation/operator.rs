@@ -243,7 +243,9 @@ impl Operator {
                 has_disk,
                 had_copy: true,
             };
-            self.plant.lock().history.incidents.push(incident);
+            let history = &mut self.plant.lock().history;
+            history.incidents.push(incident);
+            history.wirings.push((now, self.wiring.as_ref().is_some_and(Wiring::is_lossy)));
         }
     }
 

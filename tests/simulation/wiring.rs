@@ -72,6 +72,12 @@ impl Wiring {
         connects(&self.cables, members, sound)
     }
 
+    /// Returns whether a cable loses a tenth of its packets or more.
+    pub fn is_lossy(&self) -> bool {
+        let mut cables = self.coming.iter().chain([&self.cables]).flat_map(BTreeMap::values);
+        cables.any(|cable| matches!(cable, Cable::Lossy(0.1..)))
+    }
+
     /// Returns a chain of the members in any order, mostly closed to a ring, with up to two further cables.
     fn draw(&mut self, members: &[HostId]) -> Cables {
         let mut order = members.to_vec();

@@ -109,6 +109,13 @@ impl Node {
         }
     }
 
+    /// Handles that the answers of a peer wait behind other data on its link. To repeat a request would only add to that.
+    pub fn handle_full_link(&mut self, peer: &ReplicaId, now: Instant) {
+        for repair in self.repairs.values_mut().filter(|repair| repair.asked.as_ref() == Some(peer)) {
+            repair.due = repair.due.max(now + self.config.pull_timeout);
+        }
+    }
+
     /// Returns whether a lane is known to be behind or wrong.
     fn needs_repair(&self, set: SetId, replica: &ReplicaId) -> bool {
         let known = self.members.get(replica).map_or(0, |member| member.known_seq(set));

@@ -38,6 +38,8 @@ const FAR_HANDSHAKE_MAX: Duration = Duration::from_secs(15);
 const HELD_CHECK_EVERY: Duration = Duration::from_millis(5);
 /// A link counts as idle if its reader had to wait for this long.
 const IDLE_AFTER: Duration = Duration::from_millis(5);
+/// Each time that this many bytes have arrived, the link counts as working.
+const MOVED_FROM: usize = 16 << 10;
 /// Most bytes that are read at once.
 const READ_MAX: usize = 256 << 10;
 
@@ -129,7 +131,7 @@ struct Reader<'a> {
 
 impl Reader<'_> {
     async fn run(mut self, mut read: ReadHalf) -> Result<(), LinkError> {
-        let mut handled = clock::now();
+        let (mut handled, mut moved) = (clock::now(), 0);
         loop {
             open_into(&mut self.opener, &mut self.input, &mut self.plain)?;
             let now = clock::now();
@@ -151,6 +153,11 @@ impl Reader<'_> {
             };
             if count == 0 {
                 return Err(io::Error::from(io::ErrorKind::UnexpectedEof).into());
+            }
+            moved += count;
+            if moved >= MOVED_FROM {
+                moved = 0;
+                self.link.note_moved(clock::now());
             }
         }
     }

@@ -83,6 +83,7 @@ impl Cluster {
             passing: Mutex::default(),
             shortest_round_trip: AtomicU64::new(u64::MAX),
             heard_micros: AtomicU64::new(0),
+            moved_micros: AtomicU64::new(0),
         });
         Ok((link, gossip))
     }

@@ -1,5 +1,6 @@
 //! Writes the frames of a link, and its pings.
 
+use std::io;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
@@ -79,11 +80,11 @@ pub async fn write_frames(
                 }
             }
             match &mut sealer {
-                None => write_within(&mut write, &frames).await?,
+                None => write_within(&mut write, &link, &frames).await?,
                 Some(sealer) => {
                     sealed.clear();
                     sealer.seal(&frames, &mut sealed)?;
-                    write_within(&mut write, &sealed).await?;
+                    write_within(&mut write, &link, &sealed).await?;
                 }
             }
         }
@@ -123,10 +124,18 @@ fn is_pong(frames: &[u8]) -> bool {
 }
 
 /// Writes and flushes the bytes. A peer that does not read for too long counts as silent.
-async fn write_within(write: &mut WriteHalf, bytes: &[u8]) -> Result<(), LinkError> {
-    let written = async {
-        write.write_all(bytes).await?;
-        write.flush().await
-    };
-    Ok(timeout(SILENCE_MAX, written).await.map_err(|_| LinkError::Silent)??)
+async fn write_within(write: &mut WriteHalf, link: &Link, bytes: &[u8]) -> Result<(), LinkError> {
+    let mut rest = bytes;
+    while !rest.is_empty() {
+        let count = timeout(SILENCE_MAX, write.write(rest)).await.map_err(|_| LinkError::Silent)??;
+        if count == 0 {
+            return Err(io::Error::from(io::ErrorKind::WriteZero).into());
+        }
+        // The transport was full, and the peer has made room.
+        if rest.len() < bytes.len() {
+            link.note_moved(clock::now());
+        }
+        rest = rest.get(count..).unwrap_or_default();
+    }
+    Ok(timeout(SILENCE_MAX, write.flush()).await.map_err(|_| LinkError::Silent)??)
 }

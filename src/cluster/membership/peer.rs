@@ -143,7 +143,7 @@ impl Peer {
         let state = self.state.lock();
         let has_answered = match (&state.routed, &state.link) {
             (Some(routed), _) => routed.route.is_sound,
-            (None, Some(link)) => now < link.answered() + ANSWER_MAX + self.gauge.lock().slack(),
+            (None, Some(link)) => now < link.worked() + ANSWER_MAX + self.gauge.lock().slack(),
             (None, None) => false,
         };
         has_answered && state.destination() == Some(replica)
@@ -269,8 +269,13 @@ impl Peer {
     /// `received`.
     pub fn handle_link_up(&self, link: Arc<Link>, received: u64, now: Instant, done: &mut Vec<Receipt>) {
         let mut state = self.state.lock();
-        state.link = Some(link);
-        state.queue = Vec::new();
+        let has_route = |it: &Routed| it.route.head.to == link.replica && it.answered_in.is_some();
+        let stays_routed = state.routed.as_ref().is_some_and(has_route);
+        (state.link, state.queue, state.heard) = (Some(link), Vec::new(), now);
+        // The route may still be the better way. The next review decides.
+        if stays_routed {
+            return;
+        }
         state.leave_route(now);
         state.stream.handle_link_up(received, now, done);
         state.alive = true;
@@ -279,7 +284,6 @@ impl Peer {
             let replica = link.replica.clone();
             state.share_reports.handle_link_up(&replica);
         }
-        state.heard = now;
         self.fill(&mut state, now);
     }
 

@@ -35,7 +35,7 @@ pub enum Grade {
     Lossy,
     /// It loses 20 % or more. Two good hops are better.
     Poor,
-    /// It loses 40 % or more.
+    /// It loses 45 % or more. Two poor hops are no better.
     Bad,
     /// It works again, but has failed repeatedly. Any other path is better.
     Shaky,
@@ -85,7 +85,7 @@ impl LinkEntry {
             Grade::Good => clean,
             Grade::Lossy => clean * 3 / 2,
             Grade::Poor => clean * 5 / 2,
-            Grade::Bad => clean * 6,
+            Grade::Bad => clean * 9 / 2,
             Grade::Shaky => clean + (1 << 24),
             Grade::Silent => clean + (1 << 36),
         }

@@ -13,6 +13,8 @@ use super::loss::LossMeter;
 const SILENCE_MAX: Duration = Duration::from_millis(900);
 /// The most that slow answers add to that time.
 const SLACK_MAX: Duration = Duration::from_millis(1500);
+/// The loss of a poor link. Its answers get all of that slack.
+const POOR_FROM: f64 = 0.2;
 /// A silence of this length without any datagram is an outage. Its lost packets say nothing about the link.
 const OUTAGE_FROM: Duration = Duration::from_millis(1500);
 /// If readings are further apart than this, the process did not run, and answers may wait in its sockets.
@@ -50,6 +52,8 @@ pub struct Reading<'a> {
     pub transport: Transport,
     /// Its last answer.
     pub proof: LinkProof,
+    /// When it last gave an answer or carried much data, behind which answers wait.
+    pub worked: Instant,
     /// Returns how many packets it has sent, and how many of them were lost.
     pub packets: &'a dyn Fn() -> Option<(u64, u64)>,
     /// Whether datagrams arrive from its other end.
@@ -126,8 +130,8 @@ impl Gauge {
         }
         let measured = match self.loss.share() {
             _ if link.silent_since.is_some() => Grade::Silent,
-            0.4.. => Grade::Bad,
-            0.2.. => Grade::Poor,
+            0.45.. => Grade::Bad,
+            POOR_FROM.. => Grade::Poor,
             0.05.. => Grade::Lossy,
             _ => Grade::Good,
         };
@@ -151,9 +155,10 @@ impl Gauge {
         self.round_trips.shortest()
     }
 
-    /// Returns by how much an answer may be late, judging by the slowest recent ones.
+    /// Returns by how much an answer may be late, judging by the slowest recent ones and by the loss before the last one.
     pub fn slack(&self) -> Duration {
-        (2 * self.round_trips.longest).min(SLACK_MAX)
+        let for_loss = SLACK_MAX.mul_f64(self.loss_at_answer.share() / POOR_FROM);
+        (2 * self.round_trips.longest).max(for_loss).min(SLACK_MAX)
     }
 
     /// Returns the transport that suits the network towards the node.
@@ -191,7 +196,10 @@ impl Gauge {
             // The answer to an earlier ping may have been on its way when the link broke.
             link.silent_since.take_if(|since| asked > *since);
         }
-        let silence = now.saturating_duration_since(answered).saturating_sub(link.paused);
+        if reading.worked > answered {
+            link.silent_since.take_if(|since| reading.worked > *since);
+        }
+        let silence = now.saturating_duration_since(reading.worked).saturating_sub(link.paused);
         if silence >= SILENCE_MAX + self.slack() {
             link.silent_since.get_or_insert(now);
         }

@@ -99,6 +99,8 @@ struct Bench {
     proof: LinkProof,
     round_trip: Duration,
     packets: (u64, u64),
+    /// Whether the link carries much data.
+    is_full: bool,
     published: Vec<LinkEntry>,
 }
 
@@ -113,6 +115,7 @@ impl Bench {
             proof,
             round_trip,
             packets: (0, 0),
+            is_full: false,
             published: Vec::new(),
         }
     }
@@ -132,6 +135,7 @@ impl Bench {
                 is_old: false,
                 transport: Transport::Tcp,
                 proof,
+                worked: if self.is_full { self.now } else { proof.answered },
                 packets,
                 is_heard: works,
             };
@@ -150,6 +154,15 @@ fn a_link_that_flaps_is_down_at_once_and_up_after_a_pause_that_grows() {
     let after_flaps = [0; 4].map(|_| (bench.run(1000, false, (0, 0)), bench.run(2000, true, (0, 0))).1);
     assert_eq!(after_flaps, [Grade::Good, Grade::Shaky, Grade::Shaky, Grade::Shaky]);
     assert_eq!(bench.run(8000, true, (0, 0)), Grade::Good);
+}
+
+#[test]
+fn a_link_whose_answers_wait_behind_data_is_not_silent() {
+    let mut bench = Bench::new();
+    bench.is_full = true;
+    assert_eq!(bench.run(10_000, false, (40, 0)), Grade::Good);
+    bench.is_full = false;
+    assert_eq!(bench.run(1000, false, (0, 0)), Grade::Silent);
 }
 
 #[test]

@@ -216,8 +216,8 @@ impl ClusterTransport {
         let link = peer.as_ref().and_then(|peer| peer.link());
         let best = peer.as_ref().map_or(Transport::Tcp, |peer| peer.gauge.lock().best_transport(now));
         let needs_link = |link: &Link| match link.transport {
-            Transport::Tcp => is_mute(link.answered(), vouched, spell, now),
-            Transport::Quic => now > link.answered() + QUIC_MUTE_AFTER,
+            Transport::Tcp => is_mute(link.worked(), vouched, spell, now),
+            Transport::Quic => now > link.worked() + QUIC_MUTE_AFTER,
         };
         let held = link.as_ref().is_some_and(|link| link.dialled_by == *me);
         let courtesy = if *me > replica.name { COURTESY } else { Duration::ZERO };

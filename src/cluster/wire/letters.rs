@@ -1,7 +1,7 @@
 //! Letters: frames that arrive once and in order, also if the way between two nodes changes or loses them.
 //!
-//! Forwards and copies repeat what is lost by themselves. The steps of a moving session and an operator's questions only
-//! have timeouts, and a client would get an empty session because a link broke at the wrong moment.
+//! Forwards and copies repeat what is lost by themselves. The steps of a moving session only have
+//! timeouts, and a client would get an empty session because a link broke at the wrong moment.
 
 use std::collections::VecDeque;
 use std::sync::atomic::{AtomicU64, Ordering};

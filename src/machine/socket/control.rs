@@ -88,7 +88,7 @@ impl fmt::Debug for PacketCount {
     }
 }
 
-/// Returns the number of packets that a TCP connection has sent, and of those that it has sent again. It asks Linux's
+/// Returns the number of packets that a TCP connection has sent, and of those that it had to send again. It asks Linux's
 /// `sock_diag`, because `TCP_INFO` has no safe interface.
 fn count_packets(local: SocketAddr, remote: SocketAddr) -> Option<(u64, u64)> {
     const NETLINK: (i32, i32) = (16, 4);
@@ -114,8 +114,10 @@ fn count_packets(local: SocketAddr, remote: SocketAddr) -> Option<(u64, u64)> {
         let [length, kind] = [0, 2].map(|at| rest.get(at..)?.first_chunk().copied().map(u16::from_ne_bytes));
         if kind? == TCP_INFO {
             let field = |at: usize| Some(u32::from_ne_bytes(*rest.get(4 + at..)?.first_chunk()?).into());
-            // These are `tcpi_data_segs_out` and `tcpi_total_retrans`.
-            return field(156).zip(field(100));
+            // These are `tcpi_data_segs_out`, `tcpi_total_retrans` and `tcpi_dsack_dups`.
+            let (sent, repeated, needless): (u64, u64, _) = (field(156)?, field(100)?, field(216));
+            // A receiver that is only busy gets a packet twice, and says so.
+            return Some((sent, repeated.saturating_sub(needless.unwrap_or(0))));
         }
         rest = rest.get(usize::from(length?).max(4).next_multiple_of(4)..)?;
     }

@@ -11,6 +11,8 @@ use crate::world::Millis;
 
 /// The longest time for an acknowledgement in a cluster without recent faults.
 const ACKNOWLEDGE_MAX: Millis = 500;
+/// That time while cables lose many packets. A packet may be lost several times in a row, on each hop.
+const LOSSY_ACKNOWLEDGE_MAX: Millis = 3000;
 
 impl Judge<'_> {
     /// Judges the messages for one device.
@@ -103,7 +105,8 @@ impl Judge<'_> {
             let connection = &history.connections[on];
             // A new connection first gets what has waited for it.
             let is_timed = history.devices[message.from] != Habit::Slow && sent > connection.asked + 1000;
-            let time = sent..sent + ACKNOWLEDGE_MAX;
+            let is_lossy = history.wirings.iter().rfind(|(at, _)| *at <= sent).is_some_and(|it| it.1);
+            let time = sent..sent + if is_lossy { LOSSY_ACKNOWLEDGE_MAX } else { ACKNOWLEDGE_MAX };
             if is_timed && acknowledged > time.end && !self.excuses.may_stall(&time, connection.node) {
                 self.find(Broken::Stalled, message.from, history.message(id, message.from));
             }

@@ -48,6 +48,8 @@ pub struct Link {
     pub shortest_round_trip: AtomicU64,
     /// When something last arrived, in microseconds since the link came up.
     pub heard_micros: AtomicU64,
+    /// When it last carried much data, in the same unit. Pings and their answers wait behind that.
+    pub moved_micros: AtomicU64,
     /// Other peers that are reached through this one.
     pub carried: Carried,
     /// The routed frames that wait for the writer. No other lock is taken while this is held.
@@ -103,6 +105,18 @@ impl Link {
     pub fn heard(&self) -> Instant {
         let heard = Duration::from_micros(self.heard_micros.load(Ordering::Relaxed));
         self.started.checked_add(heard).unwrap_or(self.started)
+    }
+
+    /// Notes that more data has passed than a transport sends without hearing from the other end.
+    pub fn note_moved(&self, now: Instant) {
+        let micros = now.saturating_duration_since(self.started).as_micros() as u64;
+        self.moved_micros.store(micros, Ordering::Relaxed);
+    }
+
+    /// Returns when the link was last known to work in both directions.
+    pub fn worked(&self) -> Instant {
+        let moved = Duration::from_micros(self.moved_micros.load(Ordering::Relaxed));
+        self.started.checked_add(moved).unwrap_or(self.started).max(self.answered())
     }
 
     /// Returns when the peer last answered.

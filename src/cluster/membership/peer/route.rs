@@ -66,7 +66,7 @@ pub(super) struct Routed {
 
 impl Peer {
     /// Sets the route to the peer, and whether the peer counts as alive. Without a route, the link is the way if there is
-    /// one. Returns whether the way has changed.
+    /// one. Returns whether the way now leads through other nodes than before.
     pub fn review_route(
         self: &Arc<Peer>,
         route: Option<Route>,
@@ -78,6 +78,8 @@ impl Peer {
         state.stream.set_delay(delay, self.is_far());
         let way = |route: &Route| (route.via.id, route.head.clone(), route.path);
         let is_changed = state.routed.as_ref().map(|routed| way(&routed.route)) != route.as_ref().map(way);
+        let is_moved =
+            state.routed.as_ref().map(|it| &it.route.through) != route.as_ref().map(|it| &it.through);
         let carrier = route.as_ref().filter(|_| is_changed).map(|route| route.via.clone());
         match (route, &mut state.routed) {
             (None, None) => return false,
@@ -98,7 +100,7 @@ impl Peer {
             via.carried.insert(self);
             via.wake.notify_one();
         }
-        is_changed
+        is_moved
     }
 
     /// Ends the route at once, because it cannot work any more.
@@ -146,9 +148,10 @@ impl Peer {
         };
         // A node of 0.1.1 finds no way back over more than two hops.
         let is_unanswered = routed.answered_in.is_none() && routed.asked.is_some_and(|(_, times)| times > 1);
-        // The published round trip of a short link is zero.
-        let published = Some(state.stream.delay().round_trip).filter(|it| !it.is_zero());
-        let round_trip = published.or(routed.answered_in).unwrap_or_default();
+        // The published round trip of a short link is zero. Each is taken to be like the first one.
+        let like_first = routed.route.via.round_trip() * (routed.route.through.len() as u32 + 1);
+        let round_trip =
+            Some(state.stream.delay().round_trip).filter(|it| !it.is_zero()).unwrap_or(like_first);
         (routed.route.is_sound && !is_unanswered)
             .then(|| PathStatus { through: routed.route.through.to_vec(), round_trip })
     }
