@@ -31,12 +31,13 @@ pub async fn dial_host(cluster: &Arc<Cluster>, host: &str, turn: usize) -> DialO
     let own = cluster.context.config.advertise_socket;
     let mut itself = addresses.contains(&own);
     addresses.retain(|address| *address != own);
-    if cluster.context.has_sites() {
-        let members = cluster.context.members.addresses();
-        let is_linked = |address| {
-            members.iter().any(|it| it.1 == address && cluster.context.peers.link_to(&it.0.name).is_some())
-        };
-        addresses.retain(|address| !is_linked(*address));
+    if cluster.context.has_sites() || cluster.context.has_links() {
+        let mut members = cluster.context.members.addresses();
+        members.retain(|(member, ..)| cluster.context.peers.link_to(&member.name).is_some());
+        for (member, advertised, _) in members {
+            let answered = cluster.transport.dialer().answered_at(&member.name);
+            addresses.retain(|address| *address != advertised && Some(*address) != answered);
+        }
     }
     // The order changes with each attempt, because only some of many addresses are tried.
     let first = turn.checked_rem(addresses.len()).unwrap_or(0);
@@ -116,7 +117,7 @@ async fn run_opened(
 ) -> DialOutcome {
     match opened {
         Ok(stream) if wanted() => {
-            let result = link::run(cluster.clone(), stream, true).await;
+            let result = link::run(cluster.clone(), stream, Some(address)).await;
             let outcome = match &result {
                 Ok(()) | Err(LinkError::Superseded) => DialOutcome::Linked,
                 Err(LinkError::Itself) => DialOutcome::Itself,

@@ -13,7 +13,7 @@ use crate::machine::clock;
 
 /// Dials until the task is dropped.
 pub async fn keep_dialling(cluster: Arc<Cluster>) {
-    let mut reached_at = clock::now();
+    let (mut reached_at, mut whole_at) = (clock::now(), clock::now());
     while !cluster.transport.has_ended() {
         let now = clock::now();
         cluster.sets.with_replication(now, |it| cluster.transport.review_links(&mut it.node, now));
@@ -22,12 +22,15 @@ pub async fn keep_dialling(cluster: Arc<Cluster>) {
         for (name, member) in members {
             dial_member(&cluster, name, member, now);
         }
-        // A node with any link hears of the other members by gossip. A node without links keeps trying its seeds and
-        // the members that it knew.
+        // A node that reaches all members needs no seeds. A node without links also tries the members that it knew.
+        if !cluster.transport.lacks_member(&cluster.sets.node()) {
+            whole_at = now;
+        }
         if !cluster.context.sites.round_trip().is_zero() || !cluster.context.sites.lines().is_empty() {
             reached_at = now;
         }
-        if let Some(seeds) = cluster.transport.seeds_to_dial(now.saturating_duration_since(reached_at)) {
+        let [cut_off_for, lacking_for] = [reached_at, whole_at].map(|at| now.saturating_duration_since(at));
+        if let Some(seeds) = cluster.transport.seeds_to_dial(cut_off_for, lacking_for) {
             cluster.transport.dialer().retain_seeds(&seeds);
             for seed in seeds {
                 dial_seed(&cluster, seed, now);
@@ -56,9 +59,8 @@ fn dial_member(
     now: Instant,
 ) {
     let target = Target::Member(name.clone());
-    if cluster.transport.dialer().begin(&target, status, now).is_none() {
-        return;
-    }
+    let Some(turn) = cluster.transport.dialer().begin(&target, status, now) else { return };
+    let address = cluster.transport.dialer().answered_at(&name).filter(|_| turn % 2 == 0).unwrap_or(address);
     let cluster = cluster.clone();
     tokio::spawn(async move {
         let is_answered = || cluster.context.is_answered(&name, now);

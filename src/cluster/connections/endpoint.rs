@@ -95,6 +95,6 @@ async fn accept_quic(cluster: Arc<Cluster>, quic: Arc<QuicEndpoint>) {
 }
 
 async fn run_accepted(cluster: Arc<Cluster>, connection: Connection, address: SocketAddr) {
-    let result = link::run(cluster.clone(), connection, false).await;
+    let result = link::run(cluster.clone(), connection, None).await;
     cluster.transport.handle_link_end(address, false, result);
 }

@@ -4,6 +4,7 @@
 #![cfg_attr(not(test), warn(clippy::expect_used, clippy::indexing_slicing, clippy::unwrap_used))]
 
 use std::io;
+use std::net::SocketAddr;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
@@ -43,13 +44,13 @@ const MOVED_FROM: usize = 16 << 10;
 /// Most bytes that are read at once.
 const READ_MAX: usize = 256 << 10;
 
-/// Runs a link until it ends. `dialled` says whether this node opened the connection.
+/// Runs a link until it ends. `dialled_at` is the address, if this node has opened the connection.
 pub async fn run(
     cluster: Arc<Cluster>,
     Connection { stream, carrier }: Connection,
-    dialled: bool,
+    dialled_at: Option<SocketAddr>,
 ) -> Result<(), LinkError> {
-    let began = clock::now();
+    let (began, dialled) = (clock::now(), dialled_at.is_some());
     let credentials = cluster.transport.credentials();
     let mut greeted_as = None;
     let shake = shake_hands(stream, dialled, &credentials, || {
@@ -73,6 +74,7 @@ pub async fn run(
         return Box::pin(line::run(cluster, opening)).await;
     }
     let (link, gossip) = cluster.admit_link(&own.replica, &mut established, &carrier, dialled)?;
+    dialled_at.inspect(|address| cluster.transport.note_answered_at(&link.replica.name, *address));
     let _carrier = carrier.into_link();
     let Established { stream, sealer, opener, input, plain, hello, .. } = established;
     let (peer, received) = cluster.handle_link_up(&{ own }.replica, &hello, &link, gossip)?;

@@ -38,6 +38,8 @@ const DATAGRAM_SPEAKS: Duration = Duration::from_secs(2);
 
 /// After this time without any other site, the seeds are dialled again. One may be the only address that leads there.
 const CUT_OFF_AFTER: Duration = Duration::from_secs(8);
+/// That time while a member of the site is out of reach.
+const LACKING_AFTER: Duration = Duration::from_secs(3);
 
 /// The result of an attempt.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -67,6 +69,8 @@ pub struct Dialer {
     targets: Mutex<BTreeMap<Target, Attempts>>,
     /// The result of the last attempt at each seed. It has its own lock, and no other lock is taken while that is held.
     outcomes: Mutex<BTreeMap<String, DialOutcome>>,
+    /// The address at which each member has last answered. A seed may be the only way to a node with several addresses.
+    answered_at: Mutex<BTreeMap<NodeName, SocketAddr>>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -84,7 +88,11 @@ impl Dialer {
     pub fn new(seeds: &[String]) -> Dialer {
         let now = clock::now();
         let targets = seeds.iter().map(|seed| (Target::Seed(seed.clone()), Attempts::new(SEED, now)));
-        Dialer { targets: Mutex::new(targets.collect()), outcomes: Mutex::default() }
+        Dialer {
+            targets: Mutex::new(targets.collect()),
+            outcomes: Mutex::default(),
+            answered_at: Mutex::default(),
+        }
     }
 
     /// Returns whether there is no other node to wait for: there are no seeds, or all of them are this node.
@@ -134,6 +142,11 @@ impl Dialer {
         });
     }
 
+    /// Returns the address at which a member has last answered.
+    pub(crate) fn answered_at(&self, name: &NodeName) -> Option<SocketAddr> {
+        self.answered_at.lock().get(name).copied()
+    }
+
     /// Notes how the last attempt for a seed has ended.
     pub fn note_outcome(&self, seed: String, outcome: DialOutcome) {
         self.outcomes.lock().insert(seed, outcome);
@@ -141,11 +154,31 @@ impl Dialer {
 }
 
 impl ClusterTransport {
-    /// Returns the seeds to dial, if any. This node has reached no other site for this time.
-    pub(crate) fn seeds_to_dial(&self, cut_off_for: Duration) -> Option<Vec<String>> {
+    /// Notes that a node has answered at an address that this one has dialled.
+    pub(crate) fn note_answered_at(&self, name: &NodeName, address: SocketAddr) {
+        let peers: Vec<_> = self.context.peers.all();
+        let mut addresses = self.dialer.answered_at.lock();
+        if addresses.len() > 2 * peers.len() {
+            addresses.retain(|name, _| peers.iter().any(|peer| peer.name() == name));
+        }
+        addresses.insert(name.clone(), address);
+    }
+
+    /// Returns whether a member of this site is out of reach.
+    pub(crate) fn lacks_member(&self, node: &Node) -> bool {
+        let mut others = node.replicas().filter(|it| it.name != node.me().name && !node.is_far(it));
+        others.any(|it| self.context.peers.find(&it.name).is_none_or(|peer| !peer.is_reached()))
+    }
+
+    /// Returns the seeds to dial, if any. This node has reached no other site for `cut_off_for`, and has lacked a member for
+    /// `lacking_for`.
+    pub(crate) fn seeds_to_dial(&self, cut_off_for: Duration, lacking_for: Duration) -> Option<Vec<String>> {
         let (context, has_links) = (&self.context, self.context.has_links());
         if !context.has_sites() {
-            return (!has_links).then(|| self.seeds());
+            return match has_links {
+                true => (lacking_for > LACKING_AFTER).then(|| context.config.seeds.clone()),
+                false => Some(self.seeds()),
+            };
         }
         // A seed may be in another site, and a new line would replace the one that this site has.
         let (near, knows_sites) = (self.gossip_seeds(), !context.peers.far_nodes().is_empty());
