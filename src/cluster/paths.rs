@@ -10,6 +10,7 @@ use parking_lot::Mutex;
 use rumormq_gossip::{MemberState, Node, ReplicaId};
 
 use super::context::ClusterContext;
+use super::link::MESH_PROTOCOL;
 use super::membership::{Link, Peer, Route};
 use super::mesh::{Graph, LinkEntry, Links, Path, Reading};
 use super::sets::{LINKS, Replication, Sets};
@@ -137,6 +138,7 @@ impl Paths {
                 path: path.id,
                 through: path.through.clone(),
                 is_sound: path.is_sound,
+                protocol: (!path.is_old).then_some(MESH_PROTOCOL),
                 convoy: None,
             });
             if peer.review_route(route, path.delay, is_alive, now) {

@@ -77,6 +77,22 @@ fn a_chain_forms_from_its_neighbours_and_carries_messages_and_sessions_from_end_
 }
 
 #[test]
+fn a_node_returns_to_a_chain_that_has_no_udp() {
+    isolated(|seed| {
+        let mut script = chain(seed, 4);
+        let (publisher, wanderer) = (script.client(1, "p"), script.connect(4, WANDERER));
+        script.subscribe(&wanderer, "a");
+        script.nodes.world.network().without_udp.extend([(2, 3), (3, 2)]);
+        script.nodes.world.kill(4);
+        let numbers = publish_numbers(&mut script, &publisher, 5);
+        script.start(4);
+        script.awaits("the earlier start is gone", 2 * SOON, |it| it.view(1).members.len() == 4);
+        let wanderer = script.connect(1, WANDERER);
+        assert_eq!(script.payloads(&wanderer), numbers);
+    });
+}
+
+#[test]
 fn messages_and_sessions_go_the_other_way_round_a_ring_when_a_link_breaks() {
     isolated(|seed| {
         let mut script = ring(seed, 8);

@@ -524,7 +524,7 @@ impl Node {
 
     /// Returns whether the replica's elements can take the place of those of earlier starts. For this node itself that is
     /// true.
-    fn has_all_of(&self, replica: &ReplicaId) -> bool {
+    pub(super) fn has_all_of(&self, replica: &ReplicaId) -> bool {
         let applied = |set| self.lane(set, replica).map_or(0, |lane| lane.head().seq);
         self.members.get(replica).is_none_or(|member| member.is_restored(self.awaited_sets(), applied))
     }

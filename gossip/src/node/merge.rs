@@ -165,14 +165,14 @@ impl Node {
 
     pub(super) fn make_ack(&mut self, peer: &ReplicaId, set: SetId, replica: ReplicaId) -> Option<Message> {
         self.links.get_mut(peer)?.acks.remove(&(set, replica.clone()));
-        self.ack_of(set, replica).map(Message::Ack)
+        let seq = self.lane(set, &replica)?.head().seq;
+        Some(Message::Ack(self.ack_of(set, replica, seq)))
     }
 
-    pub(super) fn ack_of(&self, set: SetId, replica: ReplicaId) -> Option<Ack> {
-        let seq = self.lane(set, &replica)?.head().seq;
+    pub(super) fn ack_of(&self, set: SetId, replica: ReplicaId, seq: u64) -> Ack {
         let heads =
             self.heads().into_iter().map(|(set, head)| (set, head.seq)).filter(|it| it.1 > 0).collect();
-        Some(Ack { set, replica, seq, by: self.me.clone(), heads })
+        Ack { set, replica, seq, by: self.me.clone(), heads }
     }
 
     pub(super) fn handle_ack(&mut self, from: &ReplicaId, ack: Ack, now: Instant) {

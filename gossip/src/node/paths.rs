@@ -9,6 +9,7 @@ use std::time::Instant;
 
 use super::{FarMessage, Node};
 use crate::delta::SetId;
+use crate::head::Head;
 use crate::replica::ReplicaId;
 
 /// The members to which the application has a working path.
@@ -60,7 +61,9 @@ impl Node {
 
     /// Sends an acknowledgement of a lane on the path to its owner.
     pub(super) fn acknowledge_on_path(&mut self, set: SetId, owner: &ReplicaId) {
-        if let Some(ack) = self.ack_of(set, owner.clone()).filter(|_| self.paths.is_awaited(set)) {
+        if self.paths.is_awaited(set) {
+            let ack =
+                self.ack_of(set, owner.clone(), self.lane(set, owner).map_or(0, |lane| lane.head().seq));
             self.far_outbox.push_back((owner.clone(), FarMessage::Ack(ack)));
         }
     }
@@ -77,17 +80,26 @@ impl Node {
                     self.far_outbox.push_back((replica.clone(), FarMessage::Ask(set, *seq)));
                 }
             }
+            // Which of its lanes are empty is otherwise told only in datagrams, which may not get here.
+            let unknown = self.awaited_sets().next().filter(|_| !self.has_all_of(replica));
+            self.far_outbox.extend(unknown.map(|set| (replica.clone(), FarMessage::Ask(set, 0))));
         }
     }
 
     /// Handles a message that has come on a path within the site.
     pub(super) fn handle_path_message(&mut self, from: &ReplicaId, message: FarMessage, now: Instant) {
         match message {
-            FarMessage::Ask(set, seq) if self.lane(set, from).is_some_and(|lane| lane.head().seq >= seq) => {
+            FarMessage::Ask(set, seq) if self.lane(set, from).map_or(0, |lane| lane.head().seq) >= seq => {
                 self.acknowledge_on_path(set, from);
             }
             FarMessage::Ack(ack) if ack.replica == self.me && usize::from(ack.set.0) < self.sets.len() => {
                 self.member_applied(from, ack.set, ack.seq, &ack.heads, now);
+                if !self.has_all_of(from) {
+                    let is_empty = |set: &SetId| ack.heads.iter().all(|(named, _)| named != set);
+                    let empty: Vec<SetId> = self.awaited_sets().filter(is_empty).collect();
+                    empty.into_iter().for_each(|set| self.note_head(set, from, Head::default(), true, now));
+                    self.supersede(&from.name, now);
+                }
             }
             _ => {}
         }

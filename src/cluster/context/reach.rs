@@ -31,8 +31,8 @@ impl ClusterContext {
             .any(|it| !self.is_far(&it.name) && self.members.published_by(it).has_sessions.is_none())
     }
 
-    /// Returns the protocol version that this node and a peer have in common. For a peer that is reached through a third
-    /// node, this is known once the peer's announcements have arrived.
+    /// Returns the protocol version that this node and a peer have in common. For a peer of 0.1.1 or of another site
+    /// without a link, this is known once the peer's announcements have arrived.
     pub(crate) fn protocol_of(&self, replica: &ReplicaId) -> Option<u16> {
         let linked = self.peers.find(&replica.name)?.protocol();
         linked.or_else(|| {

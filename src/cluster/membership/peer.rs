@@ -149,9 +149,10 @@ impl Peer {
         has_answered && state.destination() == Some(replica)
     }
 
-    /// Returns the protocol version of the link to the peer, if one is up.
+    /// Returns the protocol version of the link to the peer, or else the one that its route shows.
     pub fn protocol(&self) -> Option<u16> {
-        self.state.lock().link.as_ref().map(|link| link.protocol)
+        let state = self.state.lock();
+        state.link.as_ref().map(|link| link.protocol).or_else(|| state.routed.as_ref()?.route.protocol)
     }
 
     /// Returns the incarnation to which there is a way.

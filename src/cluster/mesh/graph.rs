@@ -25,6 +25,8 @@ pub struct Path {
     pub delay: Delay,
     /// Whether all its links answer.
     pub is_sound: bool,
+    /// Whether its end may run 0.1.1.
+    pub is_old: bool,
 }
 
 impl Graph {
@@ -81,7 +83,7 @@ impl Graph {
 impl Path {
     fn direct(end: u64, link: &LinkEntry) -> Path {
         let (id, is_sound) = (mix(end ^ u64::from(link.id)), link.grade != Grade::Silent);
-        Path { first: end, through: Arc::default(), id, delay: link.delay(), is_sound }
+        Path { first: end, through: Arc::default(), id, delay: link.delay(), is_sound, is_old: link.is_old }
     }
 
     /// Returns this path, which ends at the node called `last`, with a further link to `end`.
@@ -93,6 +95,7 @@ impl Path {
             id: mix(self.id) ^ further.id,
             delay: self.delay + further.delay,
             is_sound: self.is_sound && further.is_sound,
+            is_old: further.is_old,
         }
     }
 }

@@ -43,6 +43,8 @@ pub struct Route {
     pub through: Arc<[NodeName]>,
     /// Whether all its links answer.
     pub is_sound: bool,
+    /// A protocol version that the peer is known to speak. Its announcements come in datagrams, which may not get here.
+    pub protocol: Option<u16>,
     /// The streams to the peer's site, if that is another one.
     pub convoy: Option<Arc<Convoy>>,
 }
