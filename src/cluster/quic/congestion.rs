@@ -13,9 +13,11 @@ use quinn_proto::RttEstimator;
 
 /// The queue that the floor may cause, besides an eighth of the shortest round trip. Busy nodes answer that much later.
 const QUEUE: Duration = Duration::from_millis(4);
-/// The shortest time for which the floor stays as it is. The quickest answer in it tells of a queue. Slower ones may come from a lost
-/// acknowledgement or a busy node.
+/// The shortest time for which the floor stays as it is.
 const ROUND_MIN: Duration = Duration::from_millis(8);
+/// From this share of lost bytes, only the quickest answer of a round trip tells of a queue. Slower ones may come from a lost
+/// acknowledgement. Below it, the mean does: the first packet of a burst passes before the burst has filled the queue.
+const HEAVY_LOSS: f64 = 0.15;
 /// After this time and this many round trips, the floor is left out for [`PAUSE_ROUNDS`]. If the queue is its own, the shortest
 /// round trip then shows. A connection that began behind a queue would otherwise never give way.
 const PAUSE_AFTER: (Duration, u32) = (Duration::from_secs(1), 10);
@@ -46,6 +48,8 @@ struct Floor {
     paused: (Instant, u32),
     acked: u64,
     lost: u64,
+    /// Whether the last tally has reached [`HEAVY_LOSS`].
+    is_heavy: bool,
 }
 
 /// The present round trip.
@@ -79,12 +83,19 @@ impl Floor {
             paused: (now, PAUSE_ROUNDS),
             acked: 0,
             lost: 0,
+            is_heavy: false,
         }
     }
 
-    /// Handles the acknowledgement of a packet, with the shortest round trip so far. Returns whether it ends a round trip
-    /// that was held up by a queue.
-    fn handle_ack(&mut self, sent: Instant, is_limited: bool, shortest: Duration, now: Instant) -> bool {
+    /// Handles the acknowledgement of a packet, with the shortest round trip so far and the recent mean. Returns whether it ends
+    /// a round trip that was held up by a queue.
+    fn handle_ack(
+        &mut self,
+        sent: Instant,
+        is_limited: bool,
+        [shortest, mean]: [Duration; 2],
+        now: Instant,
+    ) -> bool {
         self.round.is_limited |= is_limited;
         self.round.quickest = self.round.quickest.min(now.saturating_duration_since(sent));
         if sent > self.round.began && now >= self.round.began + ROUND_MIN {
@@ -92,7 +103,11 @@ impl Floor {
             let most = if is_limited && self.paused.1 > PAUSE_ROUNDS { 2.0 } else { 1.0 };
             let is_due = now >= self.paused.0 + PAUSE_AFTER.0 && self.paused.1 >= PAUSE_AFTER.1;
             self.paused = if is_due { (now, 0) } else { (self.paused.0, self.paused.1 + 1) };
-            let room = (shortest + shortest / 8 + QUEUE).div_duration_f64(quickest);
+            let room = (shortest + shortest / 8 + QUEUE).div_duration_f64(if self.is_heavy {
+                quickest
+            } else {
+                mean
+            });
             self.scale(room.clamp(0.5, most));
             return room < 1.0;
         }
@@ -107,6 +122,7 @@ impl Floor {
         (self.acked, self.lost) = (self.acked + acked, self.lost + lost);
         if self.acked + self.lost >= TALLY.max(self.bytes as u64) {
             self.scale(if self.lost > self.acked { 0.25 } else { 1.0 });
+            self.is_heavy = self.lost as f64 >= HEAVY_LOSS * (self.acked + self.lost) as f64;
             (self.acked, self.lost) = (0, 0);
         }
     }
@@ -125,7 +141,8 @@ impl Controller for Window {
         self.cubic.on_ack(now, sent, bytes, app_limited, rtt);
         self.floor.count(bytes, 0);
         // The slow start ends at the first sign of a queue, as in Linux. It would otherwise crowd other connections out.
-        if self.floor.handle_ack(sent, !app_limited, rtt.min(), now) && std::mem::take(&mut self.is_starting)
+        if self.floor.handle_ack(sent, !app_limited, [rtt.min(), rtt.get()], now)
+            && std::mem::take(&mut self.is_starting)
         {
             self.cubic.on_congestion_event(now, sent, false, 0);
         }
@@ -173,7 +190,7 @@ mod tests {
             let sent = now + Duration::from_micros(1);
             now += present;
             floor.count((floor.bytes * (1.0 - lost)) as u64, (floor.bytes * lost) as u64);
-            floor.handle_ack(sent, true, shortest, now);
+            floor.handle_ack(sent, true, [shortest, present], now);
         }
         floor.bytes
     }
@@ -200,7 +217,7 @@ mod tests {
             let (sent, took) = (now + Duration::from_micros(1), (floor.window() as f64 / PIPE).max(1.0));
             now += Duration::from_millis(50).mul_f64(took);
             shortest = shortest.min(now - sent);
-            floor.handle_ack(sent, true, shortest, now);
+            floor.handle_ack(sent, true, [shortest, now - sent], now);
         }
         assert!((PIPE..1.5 * PIPE).contains(&floor.bytes), "{floor:?}");
     }
