@@ -1,6 +1,6 @@
 //! Sinks that publish their rows with the properties of the publish.
 
-use rumormq::codec::packet::{PropertySet, Publish, SubscriptionOptions};
+use rumormq::codec::packet::{Packet, PropertySet, Publish, SubscriptionOptions};
 use rumormq::config::{Config, RuleConfig};
 use rumormq::node::Node;
 use rumormq::topic::Topic;
@@ -35,12 +35,12 @@ fn request(payload: &str, expiry_secs: Option<u32>) -> Publish<'_> {
 #[test]
 fn a_message_keeps_its_flag_and_its_properties_if_the_sink_says_so() {
     let (_keeping, mut client) = start("keep_properties = true");
-    client.publishes(request("x", None));
+    client.sends(Packet::Publish(request("x", None)));
     client
         .gets("PUBLISH q0 out x retain type=text/plain response=reply correlation=[2 bytes] b:1 id:own b:2");
 
     let (_node, mut client) = start("");
-    client.publishes(request("x", Some(100)));
+    client.sends(Packet::Publish(request("x", Some(100))));
     let line = crate::support::describe::describe(&client.frame().expect("a message").packet());
     assert_eq!(line.split_once(':').map(|(start, id)| (start, id.len())), Some(("PUBLISH q0 out x id", 32)));
 }
@@ -51,7 +51,7 @@ fn the_time_in_the_backlog_counts_for_the_expiry() {
     client.publishes(request("expires", Some(1)));
     client.publishes(request("lasts", Some(100)));
     let frame = client.frame().expect("a message");
-    let rumormq::codec::packet::Packet::Publish(message) = frame.packet() else { panic!("another packet") };
+    let Packet::Publish(message) = frame.packet() else { panic!("another packet") };
     assert_eq!(message.payload, b"lasts");
     assert!(message.properties.message_expiry_interval_secs.is_some_and(|left| left < 100));
 }
