@@ -229,7 +229,7 @@ impl ClusterTransport {
         if self.refusal_log.is_news(address, true, "quic", clock::now()) {
             tracing::warn!(
                 %peer, %address,
-                "the link stays on TCP, which is slow if it loses packets, because QUIC gets no answer: let UDP through to \
+                "the link stays on TCP, which is slow if it loses packets, because QUIC gets no answer: allow UDP to \
                  the cluster port in both directions, or set --cluster-transport tcp"
             );
         }
