@@ -36,6 +36,11 @@ pub fn hosts_with<const N: usize>(
     Some(nodes)
 }
 
+/// A refused link may come back over QUIC, which a reset of TCP does not break again.
+pub fn only_tcp(launch: Launch) -> Launch {
+    launch.flag("--cluster-transport", "tcp")
+}
+
 /// A third node is cut off while QoS 1 and 2 messages go in both directions.
 #[test]
 fn p5_partitions_heal_without_losing_acknowledged_messages() {
@@ -80,7 +85,7 @@ fn cut_off(near: &Process, far: &Process, host: &Namespace, qos: QoS, all: &[&Pr
 /// Every connection breaks several times in the middle of a stream.
 #[test]
 fn p5_partitions_links_that_break_repeat_nothing() {
-    let Some(nodes) = hosts::<2>() else { return };
+    let Some(nodes) = hosts_with::<2>(only_tcp) else { return };
     let [(_, n1), (host, n2)] = &nodes[..] else { panic!("two nodes") };
     let mut subscriber = subscriber(n2, "s", &["a"], Q2);
     let mut publisher = connect(n1, "p");
@@ -105,7 +110,7 @@ fn p5_partitions_links_that_break_repeat_nothing() {
 /// One end of a link has failed and the other has not noticed. The new link replaces the old one.
 #[test]
 fn p5_partitions_a_half_open_link_is_replaced() {
-    let Some(nodes) = hosts::<2>() else { return };
+    let Some(nodes) = hosts_with::<2>(only_tcp) else { return };
     let [(_, n1), (host, n2)] = &nodes[..] else { panic!("two nodes") };
     let linked = |node: &Process| node.metric("link_up", &[]) == 1.0;
     // The node with the lower name dials first, so the link becomes one that n1 has dialled.

@@ -8,7 +8,7 @@ use rumormq::admin::view::MemberState;
 use rumormq::codec::packet::{Packet, PacketId, QoS};
 
 use crate::clients::{connect, message, messages_until, numbers, publish_numbers, subscriber};
-use crate::p5_partitions::hosts;
+use crate::p5_partitions::{hosts, hosts_with, only_tcp};
 use crate::processes::{Launch, PATIENCE, Process, await_converged, awaits, start_cluster};
 use crate::support::client::{Client, Q0, Q1, Q2, ack, lasting, options, publish};
 
@@ -337,7 +337,7 @@ fn a_group_does_not_wait_for_another_one() {
 /// Links break in the middle of a stream, but no node counts as dead. No message is sent twice.
 #[test]
 fn links_that_break_repeat_nothing_and_lose_nothing() {
-    let Some(nodes) = hosts::<2>() else { return };
+    let Some(nodes) = hosts_with::<2>(only_tcp) else { return };
     let [(_, n1), (host, n2)] = &nodes[..] else { panic!("two nodes") };
     let members = group(&[n1, n2], "$share/g/t", Q2);
     let mut publisher = connect(n1, "p");

@@ -175,8 +175,6 @@ impl Namespace {
             "--reject-with",
             "tcp-reset",
         ]);
-        // The datagram that opens a QUIC connection has 1,200 bytes.
-        self.iptables(&["-A", "INPUT", "-p", "udp", "-m", "length", "--length", "1228", "-j", "DROP"]);
     }
 
     /// Ends this host's connections with others when it uses them, and does not tell the others, as when a router in
