@@ -1,4 +1,4 @@
-//! What operators see of links and paths.
+//! The operators' views of links and paths.
 
 use serde_json::{Value, json};
 

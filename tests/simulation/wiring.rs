@@ -15,7 +15,7 @@ type Pair = (HostId, HostId);
 #[derive(Clone, Copy, Debug)]
 enum Cable {
     Clean,
-    /// It loses this share of the packets.
+    /// The cable loses this share of the packets.
     Lossy(f64),
     WithoutUdp,
 }

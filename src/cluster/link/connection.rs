@@ -12,9 +12,9 @@ pub type Halves = Join<ReadHalf, WriteHalf>;
 
 /// A connection that has opened, and whose other end has proved nothing yet.
 pub struct Connection {
-    /// Its bytes.
+    /// The connection's bytes.
     pub stream: Halves,
-    /// Its transport.
+    /// The connection's transport.
     pub carrier: Carrier,
 }
 

@@ -18,7 +18,7 @@ pub type Links = BTreeMap<u64, LinkEntry>;
 /// A link as one of its ends publishes it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct LinkEntry {
-    /// It changes when the link is replaced, which loses frames.
+    /// A number that changes when the link is replaced, which loses frames.
     pub(super) id: u32,
     pub(super) grade: Grade,
     pub(super) round_trip_ms: u16,
@@ -31,15 +31,15 @@ pub struct LinkEntry {
 pub enum Grade {
     #[default]
     Good,
-    /// It loses 5 % of its packets or more.
+    /// The link loses 5 % of its packets or more.
     Lossy,
-    /// It loses 20 % or more. Two good hops are better.
+    /// The link loses 20 % or more. Two good hops are better.
     Poor,
-    /// It loses 45 % or more. Two poor hops are no better.
+    /// The link loses 45 % or more. Two poor hops are no better.
     Bad,
-    /// It works again, but has failed repeatedly. Any other path is better.
+    /// The link works again, but has failed repeatedly. Any other path is better.
     Shaky,
-    /// It is open, and its pings get no answer. It may be only slow, so it is used if nothing else is left.
+    /// The link is open, and its pings get no answer. It may be only slow, so it is used if nothing else is left.
     Silent,
 }
 

@@ -50,7 +50,7 @@ pub struct Reading<'a> {
     pub is_old: bool,
     /// The protocol under the link.
     pub transport: Transport,
-    /// Its last answer.
+    /// The link's last answer.
     pub proof: LinkProof,
     /// When it last gave an answer or carried much data, behind which answers wait.
     pub worked: Instant,

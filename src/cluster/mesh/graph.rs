@@ -19,7 +19,7 @@ pub struct Path {
     pub first: u64,
     /// The nodes in between.
     pub through: Arc<[NodeName]>,
-    /// It changes with any link on the path.
+    /// A number that changes with any link on the path.
     pub id: u64,
     /// The time that a question and its answer take.
     pub delay: Delay,

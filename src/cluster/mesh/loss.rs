@@ -10,7 +10,7 @@ const PACKETS_MIN: f64 = 20.0;
 const HALF_LIFE: Duration = Duration::from_secs(8);
 /// A link becomes lossy with more than one recent loss.
 const LOSSY_FROM: f64 = 1.5;
-/// It stays lossy until it has lost less than this share for [`CALM`].
+/// A link stays lossy until it has lost less than this share for [`CALM`].
 const CLEAN_BELOW: f64 = 0.001;
 const CALM: Duration = Duration::from_secs(60);
 

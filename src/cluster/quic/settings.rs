@@ -26,7 +26,7 @@ use crate::pki::tls_cryptography;
 pub(super) const NAME: &str = "rumormq";
 /// The most bytes that a node may have on their way here, and that this one keeps until they are acknowledged.
 pub(super) const WINDOW: VarInt = VarInt::from_u32(4 << 20);
-/// That number for a stranger.
+/// The most bytes that a stranger may have on their way here.
 const STRANGER_WINDOW: VarInt = VarInt::from_u32(64 << 10);
 /// The most connections that wait to be accepted, and the bytes of their further datagrams.
 const INCOMING_MAX: (usize, u64) = (256, 1 << 20);

@@ -49,7 +49,7 @@ pub struct Replication {
     pub(super) has_local_retained: bool,
     /// The replicas whose entries in the set of sites have changed since these were read.
     pub changed_entries: BTreeSet<ReplicaId>,
-    /// Those whose links have changed.
+    /// The members whose links have changed.
     pub changed_links: BTreeSet<ReplicaId>,
     /// The callbacks that wait until other nodes have this node's changes.
     waiting: BTreeMap<(SetId, u64), Vec<WhenSettled>>,

@@ -26,7 +26,7 @@ const COURTESY: Duration = Duration::from_millis(500);
 /// If no ping was answered on a link for this long, the peer is dialled again. A longer time makes an outage last
 /// longer after the network is back.
 const MUTE_AFTER: Duration = Duration::from_secs(2);
-/// That time for a link over QUIC, whether or not anything suggests that the peer is there: only UDP may have stopped working.
+/// The longest silence of a link over QUIC, whether or not anything suggests that the peer is there: only UDP may have stopped working.
 const QUIC_MUTE_AFTER: Duration = Duration::from_millis(1500);
 /// This longer time applies if datagrams of the peer arrived all the time. Then there was no outage, but packets are
 /// lost. TCP usually gets through sooner than a new connection would, and another path takes over meanwhile. After this
@@ -38,7 +38,7 @@ const DATAGRAM_SPEAKS: Duration = Duration::from_secs(2);
 
 /// After this time without any other site, the seeds are dialled again. One may be the only address that leads there.
 const CUT_OFF_AFTER: Duration = Duration::from_secs(8);
-/// That time while a member of the site is out of reach.
+/// After a member of the site has been out of reach for this time, the seeds are dialled again.
 const LACKING_AFTER: Duration = Duration::from_secs(3);
 
 /// The result of an attempt.

@@ -11,7 +11,7 @@ use crate::world::Millis;
 
 /// The longest time for an acknowledgement in a cluster without recent faults.
 const ACKNOWLEDGE_MAX: Millis = 500;
-/// That time while cables lose many packets. A packet may be lost several times in a row, on each hop.
+/// The longest time for an acknowledgement while cables lose many packets. A packet may be lost several times in a row, on each hop.
 const LOSSY_ACKNOWLEDGE_MAX: Millis = 3000;
 
 impl Judge<'_> {

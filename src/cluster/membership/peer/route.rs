@@ -24,9 +24,9 @@ use crate::cluster::wire::relay::{AskPosition, Position, RoutedHead};
 /// The peer is asked again for its position if nothing comes back for this time and four round trips. The time doubles with
 /// each further question, [`RETRIES_MAX`] times.
 const WAIT_MAX: Duration = Duration::from_millis(500);
-/// That time for a peer in another site, with eight round trips. A line may be thin, and paid for by the byte.
+/// The wait for a peer in another site, with eight round trips. A line may be thin, and paid for by the byte.
 pub(super) const FAR_WAIT_MAX: Duration = Duration::from_secs(5);
-/// That time for the first question on a route, with two round trips. Its hops may not all know the route yet.
+/// The wait for the first question on a route, with two round trips. Its hops may not all know the route yet.
 const FIRST_WAIT_MAX: Duration = Duration::from_millis(300);
 const RETRIES_MAX: u32 = 3;
 
@@ -37,7 +37,7 @@ pub struct Route {
     pub via: Arc<Link>,
     /// The incarnations at both ends.
     pub head: Arc<RoutedHead>,
-    /// It changes with any link or line on the way.
+    /// A number that changes with any link or line on the way.
     pub path: u64,
     /// The nodes in between, as far as they are known.
     pub through: Arc<[NodeName]>,
