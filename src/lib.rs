@@ -57,6 +57,7 @@
 //   http_client  requests to services that the operator names
 //   pki          certificates and keys, from files
 //   text_file    files that people give; limits          sparse   state that is allocated at its first change
+//   unit         numbers with units, in settings and in tables
 //   machine      clocks, sockets, files and threads: those of the system, or simulated ones
 //   expiring_map a table with a limit and deadlines      log_throttle   one log line in a given time
 //
@@ -131,3 +132,4 @@ pub mod store;
 #[doc(hidden)]
 pub mod text_file;
 pub mod topic;
+mod unit;

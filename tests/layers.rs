@@ -5,11 +5,12 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 /// The modules, lowest first. Each may use those before it.
-const LAYERS: [&str; 31] = [
+const LAYERS: [&str; 32] = [
     "machine",
     "expiring_map",
     "log_throttle",
     "sparse",
+    "unit",
     "text_file",
     "pki",
     "http_client",
@@ -114,8 +115,10 @@ fn methods_are_in_the_module_of_their_type() {
 #[test]
 fn every_module_has_its_layer() {
     let library = include_str!("../src/lib.rs");
-    let mut modules: Vec<&str> =
-        library.lines().filter_map(|line| line.strip_prefix("pub mod ")?.strip_suffix(';')).collect();
+    let mut modules: Vec<&str> = library
+        .lines()
+        .filter_map(|line| line.trim_start_matches("pub ").strip_prefix("mod ")?.strip_suffix(';'))
+        .collect();
     let mut layers = LAYERS.to_vec();
     modules.sort_unstable();
     layers.sort_unstable();

@@ -6,6 +6,7 @@ use std::time::Duration;
 use serde::{Deserialize, Serialize};
 
 use crate::topic::{Topic, TopicFilter, check_name, discouraged_character};
+use crate::unit::{ByteSize, TimeSpan};
 
 /// The beginning of the client identifier and of the user name of an edge. No other client may have such an identifier.
 pub const EDGE_CLIENTS: &str = "$edge/";
@@ -65,12 +66,13 @@ struct Fields {
     down: Vec<TopicFilter>,
     #[serde(default)]
     common: Vec<TopicFilter>,
+    max_away: Option<TimeSpan>,
     max_away_secs: Option<u64>,
     max_message_rate: Option<usize>,
-    max_byte_rate: Option<usize>,
+    max_byte_rate: Option<ByteSize>,
     max_retained_messages: Option<usize>,
-    max_retained_bytes: Option<usize>,
-    max_backlog_bytes: Option<usize>,
+    max_retained_bytes: Option<ByteSize>,
+    max_backlog_bytes: Option<ByteSize>,
 }
 
 impl GrantConfig {
@@ -121,15 +123,17 @@ impl TryFrom<Fields> for GrantConfig {
     fn try_from(fields: Fields) -> Result<GrantConfig, String> {
         let Fields { name, prefix, up, down, common, .. } = fields;
         check_name(&name)?;
+        let max_away = TimeSpan::or_secs("max_away", fields.max_away, fields.max_away_secs)
+            .map_err(|reason| format!("grant {name}: {reason}"))?;
         let grant = GrantConfig {
             name,
             topics: EdgeTopics { prefix, up, down, common },
-            max_away: Duration::from_secs(fields.max_away_secs.unwrap_or(90 * 24 * 3600)),
+            max_away: max_away.unwrap_or(Duration::from_secs(90 * 24 * 3600)),
             max_message_rate: fields.max_message_rate.unwrap_or(2000),
-            max_byte_rate: fields.max_byte_rate.unwrap_or(4 << 20),
+            max_byte_rate: fields.max_byte_rate.map_or(4 << 20, |size| size.0),
             max_retained_messages: fields.max_retained_messages.unwrap_or(10_000),
-            max_retained_bytes: fields.max_retained_bytes.unwrap_or(16 << 20),
-            max_backlog_bytes: fields.max_backlog_bytes.unwrap_or(1 << 30),
+            max_retained_bytes: fields.max_retained_bytes.map_or(16 << 20, |size| size.0),
+            max_backlog_bytes: fields.max_backlog_bytes.map_or(1 << 30, |size| size.0),
         };
         let check = || {
             let prefix = &grant.topics.prefix;
@@ -138,7 +142,8 @@ impl TryFrom<Fields> for GrantConfig {
             }
             if !(1..=AWAY_MAX_SECS).contains(&grant.max_away.as_secs()) || grant.max_backlog_bytes == 0 {
                 return Err(format!(
-                    "max_away_secs is from 1 to {AWAY_MAX_SECS}, and max_backlog_bytes at least 1"
+                    "max_away is from 1s to {}d, and max_backlog_bytes at least 1",
+                    AWAY_MAX_SECS / (24 * 3600)
                 ));
             }
             grant.topics_of("x").check()
@@ -221,6 +226,23 @@ mod tests {
 
     fn grant(name: &str, prefix: &str, keys: &str) -> Result<GrantConfig, String> {
         toml::from_str(&format!("name = '{name}'\nprefix = '{prefix}'\n{keys}")).map_err(|it| it.to_string())
+    }
+
+    #[test]
+    fn limits_take_units() {
+        let with = |keys: &str| grant("g", "s/${edge}/", &format!("up = ['a']\n{keys}"));
+        assert_eq!(
+            with("max_away = '2h'\nmax_backlog_bytes = '1MiB'\nmax_byte_rate = '2KiB'").unwrap(),
+            with("max_away_secs = 7200\nmax_backlog_bytes = 1048576\nmax_byte_rate = 2048").unwrap()
+        );
+        for (keys, expected) in [
+            ("max_away = 7", "a duration, such as"),
+            ("max_away = '7d'\nmax_away_secs = 7", "remove one"),
+            ("max_retained_bytes = '1MB'", "a size, such as"),
+            ("max_retained_bytes = -1", "a size, such as"),
+        ] {
+            assert!(with(keys).unwrap_err().contains(expected), "{keys}");
+        }
     }
 
     #[test]

@@ -2,9 +2,7 @@
 
 use super::{Backlog, Entry};
 use crate::machine::clock::Clocks;
-
-/// The highest value of a limit. It stands for no limit but the budgets.
-pub const UNLIMITED: usize = if usize::BITS > 40 { (1u64 << 40) as usize } else { usize::MAX / 4 };
+pub use crate::unit::UNLIMITED;
 /// The bytes of entries after which a run ends, unless the budget is small.
 const RUN_BYTES: usize = 256 << 10;
 /// The most bytes of loose entries. A start reads all of them, and they take more memory than blocks.

@@ -125,7 +125,7 @@ impl LossReason {
             LossReason::Site => "check that no two sites have clients with the same identifier",
             LossReason::OtherUser => "check that no two users have clients with the same identifier",
             LossReason::Grant => {
-                "raise max_away_secs of its [[grant]], and take topics out of one only when nothing waits"
+                "raise max_away of its [[grant]], and take topics out of one only when nothing waits"
             }
             LossReason::Unjoined => {
                 "let a new or emptied node reach its cluster before clients publish to it"

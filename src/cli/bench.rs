@@ -14,9 +14,9 @@ use crate::bench::fleet::{Fleet, Step};
 use crate::bench::report::Times;
 use crate::bench::{self, Plan, Report, RunProgress, Shape};
 use crate::codec::packet::{ProtocolVersion, QoS};
-use crate::config::duration;
 use crate::pki;
 use crate::text_file;
+use crate::unit::duration;
 
 /// Arguments of `rumormq bench`.
 #[derive(Debug, Args)]

@@ -28,7 +28,6 @@ mod table_edit;
 #[cfg(test)]
 mod tests;
 mod token;
-mod unit;
 mod validate;
 mod value;
 
@@ -61,7 +60,6 @@ pub use sources::{Resolution, Sources};
 pub use table_edit::{JsonTable, TableEdit, TableList};
 pub(crate) use table_edit::{TableEditError, basic_string};
 pub use token::{AdminToken, TokenError};
-pub(crate) use unit::duration;
 
 pub use crate::access::Authenticator;
 pub use crate::access::acl::Acl;

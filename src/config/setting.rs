@@ -3,8 +3,8 @@
 use std::ops::RangeInclusive;
 
 use super::Config;
-use super::unit::Unit;
 use super::value::{Number, Text};
+use crate::unit::Unit;
 
 /// A field of [`Config`] that an operator can set.
 pub struct Setting {

@@ -6,9 +6,9 @@ use std::sync::Arc;
 use super::Config;
 use super::setting::Section::{self, Access, Broker, Cluster, Limits, Listen, Tls, Top};
 use super::setting::{Field, Setting};
-use super::unit::Unit::{self, Bytes, Count, Millis};
 use super::value::{Number, Text};
 use crate::session::SessionLimits;
+use crate::unit::Unit::{self, Bytes, Count, Millis};
 
 const fn text(
     section: Section,

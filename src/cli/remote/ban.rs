@@ -9,7 +9,7 @@ use crate::cli::client::{ApiClient, unparse};
 use crate::cli::failure::Failure;
 use crate::cli::table::TextTable;
 use crate::cluster::wall_clock_ms;
-use crate::config::duration;
+use crate::unit::duration;
 
 /// The clients that a ban is for.
 #[derive(Debug, Args)]

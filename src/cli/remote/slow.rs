@@ -8,7 +8,7 @@ use crate::admin::view::{SlowSubscriberView, SlowSubscribersPage};
 use crate::cli::client::{ApiClient, AskedNodes};
 use crate::cli::failure::Failure;
 use crate::cli::table::TextTable;
-use crate::config::duration;
+use crate::unit::duration;
 
 /// Arguments of `rumormq slow`.
 #[derive(Debug, Args)]

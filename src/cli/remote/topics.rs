@@ -10,7 +10,7 @@ use crate::admin::view::{RankingView, TopTopicsView};
 use crate::cli::client::{ApiClient, AskedNodes, parse};
 use crate::cli::failure::Failure;
 use crate::cli::table::{TextTable, terminal_width};
-use crate::config::duration;
+use crate::unit::duration;
 
 /// Arguments of `rumormq topics`.
 #[derive(Debug, Args)]

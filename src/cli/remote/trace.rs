@@ -14,7 +14,7 @@ use crate::admin::view::{Happening, Missing, MissingView, TraceRequest, TraceVie
 use crate::cli::client::{ApiClient, AskedNodes, parse};
 use crate::cli::failure::Failure;
 use crate::cli::table::printable;
-use crate::config::duration;
+use crate::unit::duration;
 
 /// Arguments of `rumormq trace`.
 #[derive(Debug, Args)]

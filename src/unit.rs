@@ -1,10 +1,16 @@
 //! Numbers with units: `500ms`, `2h`, `1MiB`.
 
-use crate::backlog::UNLIMITED;
+use std::fmt;
+use std::time::Duration;
+
+use serde::de::{Deserialize, Deserializer, Error, Unexpected, Visitor};
+
+/// The highest value of a limit. It stands for no limit but the budgets.
+pub const UNLIMITED: usize = if usize::BITS > 40 { (1u64 << 40) as usize } else { usize::MAX / 4 };
 
 /// The unit of a number.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Unit {
+pub(crate) enum Unit {
     /// A count, without a unit.
     Count,
     /// Bytes, with or without a unit.
@@ -24,7 +30,7 @@ impl Unit {
     }
 
     /// Returns a description of the format.
-    pub(super) fn hint(self) -> &'static str {
+    pub(crate) fn hint(self) -> &'static str {
         match self {
             Unit::Count => "a whole number, such as 1000",
             Unit::Bytes => "a size, such as 65536, 64KiB or 1MiB",
@@ -33,7 +39,7 @@ impl Unit {
     }
 
     /// Parses a whole number and one unit.
-    pub(super) fn parse(self, text: &str) -> Option<u64> {
+    pub(crate) fn parse(self, text: &str) -> Option<u64> {
         if text == "unlimited" && !matches!(self, Unit::Millis) {
             return Some(UNLIMITED as u64);
         }
@@ -44,7 +50,7 @@ impl Unit {
     }
 
     /// Returns the shortest text that [`Unit::parse`] reads as `value`.
-    pub(super) fn show(self, value: u64) -> String {
+    pub(crate) fn show(self, value: u64) -> String {
         if value == UNLIMITED as u64 && !matches!(self, Unit::Millis) {
             return "unlimited".to_owned();
         }
@@ -56,8 +62,65 @@ impl Unit {
 }
 
 /// Parses a duration in the format of settings.
-pub(crate) fn duration(text: &str) -> Option<std::time::Duration> {
-    Unit::Millis.parse(text).map(std::time::Duration::from_millis)
+pub(crate) fn duration(text: &str) -> Option<Duration> {
+    Unit::Millis.parse(text).map(Duration::from_millis)
+}
+
+/// A size in a table: `65536` or `"64KiB"`.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) struct ByteSize(pub usize);
+
+/// A duration in a table: `"7d"`. A number without a unit is refused, as in settings.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) struct TimeSpan(pub Duration);
+
+impl TimeSpan {
+    /// Returns the duration that a table has in `key`, or as a number in `key` with the suffix `_secs`.
+    pub(crate) fn or_secs(
+        key: &str,
+        span: Option<TimeSpan>,
+        secs: Option<u64>,
+    ) -> Result<Option<Duration>, String> {
+        match (span, secs) {
+            (Some(_), Some(_)) => Err(format!("{key} and {key}_secs are the same limit: remove one")),
+            _ => Ok(span.map(|span| span.0).or(secs.map(Duration::from_secs))),
+        }
+    }
+}
+
+impl<'de> Deserialize<'de> for ByteSize {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<ByteSize, D::Error> {
+        let bytes = deserializer.deserialize_any(Unit::Bytes)?;
+        usize::try_from(bytes)
+            .map(ByteSize)
+            .map_err(|_| Error::custom("the size is too large for this machine"))
+    }
+}
+
+impl<'de> Deserialize<'de> for TimeSpan {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<TimeSpan, D::Error> {
+        deserializer.deserialize_any(Unit::Millis).map(Duration::from_millis).map(TimeSpan)
+    }
+}
+
+impl Visitor<'_> for Unit {
+    type Value = u64;
+
+    fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(self.hint())
+    }
+
+    fn visit_str<E: Error>(self, text: &str) -> Result<u64, E> {
+        self.parse(text).ok_or_else(|| E::invalid_value(Unexpected::Str(text), &self))
+    }
+
+    fn visit_u64<E: Error>(self, number: u64) -> Result<u64, E> {
+        self.parse(&number.to_string()).ok_or_else(|| E::invalid_value(Unexpected::Unsigned(number), &self))
+    }
+
+    fn visit_i64<E: Error>(self, number: i64) -> Result<u64, E> {
+        self.parse(&number.to_string()).ok_or_else(|| E::invalid_value(Unexpected::Signed(number), &self))
+    }
 }
 
 #[cfg(test)]
