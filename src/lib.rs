@@ -58,6 +58,7 @@
 //   pki          certificates and keys, from files
 //   text_file    files that people give; limits          sparse   state that is allocated at its first change
 //   unit         numbers with units, in settings and in tables
+//   suspicion    the failures that count against a row, a packet or a job, and the pauses after them
 //   machine      clocks, sockets, files and threads: those of the system, or simulated ones
 //   expiring_map a table with a limit and deadlines      log_throttle   one log line in a given time
 //
@@ -129,6 +130,8 @@ pub mod sparkplug;
 pub mod sparse;
 #[doc(hidden)]
 pub mod store;
+#[doc(hidden)]
+pub mod suspicion;
 #[doc(hidden)]
 pub mod text_file;
 pub mod topic;

@@ -5,11 +5,12 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 /// The modules, lowest first. Each may use those before it.
-const LAYERS: [&str; 32] = [
+const LAYERS: [&str; 33] = [
     "machine",
     "expiring_map",
     "log_throttle",
     "sparse",
+    "suspicion",
     "unit",
     "text_file",
     "pki",

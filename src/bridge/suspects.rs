@@ -20,6 +20,7 @@ use std::time::{Duration, Instant};
 use super::gate::GateSubject;
 use crate::codec::packet::ReasonCode;
 use crate::expiring_map::{ExpiringMap, WhenFull};
+use crate::suspicion::{Pauses, Suspicion};
 
 /// If more messages than this fail alike and none passes, the other broker is at fault, and all wait. If fewer fill its
 /// window, no other can be tried, so the oldest is given up.
@@ -33,7 +34,7 @@ const LINE_TEST_FACTOR: u32 = 8;
 /// The shortest line test and the longest.
 const LINE_TEST: (Duration, Duration) = (Duration::from_secs(1), Duration::from_secs(600));
 /// The first pause of a held suspect, and the longest. It doubles after each hang-up.
-const PAUSE: (Duration, Duration) = (Duration::from_secs(10), Duration::from_secs(600));
+const PAUSE: Pauses = (Duration::from_secs(10), Duration::from_secs(600));
 /// How long a topic's messages go without the retain flag, before the flag is tried again.
 const STRIPPED_FOR: Duration = Duration::from_secs(3600);
 /// Most suspects, and most topics without the retain flag. Beyond it, all suspects or the oldest topic are forgotten.
@@ -68,9 +69,9 @@ impl Default for Suspects {
 
 #[derive(Clone, Copy)]
 enum Stage {
-    Tried { hang_ups: u32, needed: u32, took: Duration },
+    Tried { hang_ups: Suspicion, needed: u32, took: Duration },
     Stripped,
-    Held { until: Instant, pause: Duration, is_message: bool },
+    Held { until: Instant, hang_ups: Suspicion, is_message: bool },
     Last,
     SetAside,
 }
@@ -115,9 +116,11 @@ impl Suspects {
     pub fn plan(&self, subject: &GateSubject, now: Instant) -> RetryPlan {
         match self.stages.get(&subject.key) {
             None => RetryPlan::Pass,
-            Some(Stage::Tried { hang_ups, took, .. }) if hang_ups % ROUND == ROUND - 1 => RetryPlan::Alone {
-                line_test: Some((*took * LINE_TEST_FACTOR).clamp(LINE_TEST.0, LINE_TEST.1)),
-            },
+            Some(Stage::Tried { hang_ups, took, .. }) if hang_ups.failures() % ROUND == ROUND - 1 => {
+                RetryPlan::Alone {
+                    line_test: Some((*took * LINE_TEST_FACTOR).clamp(LINE_TEST.0, LINE_TEST.1)),
+                }
+            }
             Some(Stage::Held { until, .. }) if now < *until => RetryPlan::Hold,
             Some(Stage::SetAside) => RetryPlan::SetAside,
             Some(_) => RetryPlan::Alone { line_test: None },
@@ -161,7 +164,7 @@ impl Suspects {
         match (state, cause) {
             (Break::InLineTest(subject), _) => {
                 if let Some(Stage::Tried { hang_ups, needed, .. }) = self.stages.get_mut(&subject.key) {
-                    (*hang_ups, *needed) = (0, HANG_UPS.1.min(*needed + ROUND));
+                    (*hang_ups, *needed) = (Suspicion::default(), HANG_UPS.1.min(*needed + ROUND));
                 }
                 false
             }
@@ -186,7 +189,8 @@ impl Suspects {
             self.stages.clear();
         }
         for key in keys.iter().take(ENTRIES_MAX) {
-            let untried = Stage::Tried { hang_ups: 0, needed: HANG_UPS.0, took: Duration::ZERO };
+            let untried =
+                Stage::Tried { hang_ups: Suspicion::default(), needed: HANG_UPS.0, took: Duration::ZERO };
             self.stages.entry(*key).or_insert(untried);
         }
     }
@@ -201,17 +205,22 @@ impl Suspects {
         let Some(stage) = self.stages.get_mut(&subject.key) else { return };
         let is_message = subject.qos.is_some();
         let has_flag = subject.retained.is_some() && !subject.is_stripped;
-        let held = |pause: Duration| Stage::Held { until: now + pause, pause, is_message };
+        let held = |mut hang_ups: Suspicion| Stage::Held {
+            until: now + hang_ups.handle_failure(0, PAUSE),
+            hang_ups,
+            is_message,
+        };
         *stage = match *stage {
             // A line sends no DISCONNECT.
             _ if has_flag && reason == Some(ReasonCode::RetainNotSupported) => Stage::Stripped,
             _ if is_message && reason.is_some_and(blames_message) => Stage::SetAside,
-            Stage::Tried { hang_ups, needed, .. } if hang_ups + 1 < needed => {
-                Stage::Tried { hang_ups: hang_ups + 1, needed, took }
-            }
-            Stage::Tried { .. } if has_flag => Stage::Stripped,
-            Stage::Tried { .. } | Stage::Stripped => held(PAUSE.0),
-            Stage::Held { pause, .. } => held(PAUSE.1.min(pause * 2)),
+            Stage::Tried { mut hang_ups, needed, .. } => match hang_ups.handle_failure(needed - 1, PAUSE) {
+                Duration::ZERO => Stage::Tried { hang_ups, needed, took },
+                _ if has_flag => Stage::Stripped,
+                _ => held(Suspicion::default()),
+            },
+            Stage::Stripped => held(Suspicion::default()),
+            Stage::Held { hang_ups, .. } => held(hang_ups),
             Stage::Last | Stage::SetAside => Stage::SetAside,
         };
         self.holds_messages |= is_message;

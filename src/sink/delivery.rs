@@ -9,7 +9,7 @@ use tokio::time::timeout;
 
 use super::courier::{self, Courier};
 use super::dead_letters::Order;
-use super::inquiry::{Inquiry, PAUSES, Request, Ruling, Timing};
+use super::inquiry::{Inquiry, Request, Ruling, Timing};
 use super::targets::Connection;
 use super::writing::{Attempt, Blame, Purpose};
 use super::{REVIEW_EVERY, SinkConfig};
@@ -19,6 +19,7 @@ use crate::cluster::{Cluster, wall_clock_ms};
 use crate::log_throttle::LogThrottle;
 use crate::machine::clock;
 use crate::rules::{Row, SinkKeys};
+use crate::suspicion::SHORT_PAUSES;
 use crate::topic::SubscriptionFilter;
 
 /// The most bytes of a batch with more than one row.
@@ -115,7 +116,7 @@ impl Sink {
         // A new connection reads the secrets again, and may reach another server.
         let is_kept = attempt.failure.as_ref().is_none_or(|failure| match failure.blame {
             Blame::Target | Blame::NoAnswer => false,
-            _ => clock::since(open.opened) < PAUSES.1,
+            _ => clock::since(open.opened) < SHORT_PAUSES.1,
         });
         *slot = is_kept.then_some(open);
         attempt
@@ -190,7 +191,7 @@ pub(super) async fn run(sink: Arc<Sink>) {
         let stored = sink.read(request, batch_rows, bytes).await;
         let ruling = match (purpose, stored.first()) {
             (Purpose::Write, None) => {
-                let patience = if waiting.messages > 0 { PAUSES.0 } else { REVIEW_EVERY };
+                let patience = if waiting.messages > 0 { SHORT_PAUSES.0 } else { REVIEW_EVERY };
                 let _ = timeout(patience, begun.changed()).await;
                 continue;
             }

@@ -26,9 +26,9 @@ use std::time::{Duration, Instant};
 use self::batch_size::{BatchSize, SLOW_FAILURE};
 use self::case::{Case, Search};
 use super::writing::{Attempt, Away, Blame, Failure, Purpose};
+use crate::suspicion::{SHORT_PAUSES, Suspicion};
 
-/// The first and the longest pause after a failure, and the longest that a target may ask for.
-pub(super) const PAUSES: (Duration, Duration) = (Duration::from_millis(100), Duration::from_secs(5));
+/// The longest pause that a target may ask for.
 const RETRY_AFTER_MAX: Duration = Duration::from_secs(3600);
 /// The pauses before the first search, if the answer does not call the row bad: the fewest, at first, and the most.
 const PATIENCE: (u32, u32, u32) = (1, 3, 12);
@@ -39,8 +39,8 @@ const LONE_SEARCHES: u32 = 5;
 pub(super) struct Inquiry {
     phase: Phase,
     size: BatchSize,
-    /// The next pause.
-    pause: Duration,
+    /// The failures since a row has last left the backlog, after each of which the sink has paused.
+    suspicion: Suspicion,
     /// It grows when a row passes that has failed alone, and shrinks with each dead letter.
     patience: u32,
     /// The number of rows that the last witness has convicted. Bad rows come in runs.
@@ -119,7 +119,15 @@ impl Request {
 impl Default for Inquiry {
     fn default() -> Inquiry {
         let (phase, size, credit) = (Phase::Flowing, BatchSize::UNLIMITED, Credit::Untried);
-        Inquiry { phase, size, pause: PAUSES.0, patience: PATIENCE.1, last_run: 0, credit, written: None }
+        Inquiry {
+            phase,
+            size,
+            suspicion: Suspicion::default(),
+            patience: PATIENCE.1,
+            last_run: 0,
+            credit,
+            written: None,
+        }
     }
 }
 
@@ -192,7 +200,7 @@ impl Inquiry {
 
     /// Returns the phase that follows when rows from this place on are done.
     fn after_progress(&mut self, phase: Phase, place: u64, attempt: &Attempt) -> Phase {
-        self.pause = PAUSES.0;
+        self.suspicion = Suspicion::default();
         match phase {
             Phase::Halving { rows, have_others_passed } if rows > attempt.done => Phase::Halving {
                 rows: rows - attempt.done,
@@ -329,14 +337,13 @@ impl Inquiry {
 
     /// Makes a dead letter of the row behind those that are done.
     fn refuse(&mut self, failure: Failure, mut ruling: Ruling) -> Ruling {
-        (self.pause, self.patience) = (PAUSES.0, PATIENCE.0.max(self.patience - 1));
+        (self.suspicion, self.patience) = (Suspicion::default(), PATIENCE.0.max(self.patience - 1));
         ruling.refused.push((ruling.done, failure.away.reason));
         Ruling { done: ruling.done + 1, waiting_for: None, ..ruling }
     }
 
     fn wait(&mut self, away: Away, ruling: Ruling) -> Ruling {
-        let pause = self.pause.max(away.retry_after.min(RETRY_AFTER_MAX));
-        self.pause = PAUSES.1.min(2 * self.pause);
+        let pause = self.suspicion.handle_failure(0, SHORT_PAUSES).max(away.retry_after.min(RETRY_AFTER_MAX));
         Ruling { waiting_for: Some(away.reason), pause, ..ruling }
     }
 }
