@@ -15,11 +15,11 @@ use crate::access::origin::ClientOrigin;
 use crate::access::password::file::PasswordFile;
 use crate::access::pattern::Subject;
 use crate::cluster::link::Hello;
-use crate::cluster::wire::ShareReport;
 use crate::cluster::wire::forward::{self, ForwardAck, ForwardSkip};
 use crate::cluster::wire::frame::Frame;
 use crate::cluster::wire::handover::HandoverMessage;
 use crate::cluster::wire::relay::{self, RelayHead, RoutedHead};
+use crate::cluster::wire::{Rebalance, ShareReport};
 use crate::codec::packet::{Packet, ProtocolVersion};
 use crate::codec::{decode, encode};
 use crate::router::{MatchOptions, PeerIndex, PeerSet, Router};
@@ -87,6 +87,7 @@ fn link(mut data: &[u8]) {
         let _ = crate::cluster::wire::custody::CopyMessage::read(body);
         let _ = from_bytes::<Message>(body);
         let _ = from_bytes::<ShareReport>(body);
+        let _ = from_bytes::<Rebalance>(body);
         data = &data[length..];
     }
 }

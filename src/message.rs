@@ -4,6 +4,7 @@ mod carried;
 
 mod delivery_token;
 mod in_block;
+mod lease;
 mod on_disk;
 
 use std::num::NonZeroU32;
@@ -21,6 +22,7 @@ pub use carried::CarriedProperties;
 pub(crate) use delivery_token::tests::OtherNode;
 pub use delivery_token::{DeliveryToken, PortableToken, ShareOutcome, StoredJob, TokenOrigin};
 pub use in_block::{BLOCK_MESSAGES_MAX, BLOCK_NAME_BITS, InBlock};
+pub use lease::{JobFailure, LeaseId};
 pub use on_disk::{OnDisk, Unneeded};
 
 /// Payloads of at least this many bytes are shared instead of copied.
@@ -249,7 +251,7 @@ impl PortableMessage {
 }
 
 /// Properties that are forwarded unaltered with a message [MQTT-3.3.2-4, MQTT-3.3.2-15 to -20].
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 struct MessageProperties {
     payload_format_indicator: Option<bool>,
     content_type: Option<Box<str>>,
@@ -363,6 +365,26 @@ impl Message {
         set.into()
     }
 
+    /// Returns the value of the first user property with this name.
+    #[inline]
+    pub(crate) fn user_property(&self, name: &str) -> Option<&str> {
+        self.properties
+            .as_ref()?
+            .user_properties
+            .iter()
+            .find(|(key, _)| **key == *name)
+            .map(|(_, value)| &**value)
+    }
+
+    /// Returns a copy that has only this value for a user property, or none. It is not stored anywhere yet.
+    pub(crate) fn with_user_property(&self, name: &str, value: Option<&str>) -> Message {
+        let mut copy = Message { in_block: InBlock::default(), ..self.clone() };
+        let all = &mut copy.properties.get_or_insert_default().user_properties;
+        all.retain(|(key, _)| **key != *name);
+        all.extend(value.map(|value| (name.into(), value.into())));
+        copy
+    }
+
     /// Calls `deliver` with the message in its borrowed form.
     #[doc(hidden)]
     pub fn with_application<R>(&self, deliver: impl FnOnce(&ApplicationMessage<'_>) -> R) -> Option<R> {
@@ -456,6 +478,11 @@ impl QueuedMessage {
         if let Some(token) = &self.token {
             token.consume();
         }
+    }
+
+    /// Returns whether it is a job that stays with its origin. A session neither stores it nor has it beyond its connection.
+    pub fn is_leased(&self) -> bool {
+        self.token.as_ref().is_some_and(|token| token.is_lease())
     }
 
     /// Returns the identifiers of the matching subscriptions.

@@ -269,6 +269,29 @@ tests:
               summary: "The sink air has dead letters"
               description: Look at them with `rumormq sinks --show`, and then retry or discard them.
 
+  - name: a worker hangs on a job, and another job is a dead letter
+    interval: 1m
+    input_series:
+      - {series: 'rumormq_queue_stuck_seconds{cluster="c", node="n1@h", queue="billing"}', values: "0+60x10"}
+      - {series: 'rumormq_queue_dead_letters{cluster="c", node="n1@h", queue="billing"}', values: "0x5 1x5"}
+    alert_rule_test:
+      - {eval_time: 4m, alertname: RumorMQQueueStuck}
+      - eval_time: 8m
+        alertname: RumorMQQueueStuck
+        exp_alerts:
+          - exp_labels: {severity: warning, cluster: c, queue: billing}
+            exp_annotations:
+              summary: "The queue billing makes no progress"
+              description: It has jobs and no worker that does them, or a worker hangs on a job. `rumormq status` says which.
+      - {eval_time: 4m, alertname: RumorMQQueueDeadLetters}
+      - eval_time: 8m
+        alertname: RumorMQQueueDeadLetters
+        exp_alerts:
+          - exp_labels: {severity: warning, cluster: c, queue: billing}
+            exp_annotations:
+              summary: "The queue billing has dead letters"
+              description: Look at them with `rumormq queues --show`, and then retry or discard them.
+
   - name: an edge is away and then cloned, and its queue has no worker
     interval: 10m
     input_series:

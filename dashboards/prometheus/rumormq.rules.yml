@@ -171,6 +171,22 @@ groups:
           summary: "Messages have waited in the queue {{ $labels.queue }} for an hour"
           description: Its workers are away or too slow. `rumormq queues` has their number.
 
+      - alert: RumorMQQueueStuck
+        expr: max by (cluster, queue) (rumormq_queue_stuck_seconds) > 300
+        labels:
+          severity: warning
+        annotations:
+          summary: "The queue {{ $labels.queue }} makes no progress"
+          description: It has jobs and no worker that does them, or a worker hangs on a job. `rumormq status` says which.
+
+      - alert: RumorMQQueueDeadLetters
+        expr: sum by (cluster, queue) (rumormq_queue_dead_letters) > 0
+        labels:
+          severity: warning
+        annotations:
+          summary: "The queue {{ $labels.queue }} has dead letters"
+          description: Look at them with `rumormq queues --show`, and then retry or discard them.
+
       - alert: RumorMQSettingDiffers
         expr: >-
           rumormq_setting_checksum != on (cluster, site, setting) group_left

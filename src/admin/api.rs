@@ -10,7 +10,9 @@ use axum::response::{IntoResponse, Response};
 
 use super::endpoint::{ApiEndpoint, document};
 use super::guard::{self, Guard};
-use super::handlers::{backlogs, backup, bans, clients, leaving, routes, stream, top_topics, trace, users};
+use super::handlers::{
+    backlogs, backup, bans, clients, leaving, queues, routes, stream, top_topics, trace, users,
+};
 use super::handlers::{configuration, diagnosis, edges, sinks, tables, topics};
 use super::parameters::LimitParameter;
 use super::parameters::{
@@ -28,7 +30,7 @@ use super::view::{
     AccessView, AppliedView, ApplyRequest, ConfigView, DiagnosisView, HistoryView, MeshView, MessagesView,
     OverviewView, RightsView, RuleTestRequest, RuleTestView, SearchView,
 };
-use super::view::{AddedEdgeView, EdgeRequest, EdgesView, PurgedQueueView, QueuesView, RevokedEdgeView};
+use super::view::{AddedEdgeView, EdgeRequest, EdgesView, RevokedEdgeView};
 use super::view::{BacklogsView, SeenLossesView, SitesView};
 use super::view::{
     BackupPage, BackupRequest, BanRequest, BanView, BansPage, ClearedView, ClientView, ClientsPage,
@@ -39,6 +41,7 @@ use super::view::{
 };
 use super::view::{EditRequest, SinkTestView, TableEdit, TablesView};
 use super::view::{ForgetRequest, ForgottenView};
+use super::view::{PurgedQueueView, QueueActedView, QueueRequest, QueueStatesView};
 use super::view::{RetainedMessagesView, RetainedTopicsView, SystemTopicsView};
 use super::view::{SinkActedView, SinkRequest, SinksView};
 use super::{LeaveRequest, NodeView, Readiness, console, proxy};
@@ -249,10 +252,15 @@ fn endpoints() -> Vec<ApiEndpoint> {
             .in_path("id", "The name of the edge.")
             .answers::<Confirmed<RevokedEdgeView>>(OK, "It is out on all nodes but the missing ones.")
             .refuses(NOT_FOUND, "There is no such edge."),
-        ApiEndpoint::get("/api/v1/queues", "queues", "The queues, with their workers and what waits.", edges::queues)
-            .answers::<QueuesView>(OK, "All of them.")
+        ApiEndpoint::get("/api/v1/queues", "queues", "The queues, with their workers, jobs and dead letters.", queues::list)
+            .answers::<QueueStatesView>(OK, "All of them.")
             .refuses(NOT_FOUND, "The node has no such function."),
-        ApiEndpoint::delete("/api/v1/queues/{id}", "purgeQueue", "Drops the messages that wait in a queue.", edges::purge)
+        ApiEndpoint::post("/api/v1/queues/{id}", "actOnQueue", "Shows a queue's oldest jobs, or shows, retries or drops its dead letters.", queues::act)
+            .in_path("id", "The name of the queue.")
+            .body::<QueueRequest>()
+            .answers::<QueueActedView>(OK, "It is done on all nodes but the missing ones.")
+            .refuses(NOT_FOUND, "There is no such queue."),
+        ApiEndpoint::delete("/api/v1/queues/{id}", "purgeQueue", "Drops the messages that wait in a queue.", queues::purge)
             .in_path("id", "The name of the queue.")
             .answers::<PurgedQueueView>(OK, "It is done on all nodes but the missing ones.")
             .refuses(NOT_FOUND, "There is no such queue."),

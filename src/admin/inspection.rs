@@ -8,7 +8,8 @@ use serde::{Deserialize, Serialize};
 use super::refusal::ApiError;
 use super::view::{
     ClientsPage, ConfigView, DecisionView, DiagnosisView, EdgeRequest, EdgesView, MeshView, MessageView,
-    OverviewView, PurgedQueueView, QueuesView, RetainedMessagesView, Sample,
+    OverviewView, PurgedQueueView, QueueActedView, QueueAction, QueueStatesView, RetainedMessagesView,
+    Sample,
 };
 use super::{Later, NodeView};
 use crate::access::explanation::Attempt;
@@ -63,7 +64,9 @@ pub trait Inspection: Send + Sync + 'static {
     /// Revokes an edge on all nodes. Returns false if there is none.
     fn revoke_edge(&self, name: &str) -> bool;
     /// Returns the queues of the cluster.
-    fn queues(self: Arc<Self>) -> Later<QueuesView>;
+    fn queues(self: Arc<Self>) -> Later<QueueStatesView>;
+    /// Carries out an order for a queue on all nodes. Returns `None` if there is no such queue.
+    fn act_on_queue(self: Arc<Self>, name: String, action: QueueAction) -> Later<Option<QueueActedView>>;
     /// Drops the waiting messages of a queue on all nodes. Returns `None` if there is no such queue.
     fn purge_queue(self: Arc<Self>, name: String) -> Later<Option<PurgedQueueView>>;
 }

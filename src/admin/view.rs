@@ -18,6 +18,7 @@ mod leaving;
 mod mesh;
 mod overview;
 mod publish;
+mod queues;
 mod sinks;
 mod sites;
 mod slow;
@@ -43,10 +44,7 @@ pub use diagnosis::{
     MessagesView, RetainedMessagesView, RetainedTopicsView, RightsView, RuleTestRequest, RuleTestView,
     SearchView, SystemTopicsView, TestMessage, TestResult, TopicAction,
 };
-pub use edges::{
-    AddedEdgeView, EdgeRequest, EdgeState, EdgeView, EdgesView, PurgedQueueView, QueueView, QueuesView,
-    RevokedEdgeView,
-};
+pub use edges::{AddedEdgeView, EdgeRequest, EdgeState, EdgeView, EdgesView, RevokedEdgeView};
 pub use events::{EventKind, EventView, EventsView};
 pub use leaving::{
     DrainStage, DrainView, ForgetRefused, ForgetRequest, ForgottenView, LeaveRefused, LeaveRequest,
@@ -56,6 +54,10 @@ pub use overview::{
     DeclinedView, Difference, Finding, HistoryView, NodeOverview, NodeReport, OverviewView, Sample, WorkView,
 };
 pub use publish::{PublishProperties, PublishRequest, PublishedView, UserProperties};
+pub use queues::{
+    JobView, PurgedQueueView, QueueActedView, QueueAction, QueueRequest, QueueStateView, QueueStatesView,
+    QueueView, QueuesView,
+};
 pub use sinks::{RuleView, SinkActedView, SinkAction, SinkErrorView, SinkRequest, SinkView, SinksView};
 pub use sites::{LineView, SiteView, SitesView};
 pub use slow::{SlowSubscriberView, SlowSubscribersPage};

@@ -66,6 +66,8 @@ pub struct Plan {
     pub session_expiry: Option<Duration>,
     /// Each publisher has its own topic below this one. [`Shape::Subscribe`] uses it as the filter.
     pub topic: String,
+    /// The queue that the subscribers of [`Shape::Share`] read, instead of a shared subscription.
+    pub queue: Option<String>,
     /// The number of the run, which is part of its messages and client identifiers.
     pub run: u32,
     /// The user name.
@@ -96,6 +98,9 @@ impl Plan {
         }
         if self.publish_at.is_empty() || self.subscribe_at.is_empty() {
             return Err("--at: there is no address to connect to".to_owned());
+        }
+        if self.queue.is_some() && !matches!(self.shape, Shape::Share) {
+            return Err("--queue: only `rumormq bench share` has workers".to_owned());
         }
         if self.rate.is_some_and(|rate| !rate.is_finite() || rate <= 0.0) {
             return Err("--rate: give a number of messages a second above 0".to_owned());
@@ -130,6 +135,7 @@ impl Plan {
         let filter = match self.shape {
             Shape::Pairs | Shape::Fleet => format!("{topic}/{subscriber}{below}"),
             Shape::Subscribe => topic.clone(),
+            Shape::Share if let Some(queue) = &self.queue => format!("$queue/{queue}"),
             Shape::Share => format!("$share/bench/{topic}/+{below}"),
             Shape::FanOut | Shape::Publish | Shape::Idle => format!("{topic}/+{below}"),
         };

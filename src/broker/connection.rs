@@ -387,6 +387,10 @@ impl ClientConnection {
         if state.session.backlog().is_in_use() {
             broker.context.page_backlog(&self.client, &mut state);
         }
+        if state.is_awaited_by_queue && state.session.is_idle() {
+            state.is_awaited_by_queue = false;
+            broker.queues.note_room();
+        }
         let maximum = usize::from(limits.session.receive_maximum.get());
         // A client that was told the Receive Maximum respects it by itself, and its other packets are still read
         // [MQTT-4.9.0-3]. Publishes of its former connections count as well, so there is a limit in any case.

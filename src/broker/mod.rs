@@ -18,6 +18,7 @@
 //! | `system` | `SystemTopics`, `CensusTaker` | publishes numbers and events below `$SYS` |
 //! | `publish` | `Publishing` | takes a new message to its subscribers |
 //! | `shared` | `ShareGroups` | gives each message of a shared subscription to one member |
+//! | `queues` | `Queues` | lends each job of a queue to one worker, until it is done or a dead letter |
 //! | `delivery` | `Deliverer` | gives a client its copy of a message |
 //! | `rules` | `RuleRunner` | makes rows of messages and events, and keeps them for the sinks |
 //! | `persistence` | `Storage` | collects changes for the disk and the keeper, and has the copies of other nodes |
@@ -47,6 +48,7 @@ mod host;
 mod naming;
 pub mod persistence;
 pub mod publish;
+mod queues;
 pub(crate) mod record;
 pub mod retained;
 mod routing;
@@ -96,6 +98,7 @@ use persistence::Restored;
 pub use persistence::{FullSync, Saving, Storage, Stored, Waiting, write_blocks, write_changes};
 use publish::Publishing;
 pub use publish::{NotPublished, Published, RouteBarrier, TopicResolver, Unpublished};
+pub use queues::{QueueNumbers, Queues, ShownJob};
 pub use record::ConnectionRecord;
 pub use retained::RetainedMessages;
 pub use routing::Routing;
@@ -133,6 +136,8 @@ pub struct Broker {
     pub rules: Arc<RuleRunner>,
     /// The way of a message into a client's session.
     pub delivery: Arc<Deliverer>,
+    /// The declared queues.
+    pub queues: Arc<Queues>,
     /// The groups of shared subscriptions.
     pub shares: Arc<ShareGroups>,
     /// The rules for the topics of publishes.
@@ -209,9 +214,16 @@ impl Broker {
             retained.clone(),
             rules.clone(),
         ));
-        let shares = Arc::new(ShareGroups::new(
+        let queues = Arc::new(Queues::new(
             context.clone(),
             permissions.clone(),
+            storage.clone(),
+            delivery.clone(),
+            router.clone(),
+        ));
+        let shares = Arc::new(ShareGroups::new(
+            context.clone(),
+            queues.clone(),
             storage.clone(),
             delivery.clone(),
             router.clone(),
@@ -326,6 +338,7 @@ impl Broker {
             storage,
             rules,
             delivery,
+            queues,
             shares,
             topics,
             route_barrier,
@@ -379,7 +392,9 @@ impl Broker {
         self.subscriptions.end_lost_exclusive(now);
         if !self.context.is_returning() {
             self.shares.reassign_held_shares(&mut batch);
+            self.shares.rebalance(&mut batch);
         }
+        self.queues.handle_tick();
         self.publishing.publish_delayed(&mut batch);
         self.system.publish_system(&mut batch);
         batch.finish(&self.context.metrics);

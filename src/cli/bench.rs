@@ -85,6 +85,9 @@ pub(super) struct Bench {
     /// Publish below this topic; `subscribe` subscribes to it [default: one that no other run uses; `fleet` in a fleet]
     #[arg(long)]
     topic: Option<String>,
+    /// In share, read this declared queue, whose filter is TOPIC/#
+    #[arg(long, value_name = "NAME", requires = "topic")]
+    queue: Option<String>,
     /// User name
     #[arg(long, value_name = "NAME")]
     username: Option<String>,
@@ -226,6 +229,7 @@ impl Bench {
                 .map(|text| time("--session-expiry", text))
                 .transpose()?,
             topic,
+            queue: self.queue.clone(),
             run,
             username: self.username.clone(),
             password: password.transpose()?,

@@ -128,7 +128,7 @@ enum Command {
     Sites(remote::sites::Sites),
     /// List, add and revoke the edges of this cluster
     Edges(remote::edges::Edges),
-    /// List the queues, or purge one
+    /// List the queues, look at their jobs and dead letters, or purge one
     Queues(remote::queues::Queues),
     /// List who has how many messages waiting on a node
     Backlogs(remote::backlogs::Backlogs),

@@ -8,7 +8,7 @@ use std::sync::{Arc, OnceLock};
 use rumormq_gossip::ReplicaId;
 use serde::{Deserialize, Serialize};
 
-use super::OnDisk;
+use super::{JobFailure, LeaseId, OnDisk};
 use crate::topic::SubscriptionFilter;
 
 /// A node that keeps copies of messages which it has sent to members of groups on other nodes. It is told what happens
@@ -31,6 +31,20 @@ pub enum ShareOutcome {
     Returned,
     /// The member's session has moved with the message to the node that reports this.
     Moved,
+    /// Only for a lease: a worker was sent the job, and has not done it.
+    Failed {
+        /// The reason.
+        failure: JobFailure,
+        /// The hash of the worker's client identifier.
+        worker: u32,
+    },
+    /// No outcome, but news for the queue of a lease, which is the last that the node has accepted.
+    Room {
+        /// The number of jobs that the node's workers take at a time.
+        jobs: u32,
+        /// The node accepts only leases of this round.
+        round: u8,
+    },
 }
 
 /// Belongs to a message of a shared subscription. It stays with the message in a session's queue and window. If the
@@ -61,6 +75,8 @@ const OPEN: u8 = 0;
 const CONSUMED: u8 = 1;
 /// Another node has the message and reports on it.
 const MOVED: u8 = 2;
+/// From here on, the state is the reason code with which a worker has refused the message.
+const REFUSED: u8 = 0x80;
 
 /// A token in the form that is sent to another node with its message.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -126,9 +142,21 @@ impl DeliveryToken {
 
     /// Notes that no other member needs the message.
     pub fn consume(&self) {
-        if let Some(copy) = &self.copy {
+        if let Some(copy) = self.copy.as_ref().filter(|it| it.state.load(Ordering::Acquire) < REFUSED) {
             copy.state.store(CONSUMED, Ordering::Release);
         }
+    }
+
+    /// Notes the error code of a PUBACK. Only a job of a queue is tried again [MQTT-4.8.2-6].
+    pub fn refuse(&self, code: u8) {
+        if let Some(copy) = self.copy.as_ref().filter(|_| self.is_lease()) {
+            copy.state.store(code.max(REFUSED), Ordering::Release);
+        }
+    }
+
+    /// Returns whether the token stands for a [lease](LeaseId).
+    pub fn is_lease(&self) -> bool {
+        self.copy.as_ref().is_some_and(|copy| LeaseId::of_copy(copy.number).is_some())
     }
 }
 
@@ -137,6 +165,7 @@ impl Drop for KeptCopy {
         let outcome = match *self.state.get_mut() {
             OPEN => ShareOutcome::Returned,
             MOVED => return,
+            code @ REFUSED.. => ShareOutcome::Failed { failure: JobFailure::Refused(code), worker: 0 },
             _ => ShareOutcome::Consumed,
         };
         self.origin.report(self.number, outcome);

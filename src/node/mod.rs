@@ -338,6 +338,7 @@ impl Node {
             tokio::spawn(inspector.record()),
             tokio::spawn(spread::run(broker.clone(), cluster.clone())),
             tokio::spawn(paging::load_runs(broker.clone())),
+            tokio::spawn(paging::serve_queues(broker.clone(), cluster.clone())),
             tokio::spawn(paging::serve_groups(broker.clone(), cluster.clone())),
             tokio::spawn({
                 let broker = broker.clone();

@@ -5,9 +5,11 @@ use std::time::Duration;
 
 use tokio::task::JoinSet;
 
+use crate::backlog::Run;
 use crate::broker::Broker;
 use crate::cluster::Cluster;
 use crate::machine::clock;
+use crate::topic::SubscriptionFilter;
 
 /// The time between two offers of all backlogs of groups, which finds members that have come within reach.
 const REVIEW_EVERY: Duration = Duration::from_millis(100);
@@ -41,10 +43,7 @@ pub(super) async fn serve_groups(broker: Arc<Broker>, cluster: Arc<Cluster>) {
         }
         for share in due {
             if let Some(run) = broker.shares.give_backlog(&share, clock::now()) {
-                let broker = broker.clone();
-                loads.spawn(async move {
-                    broker.context.handle_group_loaded(&share, &broker.context.blocks.load(run).await)
-                });
+                loads.spawn(load_for_group(broker.clone(), share, run));
             }
             tokio::task::consume_budget().await;
         }
@@ -55,4 +54,22 @@ pub(super) async fn serve_groups(broker: Arc<Broker>, cluster: Arc<Cluster>) {
         while loads.try_join_next().is_some() {}
         tokio::task::yield_now().await;
     }
+}
+
+/// Gives the jobs of queues to their workers.
+pub(super) async fn serve_queues(broker: Arc<Broker>, cluster: Arc<Cluster>) {
+    let mut loads = JoinSet::new();
+    loop {
+        broker.queues.changed().await;
+        // The tasks that are ready add their input first, so that a worker gets many jobs with one write.
+        tokio::task::yield_now().await;
+        for (share, run) in broker.queues.serve(&cluster, clock::now()) {
+            loads.spawn(load_for_group(broker.clone(), share, run));
+        }
+        while loads.try_join_next().is_some() {}
+    }
+}
+
+async fn load_for_group(broker: Arc<Broker>, share: Arc<SubscriptionFilter>, run: Run) {
+    broker.context.handle_group_loaded(&share, &broker.context.blocks.load(run).await);
 }

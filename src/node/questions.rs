@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 use super::inspection::{Inspector, edges, queues};
 use super::members::sites;
 use super::sinks;
-use crate::admin::view::SinkAction;
+use crate::admin::view::{QueueAction, SinkAction};
 use crate::cluster::Cluster;
 
 /// A question to another node.
@@ -26,6 +26,10 @@ pub(super) enum NodeQuestion {
     },
     Edges,
     Queues,
+    ActOnQueue {
+        name: String,
+        action: QueueAction,
+    },
     PurgeQueue {
         name: String,
     },
@@ -60,8 +64,11 @@ impl NodeQuestion {
             ),
             NodeQuestion::Report { settings } => serde_json::to_vec(&inspector.answer(*settings)),
             NodeQuestion::Edges => serde_json::to_vec(&edges::sessions(&node.broker)),
-            NodeQuestion::Queues => serde_json::to_vec(&queues::of_node(&node.broker, &node.cluster)),
-            NodeQuestion::PurgeQueue { name } => serde_json::to_vec(&queues::purge(&node.broker, name)),
+            NodeQuestion::Queues => serde_json::to_vec(&queues::of_node(&node.broker)),
+            NodeQuestion::ActOnQueue { name, action } => {
+                serde_json::to_vec(&queues::act_here(inspector, name, *action))
+            }
+            NodeQuestion::PurgeQueue { name } => serde_json::to_vec(&queues::purge_here(&node.broker, name)),
         };
         answer.unwrap_or_default()
     }

@@ -96,6 +96,19 @@ struct Encoded {
 }
 
 impl<'a> Frames<'a> {
+    /// Calls `act` with the frames of a message. Returns `None` if its topic is not valid.
+    pub fn with_message<R>(
+        message: &Arc<Message>,
+        now: Instant,
+        act: impl FnOnce(&mut Frames<'_>) -> R,
+    ) -> Option<R> {
+        message.with_application(|application| {
+            let mut frames = Frames::new(application, now);
+            frames.set_message(Some(message.clone()));
+            act(&mut frames)
+        })
+    }
+
     /// Creates the frames of `application`.
     #[inline]
     pub fn new(application: &'a ApplicationMessage<'a>, now: Instant) -> Frames<'a> {

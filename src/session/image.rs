@@ -102,11 +102,12 @@ impl Session {
             let number = if queued.saved == 0 { last } else { queued.saved };
             (number, queued.clone().saved_as(number))
         });
-        let messages: BTreeMap<_, _> = numbered.collect();
+        let mut messages: BTreeMap<_, _> = numbered.collect();
         let unnumbered = self.queue.iter().filter(|queued| queued.saved == 0).count() as u64;
         let queue_from = self.queue_from().unwrap_or(last + 1 - unnumbered);
         let mut numbers = messages.keys();
         let progress = self.progress(|_| numbers.next().copied().unwrap_or_default(), queue_from);
+        messages.retain(|_, queued| !queued.is_leased());
         MessageImage {
             progress,
             messages,
@@ -199,7 +200,10 @@ impl Session {
 
     /// Releases the tokens of all messages, because the session has moved with them. Its new owner settles them.
     pub fn release_tokens(&self) {
-        self.kept().filter_map(|queued| queued.token.as_deref()).for_each(DeliveryToken::release);
+        self.kept()
+            .filter(|queued| !queued.is_leased())
+            .filter_map(|queued| queued.token.as_deref())
+            .for_each(DeliveryToken::release);
     }
 
     /// Like [`Session::kept`], without the queued messages that are in runs.

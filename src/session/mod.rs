@@ -244,6 +244,7 @@ impl Session {
             acks.forget_connection();
         }
         self.resend = Sparse::default();
+        self.end_leases();
     }
 
     // Inputs: packets of the client.
@@ -305,8 +306,12 @@ impl Session {
 
     /// Handles PUBACK, which ends a QoS 1 delivery.
     pub fn handle_puback(&mut self, ack: &Ack<'_>, now: Instant) {
-        if matches!(self.window.get_mut(ack.packet_id), Some(InFlight::Published(m)) if m.qos == QoS::AtLeastOnce)
+        if let Some(InFlight::Published(sent)) = self.window.get(ack.packet_id)
+            && sent.qos == QoS::AtLeastOnce
         {
+            if let Some(token) = sent.token.as_ref().filter(|_| ack.reason.is_error()) {
+                token.refuse(ack.reason as u8);
+            }
             self.complete(ack.packet_id, now);
         }
     }

@@ -146,7 +146,7 @@ impl Session {
     /// Returns everything that the disk has of the session, for another node that has nothing of it. Call this after
     /// [`Session::save`] and under the same lock.
     pub fn saved(&self, saved: &SavedMessages) -> Difference {
-        let kept = self.stored_singly().filter(|queued| queued.saved > 0);
+        let kept = self.stored_singly().filter(|queued| queued.saved > 0 && !queued.is_leased());
         Difference {
             progress: saved.progress.clone(),
             added: kept.map(|queued| (queued.saved, queued.clone())).collect(),
@@ -208,7 +208,8 @@ impl Session {
         let waiting = self.queue.if_allocated().into_iter().flat_map(|queue| queue.after_mut(last));
         let added =
             sent.chain(waiting.take_while(|queued| queued.saved > 0).filter(|queued| !queued.is_loaded));
-        let added: Vec<_> = added.map(|queued| (queued.saved, queued.clone())).collect();
+        let added: Vec<_> =
+            added.filter(|it| !it.is_leased()).map(|queued| (queued.saved, queued.clone())).collect();
         saved.singles.extend(added.iter().map(|(number, _)| number));
         Difference {
             progress: is_changed.then_some(progress),
@@ -222,7 +223,10 @@ impl Session {
     pub fn new_shared(&mut self, saved: &mut SavedMessages) -> impl Iterator<Item = &mut QueuedMessage> {
         let last = std::mem::replace(&mut saved.last, self.number_messages());
         let waiting = self.queue.if_allocated().into_iter().flat_map(move |queue| queue.after_mut(last));
-        self.window.published_mut().chain(waiting).filter(move |it| it.saved > last && it.token.is_some())
+        self.window
+            .published_mut()
+            .chain(waiting)
+            .filter(move |it| it.saved > last && it.token.is_some() && !it.is_leased())
     }
 
     /// Returns whether new messages leave no trace in the session's other stored state, so that a save may leave them out.

@@ -62,6 +62,15 @@ impl Session {
         taken
     }
 
+    /// Drops the jobs of queues that are in flight. Their tokens report that.
+    pub(super) fn end_leases(&mut self) {
+        let leased =
+            self.window.iter().filter(|(_, entry)| entry.published().is_some_and(QueuedMessage::is_leased));
+        for packet_id in leased.map(|(packet_id, _)| packet_id).collect::<Vec<_>>() {
+            self.window.complete(packet_id);
+        }
+    }
+
     /// Removes the messages that were not sent and for which `is_chosen` returns `true`. Returns them in order.
     pub fn take_queued(&mut self, is_chosen: impl FnMut(&QueuedMessage) -> bool) -> Vec<QueuedMessage> {
         self.take_queued_if(is_chosen)

@@ -89,15 +89,23 @@ fn mosquitto_is_asked_for_its_password() {
 
 #[test]
 fn paho_is_asked_for_its_password() {
-    let import = Command::new(python()).args(["-c", "import paho.mqtt.client"]).output();
-    if !may_go_on("paho-mqtt for python3", import.is_ok_and(|import| import.status.success())) {
+    if !has_paho() {
         return;
     }
     let directory = Directory::new("paho");
     let node = node(&directory);
-    let script = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/clients/access.py");
-    let port = node.mqtt_addr().port().to_string();
-    let output = Command::new(python()).args([script, &port]).output().expect("installed");
+    run_script("access.py", &[&node.mqtt_addr().port().to_string()]);
+}
+
+pub fn has_paho() -> bool {
+    let import = Command::new(python()).args(["-c", "import paho.mqtt.client"]).output();
+    may_go_on("paho-mqtt for python3", import.is_ok_and(|import| import.status.success()))
+}
+
+/// Runs a script of this folder, which has to succeed.
+pub fn run_script(name: &str, arguments: &[&str]) {
+    let script = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/clients").join(name);
+    let output = Command::new(python()).arg(script).args(arguments).output().expect("installed");
     let (stdout, stderr) = (String::from_utf8_lossy(&output.stdout), String::from_utf8_lossy(&output.stderr));
     assert!(output.status.success(), "{stdout}{stderr}");
 }

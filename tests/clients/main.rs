@@ -21,4 +21,5 @@ mod scenarios;
 mod slow;
 mod table;
 mod trace;
+mod workers;
 mod world;

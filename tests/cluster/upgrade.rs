@@ -9,6 +9,7 @@ use std::sync::mpsc::{Receiver, channel};
 use std::time::Duration;
 
 use rumormq::admin::view::MemberState;
+use rumormq::codec::Packet;
 use serde_json::Value;
 
 use crate::clients::{connect, message, time_of_puback};
@@ -16,7 +17,7 @@ use crate::leave::{http, rumormq};
 use crate::mixed_versions::released;
 use crate::processes::netns::{Namespace, Network};
 use crate::processes::{Launch, Process, awaits};
-use crate::support::client::{Client, Q1, lasting, options};
+use crate::support::client::{Client, Q1, ack, lasting, options, subscribe};
 use crate::takeover::open;
 
 /// The longest time for anything that waits for a line or a sink to be tried again.
@@ -163,4 +164,46 @@ fn an_upgrade_with_backlogs_a_sink_and_a_site_that_is_away_loses_nothing() {
     }
     drop(nodes);
     std::fs::remove_dir_all(&directory).expect("removed");
+}
+
+#[test]
+fn a_queue_works_in_both_directions_during_an_upgrade() {
+    let Some(command) = released() else { return };
+    let directory =
+        Path::new(env!("CARGO_TARGET_TMPDIR")).join(format!("upgrade-queue-{}", std::process::id()));
+    std::fs::create_dir_all(&directory).expect("a directory");
+    let settings = directory.join("rumormq.toml");
+    std::fs::write(&settings, "[[queue]]\nname = 'q'\nfilter = 't'\n").expect("written");
+    let launch = |name| {
+        let launch = Launch::new(name).command(&command).flag("--config", &settings.to_string_lossy());
+        launch.flag("--data-dir", &directory.join(name).to_string_lossy())
+    };
+    let mut first = launch("n1").start();
+    let mut second = launch("n2").join(first.cluster_addr()).start();
+    let worker = |node: &Process, id| {
+        let mut client = Client::connect(node.mqtt_addr(), lasting(id, 600));
+        client.sends(Packet::Subscribe(subscribe(1, &[("$queue/q", options(Q1))])));
+        client
+    };
+    let work = |mut client: Client, all: &[Name]| {
+        all_come(all, false, || {
+            loop {
+                if let Packet::Publish(job) = client.frame().expect("a job").packet() {
+                    client.sends(Packet::PubAck(ack(job.packet_id.expect("QoS 1").get())));
+                    break String::from_utf8_lossy(job.payload).into_owned();
+                }
+            }
+        });
+    };
+    let post = |node: &Process, publisher| publish(&mut connect(node, "p"), publisher, |number| number < 100);
+    // This worker has jobs in its session when its node is upgraded.
+    let _stuck = worker(&first, "stuck");
+    let all = [post(&first, "a"), post(&second, "b"), upgrade(&mut first, &second)].concat();
+    work(worker(&first, "on new"), &all);
+    work(worker(&second, "on old"), &post(&first, "c"));
+    let _stuck = worker(&second, "stuck on old");
+    let all = [post(&first, "d"), upgrade(&mut second, &first)].concat();
+    work(worker(&second, "last"), &all);
+    drop((first, second));
+    std::fs::remove_dir_all(directory).expect("removed");
 }

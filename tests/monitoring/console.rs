@@ -1,5 +1,6 @@
 //! Uses the console in a browser, and compares it with the answers of the API.
 
+mod queues;
 mod rules;
 mod topics;
 
@@ -189,10 +190,7 @@ fn a_fleet_shows_its_most_urgent_edges_and_finds_the_others() {
         return;
     }
     let node = Launch::new("n1").start();
-    apply(
-        &node,
-        "[[grant]]\nname = 'g'\nprefix = 'e/${edge}/'\nup = ['a']\n[[queue]]\nname = 'billing'\nfilter = 'e/#'",
-    );
+    apply(&node, "[[grant]]\nname = 'g'\nprefix = 'e/${edge}/'\nup = ['a']");
     for number in 0..120 {
         let edge =
             json!({"name": format!("shop{number:03}"), "grant": "g", "addresses": ["wss://hub.example.org"]});
@@ -200,7 +198,7 @@ fn a_fleet_shows_its_most_urgent_edges_and_finds_the_others() {
     }
     let mut browser = Browser::on("edges", &node);
     browser.click("Edges");
-    ["50 most urgent of 120", "billing"].into_iter().for_each(|text| browser.shows(text));
+    browser.shows("50 most urgent of 120");
     browser.is_accessible();
     browser.fill("search", "shop119");
     browser.click("shop119");

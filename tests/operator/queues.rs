@@ -1,12 +1,12 @@
 //! Queues that wait for their workers.
 
-use rumormq::codec::packet::{Connect, Packet};
+use rumormq::codec::packet::{Ack, Connect, Packet, PropertySet, Publish, ReasonCode};
 
 use crate::confirmed::asks;
 use crate::directory::Directory;
 use crate::edges::{next, reader};
 use crate::processes::{Launch, PATIENCE, Process, await_converged, awaits};
-use crate::support::client::{Client, Q0, Q1, connect, lasting, options, publish};
+use crate::support::client::{Client, Q0, Q1, Q2, ack, connect, lasting, options, publish};
 
 const QUEUE: &str = "[[queue]]\nname = 'q'\nfilter = 'jobs/#'\n";
 
@@ -137,4 +137,47 @@ fn the_last_node_does_not_leave_while_messages_wait_and_another_user_ends_none_s
     assert_eq!(node.post("/api/v1/leave"), 409);
     Client::start(node.mqtt_addr(), of("bob")).gets("CONNACK 0x00");
     awaits("it is announced", PATIENCE, || node.metric("messages_lost_total", &["other_user"]) == 1.0);
+}
+
+#[test]
+fn a_queue_is_read_by_its_name_and_filter_and_grants_qos_1() {
+    let (files, node) = (Directory::new("queues-emqx"), Launch::new("n1").start());
+    apply(&files, &node, &format!("{QUEUE}max_age = '7d'\nmax_bytes = '1GiB'\n"));
+    let mut worker = Client::connect(node.mqtt_addr(), connect("worker"));
+    worker.subscribes(&[("$queue/q/jobs/#", options(Q2))], "0x01");
+    post(&node, &["a"]);
+    assert_eq!(next(&mut worker), "jobs/1 a");
+    worker.unsubscribes("$queue/q", "0x00");
+}
+
+#[test]
+fn dead_letters_are_shown_backed_up_retried_and_discarded() {
+    let files = Directory::new("queues-dead");
+    let [old, new] = ["old", "new"].map(|name| Launch::new(name).start());
+    [&old, &new].into_iter().for_each(|node| apply(&files, node, &format!("{QUEUE}max_deliveries = 1\n")));
+    let properties = PropertySet { maximum_packet_size: 200.try_into().ok(), ..PropertySet::EMPTY }.into();
+    let mut worker = worker(&old, Connect { properties, ..connect("worker") }, "$queue/q");
+    post(&old, &["refused", "held", &"large".repeat(50)]);
+    takes_without_answer(&mut worker);
+    worker.sends(Packet::PubAck(Ack { reason: ReasonCode::UnspecifiedError, ..ack(1) }));
+    awaits("the finding", PATIENCE, || asks(&old, "status").0.contains("The queue q has 2 dead letters"));
+    asks(&old, &format!("export {}", files.path("backup")));
+    assert!(asks(&old, "queues --discard q").0.contains("2 dead letters are dropped"));
+    asks(&new, &format!("import backup {}", files.path("backup")));
+    let shown = asks(&new, "queues --show q").0;
+    assert!(shown.contains("reason code 0x80") && shown.contains("Maximum Packet Size"), "{shown}");
+    assert!(asks(&new, "queues --peek q").0.contains(r#""payload":"held""#));
+    assert!(asks(&new, "queues --retry q").0.contains("2 dead letters are tried again"));
+    assert_eq!((waiting(&new), new.metric("queue_dead_letters", &["q"])), (Some(3), 0.0));
+}
+
+#[test]
+fn a_publisher_cannot_set_the_attempts_of_its_job() {
+    let (files, node) = (Directory::new("queues-forged"), Launch::new("n1").start());
+    apply(&files, &node, QUEUE);
+    let user_properties = vec![("rumormq-attempts", r#"{"deliveries":19,"alone":19}"#)];
+    let properties = PropertySet { user_properties, ..PropertySet::EMPTY }.into();
+    Client::connect(node.mqtt_addr(), connect(""))
+        .publishes(Publish { properties, ..publish(1, Q1, "jobs/1", "a") });
+    assert!(asks(&node, "queues --peek q").0.contains(r#""deliveries":0"#));
 }

@@ -9,7 +9,7 @@ use std::time::Duration;
 use parking_lot::Mutex;
 use rumormq::codec::Packet;
 use rumormq::codec::packet::{
-    Disconnect, PacketId, Properties, ProtocolVersion, Publish, QoS, ReasonCode, Unsubscribe,
+    Ack, Disconnect, PacketId, Properties, ProtocolVersion, Publish, QoS, ReasonCode, Unsubscribe,
 };
 use tokio::time::{Instant, sleep, sleep_until};
 
@@ -35,6 +35,10 @@ const BULKY_MAX: usize = 250;
 /// The group of the sleeping devices, and that of the worker with a clean session.
 pub const WORKERS: &str = "$share/workers/jobs";
 pub const CREW: &str = "$share/crew/tasks";
+/// The group of the queue with flawed workers.
+pub const ORDERS: &str = "$share/$queued/orders";
+/// The most bad jobs of a history.
+const BAD_MAX: usize = 3;
 /// The device that gets what the sink writes, and what boxes send up.
 pub const ROW_READER: DeviceId = 1;
 
@@ -61,17 +65,44 @@ pub enum Habit {
     Boxed,
     /// It is the only worker of the queue, has a clean session, and is mostly away.
     QueueWorker,
+    /// It is a worker of [`ORDERS`]. A job counts as delivered only if it acknowledges it.
+    Flawed(Flaw),
 }
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Flaw {
+    /// It ends its connection on a bad job and on some good ones. Its session is persistent.
+    Crashing,
+    /// It takes some time for each job, and refuses a bad one.
+    Slow,
+    /// It hangs on a bad job and on some good ones.
+    Stuck,
+}
+
+/// A worker with each flaw.
+pub const FLAWED: [Habit; 3] =
+    [Habit::Flawed(Flaw::Crashing), Habit::Flawed(Flaw::Slow), Habit::Flawed(Flaw::Stuck)];
 
 impl Habit {
     /// Returns whether the device has no will, and publishes nothing at the cluster.
     pub fn is_guest(self) -> bool {
-        matches!(self, Habit::Forgotten | Habit::Worker | Habit::Twin | Habit::Boxed | Habit::QueueWorker)
+        matches!(
+            self,
+            Habit::Forgotten
+                | Habit::Worker
+                | Habit::Twin
+                | Habit::Boxed
+                | Habit::QueueWorker
+                | Habit::Flawed(_)
+        )
     }
 
     /// Returns whether the session outlives its connection.
     pub fn lasts(self) -> bool {
-        !matches!(self, Habit::Transient | Habit::Worker | Habit::QueueWorker)
+        !matches!(
+            self,
+            Habit::Transient | Habit::Worker | Habit::QueueWorker | Habit::Flawed(Flaw::Slow | Flaw::Stuck)
+        )
     }
 }
 
@@ -239,6 +270,7 @@ impl Device {
                 Habit::Twin => vec!["local/print"],
                 Habit::Boxed => vec!["down"],
                 Habit::QueueWorker => vec![QUEUE],
+                Habit::Flawed(_) => vec!["$queue/orders"],
                 _ => vec![&*inbox, "all"],
             };
             let reads_rows = self.id == ROW_READER && self.plant.lock().history.has(Feature::Sink);
@@ -267,7 +299,7 @@ impl Device {
     async fn work(&mut self, connection: &mut Connection) -> io::Result<End> {
         let keep_alive = Duration::from_secs(KEEP_ALIVE_SECS.into());
         let leaves = match self.habit {
-            Habit::Steady | Habit::Slow | Habit::Transient | Habit::Boxed => Millis::MAX,
+            Habit::Steady | Habit::Slow | Habit::Transient | Habit::Boxed | Habit::Flawed(_) => Millis::MAX,
             Habit::Forgotten => now() + 1_000,
             Habit::Moving | Habit::Worker => now() + self.between(5_000, 50_000),
             Habit::Sleeping | Habit::Twin | Habit::QueueWorker => now() + self.between(2_000, 15_000),
@@ -331,6 +363,11 @@ impl Device {
                 let boxed = self.plant.lock().history.devices_with(Habit::Boxed);
                 let kind = Kind::Down(*self.random.one_of(&boxed));
                 return self.publish(connection, kind, QoS::AtLeastOnce).await;
+            }
+            15..=17 if has(Feature::FlawedWorkers) => {
+                let is_bad = |it: &&Message| it.kind == Kind::Order { is_bad: true };
+                let bad = self.plant.lock().history.messages.iter().filter(is_bad).count();
+                Kind::Order { is_bad: bad < BAD_MAX && self.random.below(5) == 0 }
             }
             _ => Kind::Direct(self.random.below(devices)),
         };
@@ -398,6 +435,7 @@ impl Device {
             Kind::Reading => format!("reading/{}", self.id),
             Kind::Online(_) => format!("status/{}", self.id),
             Kind::Delayed(to, secs) => format!("$delayed/{secs}/inbox/{to}"),
+            Kind::Order { .. } => "orders".to_owned(),
             Kind::Row => "rows".to_owned(),
             Kind::Task => "tasks".to_owned(),
             Kind::Local => "local/print".to_owned(),
@@ -415,6 +453,13 @@ impl Device {
         let answer = match frame.packet() {
             Packet::Publish(publish) => {
                 let packet_id = publish.packet_id.expect("no message has QoS 0");
+                if let Habit::Flawed(flaw) = self.habit
+                    && self.stage() == Stage::Working
+                    && self.refuses(flaw, &publish).await?
+                {
+                    let reason = ReasonCode::UnspecifiedError;
+                    return connection.send(Packet::PubAck(Ack { reason, ..ack(packet_id) })).await;
+                }
                 if publish.qos == QoS::AtLeastOnce || self.unreleased.insert(packet_id) {
                     self.take(&publish);
                 }
@@ -459,6 +504,19 @@ impl Device {
         connection.send(answer).await
     }
 
+    /// Works on a job. Returns whether the device refuses it, or an error if the connection ends.
+    async fn refuses(&mut self, flaw: Flaw, publish: &Publish<'_>) -> io::Result<bool> {
+        let id: MessageId = String::from_utf8_lossy(publish.payload).parse().expect("a message");
+        let is_bad = self.plant.lock().history.messages[id].kind == Kind::Order { is_bad: true };
+        if flaw == Flaw::Slow {
+            sleep(Duration::from_millis(SLOW)).await;
+        } else if is_bad || self.random.below(8) == 0 {
+            sleep(Duration::from_secs(if flaw == Flaw::Stuck { 5 } else { 0 })).await;
+            return Err(io::ErrorKind::ConnectionAborted.into());
+        }
+        Ok(is_bad)
+    }
+
     /// Notes a message that the device's application gets.
     fn take(&self, publish: &Publish<'_>) {
         let payload = std::str::from_utf8(publish.payload).expect("all payloads are text");
@@ -492,7 +550,11 @@ impl Device {
     }
 
     fn version(&self) -> ProtocolVersion {
-        if self.id % 3 == 2 { ProtocolVersion::V311 } else { ProtocolVersion::V500 }
+        if self.id % 3 == 2 && self.habit != Habit::Flawed(Flaw::Slow) {
+            ProtocolVersion::V311
+        } else {
+            ProtocolVersion::V500
+        }
     }
 
     fn stage(&self) -> Stage {

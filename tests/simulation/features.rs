@@ -30,11 +30,13 @@ pub enum Feature {
     Edges,
     /// Five or six nodes are connected as a [random graph](crate::wiring) that changes.
     Mesh,
+    /// A queue has a worker with each [flaw](crate::device::Flaw), and a few jobs on which all of them fail.
+    FlawedWorkers,
 }
 
 impl Feature {
     /// Each feature, with the share of the seeds that have it.
-    const SHARES: [(Feature, f64); 12] = [
+    const SHARES: [(Feature, f64); 13] = [
         (Feature::RareFaults, 0.7),
         (Feature::Sink, 0.25),
         (Feature::Delayed, 0.35),
@@ -47,6 +49,7 @@ impl Feature {
         (Feature::LoneNodes, 0.35),
         (Feature::Edges, 0.3),
         (Feature::Mesh, 0.5),
+        (Feature::FlawedWorkers, 0.3),
     ];
 
     /// Returns the features of a seed.
@@ -88,6 +91,11 @@ impl Feature {
                 config.extras.max_delayed_messages = 6;
             }
             Feature::Edges => crate::boxes::configure_hub(config),
+            Feature::FlawedWorkers => {
+                config.queue.push(
+                    toml::from_str("name = 'orders'\nfilter = 'orders'\nack_wait = '3s'").expect("a queue"),
+                );
+            }
             Feature::QueueLimit => session.max_queued_messages = 30,
             Feature::Twins => config.local_topics = vec![TopicFilter::parse("local/#").expect("a filter")],
             _ => {}

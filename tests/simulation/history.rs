@@ -38,6 +38,8 @@ pub struct History {
     pub wirings: Vec<(Millis, bool)>,
     /// The retained messages of each node at the end, by topic.
     pub retained: BTreeMap<HostId, BTreeMap<String, String>>,
+    /// The dead letters at the end.
+    pub dead_letters: Vec<MessageId>,
     /// The `session_copies` of each node at the end.
     pub copies: BTreeMap<HostId, u64>,
     /// The nodes that still count two starts of a member at the end.
@@ -112,6 +114,8 @@ pub enum Kind {
     Up,
     /// For one device behind a box.
     Down(DeviceId),
+    /// For the queue with flawed workers. They all fail on a bad one, until the scenario settles.
+    Order { is_bad: bool },
 }
 
 /// A fault as it has happened.
@@ -178,9 +182,8 @@ impl History {
     /// Returns whether a device has a subscription of its own for this kind of message, from its first connection on.
     pub fn is_for(&self, kind: Kind, device: DeviceId) -> bool {
         match (self.devices[device], kind) {
-            (Habit::Worker | Habit::QueueWorker | Habit::Twin, _) | (_, Kind::Online(_) | Kind::Local) => {
-                false
-            }
+            (Habit::Worker | Habit::QueueWorker | Habit::Flawed(_) | Habit::Twin, _)
+            | (_, Kind::Online(_) | Kind::Local) => false,
             (Habit::Boxed, kind) => kind == Kind::Down(device),
             (Habit::Forgotten, _) | (_, Kind::Broadcast) => true,
             (_, Kind::Direct(to) | Kind::Delayed(to, _)) => to == device,

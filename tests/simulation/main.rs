@@ -15,7 +15,8 @@
 //! | [`check`] | judges a history |
 //! | [`custody`] | has schedules that must have no finding |
 //! | [`search`] | tries random schedules |
-//! | [`script`] | lets a test say each step, as those in [`backlogs`], [`bridges`], [`edges`], [`endings`], [`kills`], [`laws`], [`mesh`], [`rules`], [`sinks`], [`sites`], [`timers`] and [`traps`] do |
+//! | [`script`] | lets a test say each step, as those in [`backlogs`], [`bridges`], [`edges`], [`endings`], [`kills`], [`laws`], [`mesh`], [`queues`], [`rules`], [`sinks`], [`sites`], [`timers`] and [`traps`] do |
+//! | [`worker`] | takes jobs in such tests |
 //! | [`isolation`] | runs each history in a process of its own, so that a seed repeats it |
 //!
 //! CONTRIBUTING.md says how to search for findings and how to look at one.
@@ -44,6 +45,7 @@ mod operator;
 #[allow(dead_code, reason = "other tests use the rest")]
 #[path = "../support/packets.rs"]
 mod packets;
+mod queues;
 #[allow(dead_code, reason = "other tests use the rest")]
 #[path = "../support/random.rs"]
 mod random;
@@ -57,4 +59,5 @@ mod sites;
 mod timers;
 mod traps;
 mod wiring;
+mod worker;
 mod world;

@@ -67,9 +67,14 @@ impl Connection {
             password: None,
             properties: PropertySet { session_expiry_interval_secs: expiry, ..PropertySet::EMPTY }.into(),
         };
+        Connection::open_with(node, connect).await
+    }
+
+    /// Like [`Connection::open`], with any CONNECT.
+    pub async fn open_with(node: HostId, connect: Connect<'_>) -> io::Result<(Connection, bool)> {
         let opening = async {
             let stream = socket::connect(address_of(node, MQTT_PORT)).await?;
-            let mut connection = Connection { stream, input: Input::new(version) };
+            let mut connection = Connection { stream, input: Input::new(connect.version) };
             connection.send(Packet::Connect(Box::new(connect))).await?;
             let frame = connection.receive().await?;
             match frame.packet() {

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use parking_lot::Mutex;
-use rumormq::admin::{ForgetRefused, LeaveRequest, NodeView};
+use rumormq::admin::{ForgetRefused, Inspection, Later, LeaveRequest, NodeView};
 use rumormq::config::{Config, EdgeToken};
 use rumormq::node::Node;
 use rumormq_gossip::NodeName;
@@ -128,6 +128,19 @@ impl Nodes {
     pub fn ask<T>(&mut self, node: HostId, ask: impl FnOnce(&dyn NodeView) -> T) -> Option<T> {
         let view = self.members.get(&node)?.view.lock().clone()?;
         self.world.within(node, || ask(&*view))
+    }
+
+    /// Returns the answer to a question that a node asks all nodes.
+    pub fn inspect<T: Send + 'static>(
+        &mut self,
+        node: HostId,
+        ask: impl FnOnce(Arc<dyn Inspection>) -> Later<T>,
+    ) -> T {
+        let asking = self.ask(node, |view| tokio::spawn(ask(view.inspection().expect("a whole node"))));
+        let asking = asking.expect("the node answers");
+        assert!(self.run_until(30_000, |_| asking.is_finished()), "no answer");
+        let runtime = tokio::runtime::Builder::new_current_thread().build().expect("a runtime");
+        runtime.block_on(asking).expect("no panic")
     }
 
     /// Returns a metric of a node, without the prefix `rumormq_`. It is the sum over all labels.

@@ -5,12 +5,12 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use parking_lot::Mutex;
-use rumormq::admin::view::MemberState;
+use rumormq::admin::view::{MemberState, QueueAction};
 use rumormq::codec::Packet;
 use rumormq::codec::packet::{PacketId, ProtocolVersion, QoS};
 use tokio::time::timeout;
 
-use crate::device::{Device, Habit, Plant, Stage};
+use crate::device::{Device, FLAWED, Habit, Plant, Stage};
 use crate::features::Feature;
 use crate::history::{BULK_BYTES, History, Kind, Message};
 use crate::journal::Journal;
@@ -128,6 +128,7 @@ impl Scenario {
             Feature::CleanWorker => &[Habit::Worker],
             Feature::Twins => &[Habit::Twin; 2],
             Feature::Edges => &[Habit::Boxed, Habit::Boxed, Habit::QueueWorker],
+            Feature::FlawedWorkers => &FLAWED,
             _ => &[],
         });
         HABITS.iter().chain(guests).copied().collect()
@@ -190,6 +191,13 @@ impl Scenario {
             history.unsettled.extend(is_unsettled.then_some(node));
             history.copies.extend((!is_alone).then_some((node, copies as u64)));
             history.shown_losses.insert(node, (nodes.world.now(), shown as u64));
+        }
+        if self.features.contains(&Feature::FlawedWorkers) {
+            let shown = nodes
+                .inspect(nodes.members()[0], |it| it.act_on_queue("orders".to_owned(), QueueAction::Show));
+            let letters = shown.expect("a queue").jobs.into_iter();
+            plant.lock().history.dead_letters =
+                letters.map(|it| it.message.payload.parse().expect("a message")).collect();
         }
         let history = History { journal: Journal::end(), ..plant.lock().history.clone() };
         (history, nodes.world.network().traffic())

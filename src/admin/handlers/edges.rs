@@ -1,4 +1,4 @@
-//! Requests about edges and queues.
+//! Requests about edges.
 
 use axum::Json;
 use axum::body::Body;
@@ -11,9 +11,7 @@ use crate::admin::body::{json, whole};
 use crate::admin::inspection;
 use crate::admin::refusal::ApiError;
 use crate::admin::shared::ApiView;
-use crate::admin::view::{
-    AddedEdgeView, Confirmed, EdgeRequest, EdgesView, PurgedQueueView, QueuesView, RevokedEdgeView,
-};
+use crate::admin::view::{AddedEdgeView, Confirmed, EdgeRequest, EdgesView, RevokedEdgeView};
 use crate::broker::EdgeRefused;
 
 pub(in crate::admin) async fn list(State(shared): ApiView) -> Result<Json<EdgesView>, ApiError> {
@@ -41,17 +39,4 @@ pub(in crate::admin) async fn revoke(
         true => Ok(confirmed(&shared.view, RevokedEdgeView { name }).await),
         false => Err(ApiError::not_found(format!("there is no edge {name:?}"))),
     }
-}
-
-pub(in crate::admin) async fn queues(State(shared): ApiView) -> Result<Json<QueuesView>, ApiError> {
-    Ok(Json(inspection::of(&shared.view)?.queues().await))
-}
-
-pub(in crate::admin) async fn purge(
-    State(shared): ApiView,
-    name: Result<Path<String>, PathRejection>,
-) -> Result<Json<PurgedQueueView>, ApiError> {
-    let Path(name) = name?;
-    let purged = inspection::of(&shared.view)?.purge_queue(name.clone()).await;
-    purged.map(Json).ok_or_else(|| ApiError::not_found(format!("there is no queue {name:?}")))
 }

@@ -9,6 +9,7 @@ pub(super) mod confirmation;
 pub(super) mod diagnosis;
 pub(super) mod edges;
 pub(super) mod leaving;
+pub(super) mod queues;
 pub(super) mod routes;
 pub(super) mod sinks;
 pub(super) mod stream;

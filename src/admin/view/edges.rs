@@ -1,4 +1,4 @@
-//! Edges and queues.
+//! Edges.
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -82,41 +82,4 @@ pub struct AddedEdgeView {
 pub struct RevokedEdgeView {
     /// The name of the edge.
     pub name: String,
-}
-
-/// `GET /api/v1/queues`.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-pub struct QueuesView {
-    /// Sorted by name.
-    pub queues: Vec<QueueView>,
-    /// The nodes that have not answered.
-    pub missing: Vec<Missing>,
-}
-
-/// A queue, with the numbers of all nodes.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-pub struct QueueView {
-    /// Its name.
-    pub name: String,
-    /// Its filter.
-    pub filter: String,
-    /// Whether a node declares it. Otherwise it collects no more, and can still be read.
-    pub declared: bool,
-    /// The workers that are connected.
-    pub workers: u64,
-    /// The messages that no worker has got yet.
-    pub waiting: u64,
-    /// Their bytes.
-    pub waiting_bytes: u64,
-    /// How long the oldest of them has waited, in milliseconds.
-    pub oldest_ms: u64,
-}
-
-/// `DELETE /api/v1/queues/{id}`.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-pub struct PurgedQueueView {
-    /// The number of messages that were dropped.
-    pub count: u64,
-    /// The nodes that have not answered, and keep their part.
-    pub missing: Vec<Missing>,
 }

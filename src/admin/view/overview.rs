@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use super::{LinkView, MemberState, Missing, NodeStats, PathView, SinkView, SiteView};
+use super::{LinkView, MemberState, Missing, NodeStats, PathView, QueueStateView, SinkView, SiteView};
 
 /// `GET /api/v1/overview`.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
@@ -72,6 +72,9 @@ pub struct NodeReport {
     /// The live members to which it has had no path for five seconds.
     #[serde(default)]
     pub without_path: Vec<String>,
+    /// Its queues that are stuck or have dead letters.
+    #[serde(default)]
+    pub queues: Vec<QueueStateView>,
     /// The changes of routes that it has made since its start.
     pub changes: u64,
     /// The node that has its copy.

@@ -37,7 +37,9 @@ impl SessionsBackup {
     ) -> Result<Option<(SubscriptionFilter, u64)>, IncompleteBacklog> {
         let (clocks, mut parts, mut bytes) = (Clocks::read(), Vec::new(), self.bytes());
         let next = cluster.shared.with_backlogs(|waiting| {
-            for (share, backlog) in waiting.backlogs().filter(|it| from.is_none_or(|from| **it.0 >= from.0)) {
+            for (share, backlog) in
+                waiting.all_backlogs().filter(|it| from.is_none_or(|from| **it.0 >= from.0))
+            {
                 let first = from.filter(|from| from.0 == **share).map_or(0, |from| from.1);
                 let has_room = |run: &&Run| {
                     bytes += run.bytes();
@@ -45,8 +47,11 @@ impl SessionsBackup {
                 };
                 let runs: Vec<Run> = backlog.unloaded_from(first).take_while(has_room).cloned().collect();
                 let end = backlog.unloaded_from(first).nth(runs.len()).map(Run::first);
-                let loose =
-                    backlog.loose().iter().filter(|it| (first..end.unwrap_or(u64::MAX)).contains(&it.place));
+                let loose = backlog
+                    .loose()
+                    .iter()
+                    .chain(waiting.all_lent(share))
+                    .filter(|it| (first..end.unwrap_or(u64::MAX)).contains(&it.place));
                 parts.push((share.clone(), first, loose.cloned().collect::<Vec<_>>(), runs));
                 if let Some(end) = end {
                     return Some((SubscriptionFilter::clone(share), end));

@@ -33,6 +33,8 @@ pub enum Close {
     SubscriptionLost,
     /// The client had a subscription that the access rules do not allow any more.
     Forbidden,
+    /// The client has not acknowledged a job within the `ack_wait` of its queue.
+    AckWait,
     /// The client's token has expired.
     TokenExpired,
     /// The client's certificate is revoked.

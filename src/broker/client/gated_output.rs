@@ -19,6 +19,8 @@ use crate::session::outbox::Outbox;
 pub struct DurabilityGate {
     clients: Mutex<Vec<Arc<Client>>>,
     turns: Mutex<OpenTurns<Arc<UnsavedTurn>>>,
+    /// The turns that have jobs of queues, too.
+    job_turns: Mutex<OpenTurns<Arc<UnsavedTurn>>>,
     /// Whether there is a disk, and it works.
     disk_works: AtomicBool,
     /// Whether all output of stored sessions waits until the disk has synced.
@@ -114,15 +116,17 @@ impl DurabilityGate {
     }
 
     /// Adds a turn whose deliveries are not all acknowledged.
-    pub(super) fn add_turn(&self, turn: Arc<UnsavedTurn>, deliveries: u32, since: Instant) {
-        if self.turns.lock().handle_turn(turn, deliveries, since) {
+    pub(super) fn add_turn(&self, turn: Arc<UnsavedTurn>, deliveries: u32, has_jobs: bool, since: Instant) {
+        let turns = if has_jobs { &self.job_turns } else { &self.turns };
+        if turns.lock().handle_turn(turn, deliveries, since) {
             self.wake.notify_one();
         }
     }
 
     /// Asks for a batch if a turn has waited too long for its subscribers. Otherwise returns when to call again.
     pub fn poll_turns(&self, now: Instant) -> Option<Instant> {
-        let due = self.turns.lock().poll_due(|turn| turn.is_over())?;
+        let lists = [&self.turns, &self.job_turns].into_iter();
+        let due = lists.filter_map(|turns| turns.lock().poll_due(|turn| turn.is_over())).min()?;
         if due <= now {
             self.want_messages();
             self.wants_batch.swap(true, Ordering::AcqRel);
@@ -133,6 +137,11 @@ impl DurabilityGate {
     /// Takes the turns that wait, for a batch with the new messages of sessions.
     pub fn take_turns(&self) -> impl Iterator<Item = Arc<UnsavedTurn>> + use<> {
         self.turns.lock().take().filter(|turn| !turn.is_over())
+    }
+
+    /// Takes the turns with jobs. A batch collects the jobs before the sessions, so it takes these turns before both.
+    pub fn take_job_turns(&self) -> Vec<Arc<UnsavedTurn>> {
+        self.job_turns.lock().take().filter(|turn| !turn.is_over()).collect()
     }
 
     /// Notes that the next batch has to have the new messages of all sessions.

@@ -88,6 +88,8 @@ pub struct ClientState {
     last_source: OutputSource,
     /// Whether retained messages are still to be sent. The connection sends more when the client can take more.
     pub owes_retained: bool,
+    /// Whether a queue has found no room in the session. The connection tells it when there is some.
+    pub is_awaited_by_queue: bool,
     /// SUBSCRIBE packets whose SUBACK waits for other nodes.
     pub pending_subscribes: usize,
     /// Whether reading from the connection is paused.
@@ -203,6 +205,7 @@ impl ClientState {
             postponed: false,
             last_source: OutputSource::NONE,
             owes_retained: false,
+            is_awaited_by_queue: false,
             pending_subscribes: 0,
             throttled: false,
             written: 0,

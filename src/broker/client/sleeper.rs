@@ -202,6 +202,7 @@ impl ClientState {
             epoch: 1..,
             woken: _,
             // These only concern a connection.
+            is_awaited_by_queue: _,
             owes_retained: _,
             blocked: _,
             within_frame: _,

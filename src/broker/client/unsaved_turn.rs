@@ -54,6 +54,8 @@ pub struct RunningTurn {
     pub deliveries: u32,
     /// Whether there was a delivery for which no acknowledgement will come soon.
     pub needs_batch: bool,
+    /// Whether a queue has got a job.
+    pub has_jobs: bool,
     has_waiter: bool,
     since: Instant,
     gate: Arc<DurabilityGate>,
@@ -110,7 +112,15 @@ impl RunningTurn {
     pub fn new(kind: WaiterKind, gate: Arc<DurabilityGate>, since: Instant) -> RunningTurn {
         let shared =
             Arc::new(UnsavedTurn { kind, open: 1.into(), is_over: false.into(), waiter: None.into() });
-        RunningTurn { shared, deliveries: 0, needs_batch: false, has_waiter: false, since, gate }
+        RunningTurn {
+            shared,
+            deliveries: 0,
+            needs_batch: false,
+            has_jobs: false,
+            has_waiter: false,
+            since,
+            gate,
+        }
     }
 
     /// Returns whether the waiter is known.
@@ -131,7 +141,7 @@ impl Drop for RunningTurn {
         if !self.needs_batch && self.shared.close_one() {
             return self.shared.confirm(clock::now());
         }
-        self.gate.add_turn(self.shared.clone(), self.deliveries, self.since);
+        self.gate.add_turn(self.shared.clone(), self.deliveries, self.has_jobs, self.since);
         if self.needs_batch {
             self.gate.want_messages();
             self.gate.wake_writer();

@@ -6,8 +6,8 @@ use std::time::{Duration, Instant};
 
 use super::metrics::Metrics;
 use crate::broker::client::{
-    Client, ClientState, DurabilityGate, OutputSource, RunningTurn, StoredCopy, WaiterKind, Written,
-    delivery_time,
+    Client, ClientState, DurabilityGate, OutputSource, RunningTurn, StoredCopy, UnsavedTurn, WaiterKind,
+    Written, delivery_time,
 };
 use crate::cluster::stream::grace_period::GraceGuard;
 use crate::codec::packet::QoS;
@@ -178,6 +178,19 @@ impl Batch {
         if let Some(turn) = self.wait_at(gate) {
             turn.needs_batch = true;
         }
+    }
+
+    /// Notes that a queue has got a job. Returns the turn of its publisher if that waits, and if `may_be_done_soon`: then the job
+    /// need not be stored if it is done in time.
+    pub fn note_job(
+        &mut self,
+        gate: &Arc<DurabilityGate>,
+        may_be_done_soon: bool,
+    ) -> Option<&Arc<UnsavedTurn>> {
+        let turn = self.wait_at(gate)?;
+        (turn.has_jobs, turn.deliveries) = (true, turn.deliveries + 1);
+        turn.needs_batch |= !may_be_done_soon || gate.waits_for_disk();
+        (!turn.needs_batch).then_some(&turn.shared)
     }
 
     /// Returns the turn of the publisher or origin that waits for a delivery. Without one, output waits at the gate.

@@ -35,6 +35,8 @@ pub enum DisconnectReason {
     Banned,
     /// Another client has its exclusive subscription.
     ExclusiveLost,
+    /// The client has not acknowledged a job within the `ack_wait` of its queue.
+    AckWait,
     /// The client sent bytes that are not a valid packet.
     MalformedPacket,
     /// The client sent a packet that is not allowed at this point.
@@ -55,7 +57,7 @@ use DisconnectReason::*;
 
 impl DisconnectReason {
     /// Every reason.
-    pub const ALL: [DisconnectReason; 19] = [
+    pub const ALL: [DisconnectReason; 20] = [
         ByClient,
         ConnectionClosed,
         NotConnected,
@@ -68,6 +70,7 @@ impl DisconnectReason {
         CertificateRevoked,
         Banned,
         ExclusiveLost,
+        AckWait,
         MalformedPacket,
         ProtocolError,
         PacketTooLarge,
@@ -92,6 +95,7 @@ impl DisconnectReason {
             CertificateRevoked => "certificate_revoked",
             Banned => "banned",
             ExclusiveLost => "exclusive_lost",
+            AckWait => "ack_wait",
             MalformedPacket => "malformed_packet",
             ProtocolError => "protocol_error",
             PacketTooLarge => "packet_too_large",
@@ -108,6 +112,7 @@ impl DisconnectReason {
             Close::TakenOver { .. } => TakenOver,
             Close::Kicked { .. } => Kicked,
             Close::SubscriptionLost => ExclusiveLost,
+            Close::AckWait => AckWait,
             Close::Forbidden => NotAuthorized,
             Close::TokenExpired => TokenExpired,
             Close::CertificateRevoked => CertificateRevoked,
@@ -177,6 +182,10 @@ impl DisconnectReason {
                 "if that is a mistake, give it a new one; see tls_client_crl_file",
             ),
             Banned => ("it was banned", "`rumormq bans` says why, and `rumormq unban` lets it in"),
+            AckWait => (
+                "it has not acknowledged a job in time",
+                "check the worker, or raise the ack_wait of its queue",
+            ),
             ExclusiveLost => (
                 "another client has the subscription that it had exclusively",
                 "let only one client subscribe to $exclusive/TOPIC at a time",

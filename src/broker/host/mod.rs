@@ -17,7 +17,8 @@ use crate::cluster::host::{
     Arriving, ClientAwareness, Departing, ForwardHost, HybridTime, Inbound, MalformedSession, Merged,
     Purpose, RetainedSource, RouteHost, SessionHost, SharedDataHost, WhenStored,
 };
-use crate::message::TokenOrigin;
+use crate::cluster::wire::Rebalance;
+use crate::message::{LeaseId, ShareOutcome, TokenOrigin};
 use crate::router::{MemberCount, PeerIndex, PeerMembers};
 use crate::topic::{SubscriptionFilter, Topic, TopicFilter};
 
@@ -118,6 +119,20 @@ impl ForwardHost for ClusterHost {
             broker.shares.share(kept, except, &mut batch);
         }
         batch.finish(&broker.context.metrics);
+    }
+
+    fn handle_lease_reports(&self, from: &ReplicaId, reports: Vec<(LeaseId, ShareOutcome)>) {
+        if let Some(broker) = self.0.upgrade() {
+            broker.queues.handle_reports(from, reports);
+        }
+    }
+
+    fn handle_rebalance(&self, from: &ReplicaId, rebalance: Rebalance, now: Instant) {
+        let Some(broker) = self.0.upgrade() else { return };
+        match rebalance.share.queue() {
+            Some(_) => broker.queues.handle_rebalance(from, rebalance),
+            None => broker.shares.handle_rebalance(from, rebalance, now),
+        }
     }
 
     fn received_publishes(&self) -> u64 {

@@ -34,7 +34,8 @@ impl Storage {
     pub fn take_unsaved(&self, full_sync: &mut FullSync, changes: &mut Changes) -> Saving {
         let number = self.unsaved.batch.fetch_add(1, Ordering::Relaxed) + 1;
         let awaited = std::mem::take(&mut *self.unsaved.awaited.lock());
-        if !awaited.is_empty() || full_sync.sessions() > 0 {
+        let job_turns = self.gate.take_job_turns();
+        if !awaited.is_empty() || !job_turns.is_empty() || full_sync.sessions() > 0 {
             self.gate.want_messages();
         }
         let clients = self.cover_gated(number);
@@ -85,7 +86,8 @@ impl Storage {
         self.take_clock_steps(changes);
         self.context.blocks.take_unsaved(changes);
         let count = self.unsaved.collected.swap(0, Ordering::Relaxed);
-        let (of_origins, turns) = turns.into_iter().partition(|turn| turn.kind == WaiterKind::Origin);
+        let (of_origins, turns) =
+            turns.into_iter().chain(job_turns).partition(|turn| turn.kind == WaiterKind::Origin);
         Saving {
             number,
             origins: Waiting { turns: of_origins, ..Waiting::default() },

@@ -337,7 +337,8 @@ impl Storage {
     pub(super) fn refuses_unsavable(&self, retain: bool, matches: &Match<Subscriber>) -> bool {
         let is_stored = |subscriber: &Subscriber| subscriber.lock().is_stored();
         let members = |group: &Arc<ShareGroup<Subscriber>>| {
-            group.connected.iter().chain(&group.offline).any(|member| is_stored(&member.subscriber))
+            group.is_queue()
+                || group.connected.iter().chain(&group.offline).any(|member| is_stored(&member.subscriber))
                 || self.context.cluster().is_some_and(|cluster| cluster.shared.has_backlog(&group.share))
         };
         self.lacks_disk()

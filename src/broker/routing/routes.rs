@@ -29,7 +29,9 @@ impl Routing {
         let invalid = |_| ReasonCode::TopicFilterInvalid;
         let (text, exclusive) = self.exclusive.split(text);
         let mut requested = match text.strip_prefix(QUEUE) {
-            Some(name) if self.queue_filter(client, name).is_some() => SubscriptionFilter::of_queue(name),
+            Some(rest) if let Some(name) = self.queue_name(client, rest) => {
+                SubscriptionFilter::of_queue(name)
+            }
             // This is how EMQX 5 reads it.
             Some(filter) => SubscriptionFilter::parse(&format!("$share/{QUEUE}{filter}")),
             None => SubscriptionFilter::parse(text),
@@ -59,11 +61,20 @@ impl Routing {
         let (text, _) = self.exclusive.split(text);
         let shared = text.strip_prefix("$share/").and_then(|shared| shared.split_once('/'));
         let (group, filter) = match text.strip_prefix(QUEUE) {
-            Some(name) => (ShareName::OF_QUEUES, name),
+            Some(rest) => (ShareName::OF_QUEUES, self.queue_name(client, rest).unwrap_or(rest)),
             None => shared.unwrap_or(("", text)),
         };
         let of_queue = (group == ShareName::OF_QUEUES).then(|| self.queue_filter(client, filter)).flatten();
         of_queue.map_or(filter.into(), |filter| filter.to_string().into())
+    }
+
+    /// Returns the name of the queue that the text after `$queue/` stands for: `NAME`, or `NAME/FILTER` as in EMQX 6.
+    fn queue_name<'a>(&self, client: &Client, text: &'a str) -> Option<&'a str> {
+        let (name, written) =
+            text.split_once('/').map_or((text, None), |(name, filter)| (name, Some(filter)));
+        let whole = self.queue_filter(client, name)?;
+        let seen = whole.as_str().strip_prefix(client.lock().record.identity.mountpoint());
+        (written.is_none() || written == seen).then_some(name)
     }
 
     /// Returns the filter of the queue with this name, if there is one within the client's mountpoint.

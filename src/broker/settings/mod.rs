@@ -10,4 +10,5 @@ pub use auto_subscribe::AutoSubscription;
 pub use capabilities::{Capabilities, ResponseTopic, ServerReference};
 pub use extras::Extras;
 pub use limits::{Limits, RateLimits};
+pub(crate) use queue::QueueLimits;
 pub use queue::{QueueConfig, QueueTerms};

@@ -3,6 +3,7 @@
 use serde::{Deserialize, Serialize};
 
 use crate::topic::{TopicFilter, check_name};
+use crate::unit::{ByteSize, TimeSpan};
 
 /// A table `[[queue]]`: a shared subscription that collects messages while it has no member. A program makes one by
 /// deserializing such a table.
@@ -17,9 +18,21 @@ pub struct QueueConfig {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct QueueTerms {
     pub(crate) filter: TopicFilter,
-    pub(crate) max_age_secs: u64,
+    #[serde(flatten)]
+    pub(crate) limits: QueueLimits,
+}
+
+/// The limits of a queue. See `docs/queues.md`.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+pub(crate) struct QueueLimits {
+    pub max_age_secs: u64,
     /// `None` for half of a node's budget.
-    pub(crate) max_bytes: Option<usize>,
+    pub max_bytes: Option<usize>,
+    /// `None` for as many jobs as a worker is seen to need.
+    pub prefetch: Option<u16>,
+    pub max_deliveries: u32,
+    pub ack_wait_ms: Option<u64>,
 }
 
 #[derive(Deserialize)]
@@ -27,30 +40,99 @@ pub struct QueueTerms {
 struct Fields {
     name: String,
     filter: String,
+    max_age: Option<TimeSpan>,
     max_age_secs: Option<u64>,
-    max_bytes: Option<usize>,
+    max_bytes: Option<ByteSize>,
+    prefetch: Option<u64>,
+    max_deliveries: Option<u64>,
+    ack_wait: Option<TimeSpan>,
 }
 
 impl QueueConfig {
     /// The most queues. Each publish to a new topic is compared with all of them.
     pub(crate) const MAX: usize = 1000;
-    pub(crate) const DEFAULT_AGE_SECS: u64 = 7 * 24 * 3600;
+}
+
+impl Default for QueueLimits {
+    fn default() -> QueueLimits {
+        QueueLimits {
+            max_age_secs: 7 * 24 * 3600,
+            max_bytes: None,
+            prefetch: None,
+            max_deliveries: 20,
+            ack_wait_ms: None,
+        }
+    }
 }
 
 impl TryFrom<Fields> for QueueConfig {
     type Error = String;
 
-    fn try_from(Fields { name, filter, max_age_secs, max_bytes }: Fields) -> Result<QueueConfig, String> {
+    fn try_from(fields: Fields) -> Result<QueueConfig, String> {
+        let (limits, Fields { name, filter, .. }) = (fields.limits(), fields);
         check_name(&name)?;
         if filter.starts_with('$') {
             return Err(format!("queue {name}: filter {filter:?} begins with $: write a plain filter"));
         }
         let filter = TopicFilter::parse(&filter)
             .map_err(|error| format!("queue {name}: filter {filter:?}: {error}"))?;
-        if max_age_secs == Some(0) || max_bytes == Some(0) {
-            return Err(format!("queue {name}: max_age_secs and max_bytes are at least 1"));
+        let limits = limits.map_err(|reason| format!("queue {name}: {reason}"))?;
+        Ok(QueueConfig { name, terms: QueueTerms { filter, limits } })
+    }
+}
+
+impl Fields {
+    fn limits(&self) -> Result<QueueLimits, String> {
+        let count = |key: &str, count: Option<u64>| {
+            let checked = |count| u16::try_from(count).ok().filter(|count| *count > 0);
+            count.map(|count| checked(count).ok_or(format!("{key} is from 1 to {}", u16::MAX))).transpose()
+        };
+        let (default, max_age) =
+            (QueueLimits::default(), TimeSpan::or_secs("max_age", self.max_age, self.max_age_secs)?);
+        let limits = QueueLimits {
+            max_age_secs: max_age.map_or(default.max_age_secs, |age| age.as_secs()),
+            max_bytes: self.max_bytes.map(|size| size.0),
+            prefetch: count("prefetch", self.prefetch)?,
+            max_deliveries: count("max_deliveries", self.max_deliveries)?
+                .map_or(default.max_deliveries, u32::from),
+            ack_wait_ms: self.ack_wait.map(|wait| wait.0.as_millis() as u64),
+        };
+        match limits {
+            QueueLimits { max_age_secs: 0, .. } => Err("max_age is at least 1s".to_owned()),
+            QueueLimits { max_bytes: Some(0), .. } => Err("max_bytes is at least 1".to_owned()),
+            QueueLimits { ack_wait_ms: Some(..100), .. } => {
+                Err("ack_wait is at least 100ms; leave it out to wait without a limit".to_owned())
+            }
+            _ => Ok(limits),
         }
-        let max_age_secs = max_age_secs.unwrap_or(QueueConfig::DEFAULT_AGE_SECS);
-        Ok(QueueConfig { name, terms: QueueTerms { filter, max_age_secs, max_bytes } })
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn terms(keys: &str) -> Result<QueueTerms, String> {
+        let queue = toml::from_str::<QueueConfig>(&format!("name = 'q'\nfilter = 'a'\n{keys}"));
+        queue.map(|queue| queue.terms).map_err(|error| error.to_string())
+    }
+
+    #[test]
+    fn limits_take_units_and_the_forms_of_0_1_1() {
+        let with_units = terms("max_age = '2h'\nmax_bytes = '1KiB'").unwrap();
+        assert_eq!(terms("max_age_secs = 7200\nmax_bytes = 1024").unwrap(), with_units);
+        let remembered = r#"{"filter":"a","max_age_secs":7200,"max_bytes":1024}"#;
+        assert_eq!(serde_json::from_str::<QueueTerms>(remembered).unwrap(), with_units);
+        assert!(serde_json::to_string(&with_units).unwrap().starts_with(remembered.trim_end_matches('}')));
+    }
+
+    #[test]
+    fn a_limit_that_would_stop_the_queue_is_refused() {
+        for keys in
+            ["prefetch = 0", "prefetch = 65536", "max_deliveries = 0", "ack_wait = '0s'", "max_age = '5ms'"]
+        {
+            let key = keys.split(' ').next().unwrap();
+            assert!(terms(keys).unwrap_err().contains(&format!("queue q: {key} is")), "{keys}");
+        }
     }
 }

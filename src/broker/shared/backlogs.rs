@@ -22,6 +22,10 @@ impl ShareGroups {
     pub fn give_backlog(&self, share: &Arc<SubscriptionFilter>, now: Instant) -> Option<Run> {
         // A sink takes its rows itself.
         share.share.as_ref()?;
+        if share.queue().is_some() {
+            self.queues.note_jobs(share);
+            return None;
+        }
         // The keeper may have taken the backlog over.
         let cluster = self.context.cluster().filter(|cluster| !cluster.copies.awaits_notice(now))?;
         let shared = &cluster.shared;
@@ -33,7 +37,6 @@ impl ShareGroups {
             }
             return None;
         };
-        let has_dropped = self.limit_queue(share, now);
         let (mut batch, mut given) = (Batch::new(now), 0);
         while let Some(entry) = first_of(shared, share).filter(|_| given < TURN) {
             let (place, room) = (entry.place, self.room(&group, entry.message.qos));
@@ -46,7 +49,7 @@ impl ShareGroups {
             given += 1;
         }
         batch.finish(&self.context.metrics);
-        if given == TURN || has_dropped {
+        if given == TURN {
             shared.note_room(share);
         }
         // A group that takes nothing needs only its first message.

@@ -13,7 +13,7 @@ use rumormq_gossip::ReplicaId;
 use super::ShareGroups;
 use super::offer::Offer;
 use super::room::Room;
-use crate::backlog::{EndReason, Exit, LossReason, Publishes, Receiver, trace_name};
+use crate::backlog::{EndReason, Exit, LossReason, Publishes, Receiver};
 use crate::broker::client::{Client, Subscriber};
 use crate::broker::context::Batch;
 use crate::cluster::Peer;
@@ -53,7 +53,8 @@ impl ShareGroups {
     /// Gives messages that a session could not deliver to other members.
     pub(crate) fn pass_on(&self, messages: Vec<QueuedMessage>, batch: &mut Batch) {
         for queued in messages {
-            let Some(token) = &queued.token else { continue };
+            // A lease returns to its origin when its token is dropped.
+            let Some(token) = queued.token.as_ref().filter(|token| !token.is_lease()) else { continue };
             let share = token.share();
             let Some(group) = self.group(share).filter(|_| !queued.message.is_expired(batch.now)) else {
                 self.note_unwanted_share(share, &queued.message, batch.now);
@@ -61,10 +62,13 @@ impl ShareGroups {
                 continue;
             };
             let key = self.choice_key(queued.message.topic(), None);
-            let delivered = with_frames(&queued.message, batch.now, |frames| {
-                Offer::new(self, frames, key, token, Room::unlimited(), batch).give_connected(&group)
+            let delivered = Frames::with_message(&queued.message, batch.now, |frames| {
+                !group.is_queue()
+                    && Offer::new(self, frames, key, token, Room::unlimited(), batch)
+                        .give_connected(&group)
+                        .is_ok()
             });
-            if delivered != Some(Ok(())) {
+            if delivered != Some(true) {
                 // The node where it was published may have ended, so this one answers for it from now on.
                 token.consume();
                 let mut kept = SharedMessage::new(queued.message.clone(), share.clone(), key);
@@ -100,8 +104,15 @@ impl ShareGroups {
         let key = self.choice_key(application.topic.as_str(), from);
         let mut shares = Vec::new();
         for group in &matches.groups {
-            if application.qos == QoS::AtMostOnce && group.is_queue() {
-                self.keep_for_queue(&group.share, application, key, batch);
+            if group.is_queue() {
+                let job = match application.qos {
+                    // A worker has to acknowledge it.
+                    QoS::AtMostOnce => {
+                        ApplicationMessage { qos: QoS::AtLeastOnce, ..*application }.to_kept(None, batch.now)
+                    }
+                    _ => frames.message().clone(),
+                };
+                self.queues.append(group, job, key, batch);
                 continue;
             }
             let outcome = if application.qos != QoS::AtMostOnce && self.has_backlog(&group.share) {
@@ -117,7 +128,7 @@ impl ShareGroups {
                 Outcome::Delivered | Outcome::Denied => {}
                 Outcome::Dropped(reason) => {
                     batch.count_delivered(Delivered::Dropped(reason), application.qos);
-                    if reason == DropReason::QueueFull || group.is_queue() {
+                    if reason == DropReason::QueueFull {
                         let (exit, receiver) = (Exit::Loss(LossReason::Limit), Receiver::Group(&group.share));
                         self.context.blocks.note_exit(exit, receiver, || Publishes::one(publish));
                     }
@@ -146,6 +157,7 @@ impl ShareGroups {
     /// Chooses a member again for a message that was published on this node. `except` was tried just now.
     pub(crate) fn share(&self, kept: SharedMessage, except: Option<&ReplicaId>, batch: &mut Batch) {
         let left = match self.group(&kept.share) {
+            Some(group) if group.is_queue() => Some(kept),
             // The message has had room with a member, so there are not many of its kind.
             Some(group) => self.give_kept(&group, kept, Room::unlimited(), except, batch),
             None if self.has_backlog(&kept.share) => Some(kept),
@@ -160,7 +172,7 @@ impl ShareGroups {
     pub(super) fn give_kept(
         &self,
         group: &ShareGroup<Subscriber>,
-        mut kept: SharedMessage,
+        kept: SharedMessage,
         room: Room,
         except: Option<&ReplicaId>,
         batch: &mut Batch,
@@ -170,7 +182,7 @@ impl ShareGroups {
             self.context.metrics.messages_dropped.with_label_values(&["expired"]).inc();
             return None;
         }
-        let outcome = with_frames(&message, batch.now, |frames| {
+        let outcome = Frames::with_message(&message, batch.now, |frames| {
             self.offer(group, &mut Offer::new(self, frames, key, &group.token, room, batch), except)
         });
         match outcome? {
@@ -179,27 +191,32 @@ impl ShareGroups {
                 return Some(kept);
             }
             Outcome::Delivered | Outcome::Denied => {}
-            Outcome::Dropped(reason) => {
-                batch.count_delivered(Delivered::Dropped(reason), message.qos);
-                if group.is_queue() {
-                    let (exit, receiver) = (Exit::Loss(LossReason::Limit), Receiver::Group(&group.share));
-                    self.context.blocks.note_exit(exit, receiver, || Publishes::one(message.publish));
-                }
-            }
-            Outcome::Forward(replica, peer) => {
-                let (streams, share) = (&self.context.cluster()?.streams, kept.share.clone());
-                // Its place on disk stays with the copy if no receipt waits for the peer.
-                let receipts = peer.is_awaited().then(|| kept.entry.take_receipts());
-                let receipt = || receipts.as_ref()?();
-                let copy = self.keep(kept, Some(&replica)).copy;
-                let destinations =
-                    streams.destinations_of(&Default::default(), vec![(peer, Share { share, key, copy })]);
-                let publication = streams.next_publication(None);
-                trace_name(streams.publish_id(publication), message.topic(), message.payload());
-                streams.forward(destinations, publication, message, receipt, batch.now);
-            }
+            Outcome::Dropped(reason) => batch.count_delivered(Delivered::Dropped(reason), message.qos),
+            Outcome::Forward(replica, peer) => self.forward_kept(kept, &replica, peer, batch.now),
         }
         None
+    }
+
+    /// Sends a message that this node keeps to another node, which chooses a member.
+    pub(super) fn forward_kept(
+        &self,
+        mut kept: SharedMessage,
+        to: &ReplicaId,
+        peer: Arc<Peer>,
+        now: Instant,
+    ) {
+        let Some(cluster) = self.context.cluster() else { return };
+        let (share, key, message) = (kept.share.clone(), kept.entry.key, kept.entry.message.clone());
+        // Its place on disk stays with the copy if no receipt waits for the peer.
+        let receipts = peer.is_awaited().then(|| kept.entry.take_receipts());
+        let copy = self.keep(kept, Some(to)).copy;
+        cluster.streams.forward_share(
+            peer,
+            Share { share, key, copy },
+            message,
+            || receipts.as_ref()?(),
+            now,
+        );
     }
 
     /// Chooses a member of this node, as requested by another node. Returns `false` if the message goes back to that node.
@@ -216,11 +233,16 @@ impl ShareGroups {
             let SubscriptionFilter { share: name, filter } = &*group.share;
             filter.as_str() == share.filter && name.as_ref().is_some_and(|name| name.as_str() == share.name)
         };
-        // This node need not have the declaration of a queue.
-        let queue = (share.name == ShareName::OF_QUEUES)
-            .then(|| self.group(&SubscriptionFilter::of_queue(share.filter).ok()?))
-            .flatten();
-        let Some(group) = queue.as_ref().or_else(|| matches.groups.iter().find(is_it)) else {
+        if share.name == ShareName::OF_QUEUES {
+            self.queues.handle_forward(
+                share,
+                application.to_kept(Some(publish), batch.now),
+                origin.clone(),
+                batch,
+            );
+            return true;
+        }
+        let Some(group) = matches.groups.iter().find(is_it) else {
             if share.copy > 0 {
                 origin.report(share.copy, ShareOutcome::Returned);
             }
@@ -238,9 +260,6 @@ impl ShareGroups {
         offer.room = Room::unlimited();
         if result.is_err() && offer.is_full {
             result = offer.give_connected(group);
-        }
-        if group.is_queue() {
-            return result.is_ok() || share.copy == 0;
         }
         // Connected members on other nodes may have been skipped because they may not read the message.
         if result.is_err() && (group.is_restricted() || !self.is_connected_elsewhere(group)) {
@@ -292,13 +311,6 @@ impl ShareGroups {
         let offline = |members: &MemberCount| members.offline;
         let at_most_once = offer.frames.application().qos == QoS::AtMostOnce;
         for (count, durable) in [(connected as fn(&MemberCount) -> u32, false), (offline, true)] {
-            if durable && group.is_queue() {
-                return if reason == DropReason::PacketTooLarge {
-                    Outcome::Dropped(reason)
-                } else {
-                    Outcome::Waits
-                };
-            }
             if durable && at_most_once {
                 break;
             }
@@ -360,7 +372,7 @@ impl ShareGroups {
     }
 
     /// Gives the shared messages of a client whose connection has closed to other members, if these are connected.
-    /// Those of a queue return to it.
+    /// Jobs that 0.1.1 has put into the session return to their queue.
     pub(crate) fn leave_to_others(&self, client: &Arc<Client>, batch: &mut Batch) {
         self.note_presence(client, batch.now);
         // The client may have left the group meanwhile and still have its messages.
@@ -379,13 +391,4 @@ impl ShareGroups {
         drop(state);
         self.pass_on(taken, batch);
     }
-}
-
-/// Calls `act` with the frames of a message. Returns `None` if its topic is not valid.
-fn with_frames<R>(message: &Arc<Message>, now: Instant, act: impl FnOnce(&mut Frames<'_>) -> R) -> Option<R> {
-    message.with_application(|application| {
-        let mut frames = Frames::new(application, now);
-        frames.set_message(Some(message.clone()));
-        act(&mut frames)
-    })
 }

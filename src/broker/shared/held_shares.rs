@@ -70,6 +70,10 @@ impl ShareGroups {
     pub(crate) fn give_held(&self, shares: &[SubscriptionFilter], batch: &mut Batch) {
         for share in shares {
             self.search_held(share.clone(), batch.now, batch);
+            match share.queue() {
+                Some(_) => self.queues.note_worker(share),
+                None => self.group(share).into_iter().for_each(|group| self.crowded.note(&group, batch.now)),
+            }
             self.context.cluster().inspect(|cluster| cluster.shared.note_room(share));
         }
     }

@@ -1,41 +1,43 @@
 //! Shared subscriptions: each message goes to one member of a group, anywhere in the cluster.
 //!
 //! A QoS 1 or 2 message stays with some node until a member has acknowledged it. The folder does not know how messages
-//! travel between nodes.
+//! travel between nodes. It passes the messages of declared queues on to [`Queues`].
 
 mod backlogs;
 mod dispatch;
 mod groups;
 mod held_shares;
 mod offer;
-mod queues;
+mod rebalancing;
 mod room;
 
 use std::sync::Arc;
 
-use crate::broker::auth::Permissions;
 use crate::broker::client::Subscriber;
 use crate::broker::context::BrokerContext;
 use crate::broker::delivery::Deliverer;
 use crate::broker::persistence::Storage;
+use crate::broker::queues::Queues;
 use crate::router::{Router, Strategy};
 use held_shares::HeldShares;
+use rebalancing::CrowdedGroups;
 
 /// The groups of shared subscriptions.
 pub struct ShareGroups {
     context: Arc<BrokerContext>,
-    permissions: Arc<Permissions>,
+    queues: Arc<Queues>,
     storage: Arc<Storage>,
     delivery: Arc<Deliverer>,
     router: Arc<Router<Subscriber>>,
     strategy: Strategy,
     held: HeldShares,
+    crowded: CrowdedGroups,
 }
 
 impl ShareGroups {
     pub(crate) fn new(
         context: Arc<BrokerContext>,
-        permissions: Arc<Permissions>,
+        queues: Arc<Queues>,
         storage: Arc<Storage>,
         delivery: Arc<Deliverer>,
         router: Arc<Router<Subscriber>>,
@@ -43,11 +45,12 @@ impl ShareGroups {
         ShareGroups {
             strategy: context.limits().shared_strategy,
             context,
-            permissions,
+            queues,
             storage,
             delivery,
             router,
             held: HeldShares::default(),
+            crowded: CrowdedGroups::default(),
         }
     }
 }

@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use super::ShareGroups;
+use super::rebalancing::CrowdedGroups;
 use super::room::Room;
 use crate::broker::client::Subscriber;
 use crate::broker::context::Batch;
@@ -18,6 +19,7 @@ use crate::session::{Delivered, DropReason, Session};
 pub(super) struct Offer<'a, 'f> {
     delivery: &'a Deliverer,
     storage: &'a Storage,
+    crowded: &'a CrowdedGroups,
     pub frames: &'a mut Frames<'f>,
     pub choice: Choice,
     token: &'a Arc<DeliveryToken>,
@@ -40,7 +42,18 @@ impl<'a, 'f> Offer<'a, 'f> {
         batch: &'a mut Batch,
     ) -> Self {
         let (delivery, storage, choice) = (&*shares.delivery, &*shares.storage, shares.choice(key));
-        Offer { delivery, storage, frames, choice, token, batch, room, is_denied: false, is_full: false }
+        Offer {
+            delivery,
+            storage,
+            crowded: &shares.crowded,
+            frames,
+            choice,
+            token,
+            batch,
+            room,
+            is_denied: false,
+            is_full: false,
+        }
     }
 
     /// Gives the message to the member whose turn it is, or to the next one that can take it now. If none can, it waits
@@ -56,7 +69,19 @@ impl<'a, 'f> Offer<'a, 'f> {
         if !is_firm && self.give(in_turn(), Session::is_ready_for, DropReason::Offline).is_ok() {
             return Ok(());
         }
-        self.queue(in_turn(), |session, _| session.negotiated().is_some(), is_firm)
+        self.queue(in_turn(), |session, _| session.negotiated().is_some(), is_firm)?;
+        self.crowded.note(group, self.batch.now);
+        Ok(())
+    }
+
+    /// Gives the message to this member, if it is connected and any message of this size fits its limit.
+    pub fn give_to(&mut self, member: &ShareMember<Subscriber>) -> Result<(), DropReason> {
+        let limit = member.subscriber.lock().session.negotiated().ok_or(DropReason::Offline)?.max_packet_size;
+        // A session finds out only when it sends a message, and then drops it.
+        if self.frames.message().size() > limit as usize {
+            return Err(DropReason::PacketTooLarge);
+        }
+        self.give(std::iter::once(member), |_, _| true, DropReason::Offline)
     }
 
     /// Queues the message in a session without a connection. This is the session that was disconnected last, which may

@@ -176,7 +176,9 @@ impl Subscriptions {
         if !capabilities.wildcard_subscriptions && filter.filter.has_wildcards() {
             return Err(ReasonCode::WildcardSubscriptionsNotSupported);
         }
-        let qos = options.qos.min(capabilities.max_qos); // [MQTT-3.2.2-10]
+        // A job that was sent with QoS 2 could go to no other worker [MQTT-4.8.2-5].
+        let highest = if filter.queue().is_some() { QoS::AtLeastOnce } else { QoS::ExactlyOnce };
+        let qos = options.qos.min(highest).min(capabilities.max_qos); // [MQTT-3.2.2-10]
         let restriction = self.routing.restriction(&subscribed.client, &filter, qos);
         // An exclusive subscription would keep other clients from topics that this one may not read.
         let disconnects = matches!(restriction, Some(Refusal::Disconnected(_)));

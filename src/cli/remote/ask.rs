@@ -51,10 +51,9 @@ impl Status {
 fn findings(client: &ApiClient) -> impl Iterator<Item = Vec<String>> {
     let view: OverviewView =
         client.ask("/api/v1/overview", &[]).ok().and_then(|body| parse(&body).ok()).unwrap_or_default();
-    let findings = view
-        .findings
-        .into_iter()
-        .filter(|finding| ["paths", "config", "copies", "work", "bridges"].contains(&&*finding.subject));
+    let findings = view.findings.into_iter().filter(|finding| {
+        ["paths", "config", "copies", "work", "bridges", "queues"].contains(&&*finding.subject)
+    });
     findings.flat_map(|finding| {
         [vec![finding.subject.to_uppercase(), finding.text], vec![String::new(), finding.advice]]
     })

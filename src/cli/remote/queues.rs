@@ -1,23 +1,37 @@
-//! `rumormq queues`: lists the queues, and purges one.
+//! `rumormq queues`: lists the queues, and deals with their jobs and dead letters.
 
 use clap::Args;
 
-use super::ask::print;
+use super::ask::{print, tell};
 use super::backlogs::size;
 use super::lists::name_missing;
 use super::slow::shown;
-use crate::admin::view::{PurgedQueueView, QueueView, QueuesView};
-use crate::cli::client::{ApiClient, parse, percent_encoded};
+use crate::admin::view::{
+    PurgedQueueView, QueueActedView, QueueAction, QueueRequest, QueueStateView, QueueStatesView,
+};
+use crate::cli::client::{ApiClient, parse, percent_encoded, unparse};
 use crate::cli::failure::Failure;
-use crate::cli::table::{TextTable, terminal_width};
+use crate::cli::table::{TextTable, printable, terminal_width};
 
 const QUEUES: &str = "/api/v1/queues";
 
 /// Arguments of `rumormq queues`.
 #[derive(Debug, Args)]
 pub(in crate::cli) struct Queues {
-    /// Drop the messages that wait in a queue, on all nodes, and forget the queue if it is no longer declared
-    #[arg(long, value_name = "QUEUE")]
+    /// Print the oldest jobs that wait in a queue, which stay
+    #[arg(long, value_name = "QUEUE", group = "action")]
+    peek: Option<String>,
+    /// Print the oldest dead letters of a queue, which stay
+    #[arg(long, value_name = "QUEUE", group = "action")]
+    show: Option<String>,
+    /// Give the dead letters of a queue to its workers again, on all nodes
+    #[arg(long, value_name = "QUEUE", group = "action")]
+    retry: Option<String>,
+    /// Drop the dead letters of a queue, on all nodes
+    #[arg(long, value_name = "QUEUE", group = "action")]
+    discard: Option<String>,
+    /// Drop the jobs that wait in a queue, on all nodes, and forget the queue if it is no longer declared
+    #[arg(long, value_name = "QUEUE", group = "action")]
     purge: Option<String>,
     #[command(flatten)]
     client: ApiClient,
@@ -25,6 +39,11 @@ pub(in crate::cli) struct Queues {
 
 impl Queues {
     pub(in crate::cli) fn execute(self) -> Result<(), Failure> {
+        let names = [&self.peek, &self.show, &self.retry, &self.discard];
+        let actions = [QueueAction::Peek, QueueAction::Show, QueueAction::Retry, QueueAction::Discard];
+        if let Some((Some(name), action)) = names.into_iter().zip(actions).find(|(name, _)| name.is_some()) {
+            return self.act(name, action);
+        }
         let body = match &self.purge {
             Some(name) => self.client.target.delete(&format!("{QUEUES}/{}", percent_encoded(name)), &[])?,
             None => self.client.ask(QUEUES, &[])?,
@@ -36,30 +55,60 @@ impl Queues {
             Some(_) => parse(&body).map(|PurgedQueueView { count, missing }| {
                 (format!("{count} messages are dropped"), missing)
             })?,
-            None => parse(&body).map(|QueuesView { queues, missing }| (table(queues), missing))?,
+            None => parse(&body).map(|QueueStatesView { queues, missing }| (table(queues), missing))?,
         };
         print(&text)?;
         name_missing(&missing);
         Ok(())
     }
+
+    fn act(&self, name: &str, action: QueueAction) -> Result<(), Failure> {
+        let path = format!("{QUEUES}/{}", percent_encoded(name));
+        let body = self.client.target.post(&path, &unparse(&QueueRequest { action })?)?;
+        if self.client.json {
+            return print(&body);
+        }
+        let QueueActedView { count, jobs, missing } = parse(&body)?;
+        jobs.iter().try_for_each(|job| print(&printable(&unparse(job)?)))?;
+        match action {
+            QueueAction::Peek => tell(&format!("{} of {count} jobs that wait", jobs.len())),
+            QueueAction::Show => tell(&format!("{} of {count} dead letters", jobs.len())),
+            QueueAction::Retry => print(&format!("{count} dead letters are tried again"))?,
+            QueueAction::Discard => print(&format!("{count} dead letters are dropped"))?,
+        }
+        name_missing(&missing);
+        Ok(())
+    }
 }
 
-fn table(queues: Vec<QueueView>) -> String {
+fn table(queues: Vec<QueueStateView>) -> String {
     if queues.is_empty() {
         return "there is no queue".to_owned();
     }
-    let mut table = TextTable::new(&["QUEUE", "FILTER", "COLLECTS", "WORKERS", "WAITING", "SIZE", "OLDEST"]);
-    for QueueView { name, filter, declared, workers, waiting, waiting_bytes, oldest_ms } in queues {
-        let collects = if declared { "yes" } else { "no" }.to_owned();
-        let oldest = if waiting > 0 { shown(oldest_ms) } else { "-".to_owned() };
+    let mut table = TextTable::new(&[
+        "QUEUE",
+        "FILTER",
+        "COLLECTS",
+        "WORKERS",
+        "WAITING",
+        "SIZE",
+        "OLDEST",
+        "IN FLIGHT",
+        "DEAD LETTERS",
+        "STUCK FOR",
+    ]);
+    for QueueStateView { queue, in_flight, dead_letters, stuck_ms, .. } in queues {
         table.push(vec![
-            name,
-            filter,
-            collects,
-            workers.to_string(),
-            waiting.to_string(),
-            size(waiting_bytes),
-            oldest,
+            queue.name,
+            queue.filter,
+            if queue.declared { "yes" } else { "no" }.to_owned(),
+            queue.workers.to_string(),
+            queue.waiting.to_string(),
+            size(queue.waiting_bytes),
+            if queue.waiting > 0 { shown(queue.oldest_ms) } else { "-".to_owned() },
+            in_flight.to_string(),
+            dead_letters.to_string(),
+            stuck_ms.map_or_else(|| "-".to_owned(), shown),
         ]);
     }
     table.within(terminal_width()).to_string()

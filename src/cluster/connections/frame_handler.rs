@@ -122,6 +122,7 @@ impl FrameHandler {
                 cluster.shared.handle_share_report(&self.replica, &report, now);
             }
             kind::SHARE_REPORT_ACK => self.peer.handle_share_report_ack(read_body(frame)?, now),
+            kind::REBALANCE => cluster.context.host.handle_rebalance(&self.replica, read_body(frame)?, now),
             kind::ASK_POSITION => {
                 let AskPosition { token } = read_body(frame)?;
                 let received = self.received.lock().sequence_for_origin();

@@ -11,10 +11,10 @@ use super::inherited::StreamName;
 use super::loss_alarms::Loss;
 use super::streams::Streams;
 use crate::backlog::Overflow;
-use crate::backlog::{LossReason, Publishes};
+use crate::backlog::{LossReason, Publishes, trace_name};
 use crate::cluster::host::{Receipt, confirm_all};
 use crate::cluster::membership::{Destinations, Peer};
-use crate::cluster::wire::forward::Publication;
+use crate::cluster::wire::forward::{Publication, Share, Shares};
 use crate::message::Message;
 use crate::router::PeerSet;
 
@@ -57,6 +57,21 @@ impl Streams {
             self.relieve_buffers(now);
         }
         waits_for_storage && self.context.peers.budget().waits_for_storage()
+    }
+
+    /// Sends a message that has waited on this node to a peer, only for one of its groups.
+    pub fn forward_share(
+        &self,
+        peer: Arc<Peer>,
+        share: Share,
+        message: Arc<Message>,
+        receipt: impl Fn() -> Option<Receipt>,
+        now: Instant,
+    ) {
+        let shares = Box::new(Shares { only: true, list: [share].into() });
+        let publication = self.next_publication(None);
+        trace_name(self.publish_id(publication), message.topic(), message.payload());
+        self.forward(Destinations::from_iter([(peer, Some(shares))]), publication, message, receipt, now);
     }
 
     /// Returns whether new publishes are refused when a buffer is full, instead of dropping old ones.

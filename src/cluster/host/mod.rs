@@ -13,10 +13,11 @@ use rumormq_gossip::{Entry, ReplicaId, Stamp};
 use tokio::sync::oneshot;
 
 use crate::cluster::stamps::wall_clock_ms;
+use crate::cluster::wire::Rebalance;
 use crate::cluster::wire::forward::Addressees;
 use crate::custody::SessionPart;
 use crate::machine::FastHasher;
-use crate::message::{ApplicationMessage, PublishId, TokenOrigin};
+use crate::message::{ApplicationMessage, LeaseId, PublishId, ShareOutcome, TokenOrigin};
 use crate::router::{MemberCount, PeerIndex, PeerMembers};
 use crate::topic::{SubscriptionFilter, TopicFilter};
 pub use copies::{Copied, CopyHead, CopyHost, CopyStage, KeptCopy};
@@ -84,6 +85,12 @@ pub trait ForwardHost {
     /// Chooses new members for messages of shared subscriptions. Their members were lost or could not be reached.
     /// `except` was tried just before.
     fn share_again(&self, kept: Vec<SharedMessage>, except: Option<&ReplicaId>, now: Instant);
+
+    /// Handles the reports of a node on the jobs that this one has lent to it. Any lock may be held.
+    fn handle_lease_reports(&self, from: &ReplicaId, reports: Vec<(LeaseId, ShareOutcome)>);
+
+    /// Handles a question or an answer of another node that has members of a group.
+    fn handle_rebalance(&self, from: &ReplicaId, rebalance: Rebalance, now: Instant);
 
     /// Wakes publishers that waited for missing routes. The routes have arrived, or the wait has timed out.
     fn handle_caught_up(&self);

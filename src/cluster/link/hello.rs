@@ -52,7 +52,7 @@ pub struct Hello {
 /// highest version of the release before, from which a cluster is upgraded node by node.
 pub const SPOKEN: ProtocolRange = ProtocolRange { min: 6, max: 7 };
 
-/// The first version with published links, QUIC, records on links, and letters.
+/// The first version with published links, QUIC, records on links, letters, and leases of jobs.
 pub const MESH_PROTOCOL: u16 = 7;
 
 /// A range of protocol versions, both ends included.

@@ -441,6 +441,11 @@ impl Peer {
         self.counters.sent.get() + self.counters.dropped_no_link.get() + self.last_forward()
     }
 
+    /// Returns the round trip of the way to the peer, with the time that lost packets take.
+    pub fn round_trip(&self) -> Duration {
+        self.state.lock().stream.delay().total()
+    }
+
     /// Returns the number of the last forward in the stream.
     pub fn last_forward(&self) -> u64 {
         self.state.lock().stream.last()

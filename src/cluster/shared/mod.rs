@@ -4,6 +4,7 @@
 //! member if that one is lost. Messages for which no member has room wait there in the group's [backlog](crate::backlog).
 //! The broker chooses the members; this folder knows only nodes.
 
+mod leases;
 mod shares;
 #[cfg(test)]
 mod tests;
@@ -11,4 +12,4 @@ mod unacknowledged_shares;
 mod waiting_shares;
 
 pub use shares::{KeptShare, SharedCopies};
-pub use waiting_shares::{ShareChange, StoredGroup, WaitingShares};
+pub use waiting_shares::{AppendedJob, ShareChange, StoredGroup, WaitingShares};

@@ -11,19 +11,19 @@ use rumormq_gossip::ReplicaId;
 use tokio::sync::Notify;
 
 use super::unacknowledged_shares::{GroupLoad, UnacknowledgedShares};
-use super::waiting_shares::WaitingShares;
+use super::waiting_shares::{AppendedJob, WaitingShares};
 use crate::backlog::{Exit, LossReason, Publishes, Receiver, UNLIMITED};
 use crate::cluster::context::ClusterContext;
 use crate::cluster::host::SharedMessage;
 use crate::cluster::membership::PeerOrigin;
 use crate::cluster::sets::Sets;
 use crate::cluster::wire::{ShareReport, origin_of};
-use crate::message::{DeliveryToken, PortableToken, PublishId, ShareOutcome, TokenOrigin};
+use crate::message::{DeliveryToken, LeaseId, Message, PortableToken, PublishId, ShareOutcome, TokenOrigin};
 use crate::topic::SubscriptionFilter;
 
 /// Copies of messages that members of shared subscriptions have on other nodes, and messages that wait for a member.
 pub struct SharedCopies {
-    context: Arc<ClusterContext>,
+    pub(super) context: Arc<ClusterContext>,
     sets: Arc<Sets>,
     /// Only the locks of blocks and of the store's changes are taken while this is held.
     table: Mutex<Table>,
@@ -78,26 +78,40 @@ impl SharedCopies {
             while held.bytes() > self.context.blocks().budget().memory && held.drop_oldest() {
                 result.dropped += 1;
             }
-            while self.is_limited() && held.bytes() + waiting.bytes() > self.context.config.max_shared_bytes {
-                if held.drop_oldest() {
-                    result.dropped += 1;
-                    continue;
-                }
-                let largest = waiting.backlogs().max_by_key(|(_, backlog)| backlog.bytes());
-                let Some(share) = largest.filter(|_| waiting.count() > 1).map(|(share, _)| share.clone())
-                else {
-                    break;
-                };
-                let lost = waiting.drop_oldest(&share);
-                result.dropped += lost.count();
-                self.context.blocks().note_exit(
-                    Exit::Loss(LossReason::Limit),
-                    Receiver::Group(&share),
-                    || lost,
-                );
-            }
+            result.dropped += self.keep_limit(held, waiting);
             result
         })
+    }
+
+    /// Appends a job to a queue. Returns also how many older messages were dropped because there was no room.
+    pub fn append_job(
+        &self,
+        share: &Arc<SubscriptionFilter>,
+        message: Arc<Message>,
+        key: u64,
+    ) -> (AppendedJob, u64) {
+        self.change(|Table { held, waiting, .. }| {
+            (waiting.append_job(share, message, key), self.keep_limit(held, waiting))
+        })
+    }
+
+    /// Drops the oldest messages beyond the operator's limit, and returns their number.
+    fn keep_limit(&self, held: &mut UnacknowledgedShares, waiting: &mut WaitingShares) -> u64 {
+        let mut dropped = 0;
+        while self.is_limited() && held.bytes() + waiting.bytes() > self.context.config.max_shared_bytes {
+            if held.drop_oldest() {
+                dropped += 1;
+                continue;
+            }
+            let largest = waiting.backlogs().max_by_key(|(_, backlog)| backlog.bytes());
+            let Some(share) = largest.filter(|_| waiting.count() > 1).map(|(share, _)| share.clone()) else {
+                break;
+            };
+            let lost = waiting.drop_oldest(&share);
+            dropped += lost.count();
+            self.context.blocks().note_exit(Exit::Loss(LossReason::Limit), Receiver::Group(&share), || lost);
+        }
+        dropped
     }
 
     /// Stores these copies with the next batch, because the nodes that are to get their messages do not answer.
@@ -121,7 +135,7 @@ impl SharedCopies {
     pub fn unacknowledged_shares(&self) -> usize {
         self.change(|Table { held, waiting, .. }| {
             let of_groups = waiting.backlogs().filter(|(share, _)| share.share.is_some());
-            held.count() + of_groups.map(|(_, backlog)| backlog.len()).sum::<usize>()
+            held.count() + waiting.lent_count() + of_groups.map(|(_, backlog)| backlog.len()).sum::<usize>()
         })
     }
 
@@ -175,9 +189,12 @@ impl SharedCopies {
 
     /// Handles a report of another node on the messages that it got for its members.
     pub(crate) fn handle_share_report(&self, from: &ReplicaId, report: &ShareReport, now: Instant) {
+        self.report_leases(from, report.outcomes.iter().copied());
         let mut returned = Vec::new();
         self.change(|table| {
-            for &(copy, outcome) in &report.outcomes {
+            for &(copy, outcome) in
+                report.outcomes.iter().filter(|(copy, _)| LeaseId::of_copy(*copy).is_none())
+            {
                 let Some(mut kept) = table.held.handle_report(from, copy, outcome) else { continue };
                 if outcome != ShareOutcome::Returned {
                     table.note_room(&kept.share);
@@ -233,6 +250,7 @@ impl SharedCopies {
         if replica == self.context.me() {
             // The message came from this node, and the session that has arrived contains it. No copy is needed.
             self.change(|table| table.held.take(copy));
+            self.report_leases(&replica, [(copy, ShareOutcome::Consumed)]);
             return DeliveryToken::local(share);
         }
         match self.context.peers.find(&replica.name) {
@@ -260,6 +278,7 @@ impl SharedCopies {
             waiting.forget_idle(|share| held.loads(share).next().is_some());
             held.holders().cloned().collect()
         });
+        self.report_lost_leases();
         for holder in holders {
             // The holder has written these, so the next start of this node must not send them again.
             let written = self.context.peers.find(&holder.name).map(|peer| peer.stream().take_handed_on());

@@ -2,6 +2,8 @@
 //! on the disk and on the keeper, so that they outlive the node. The backlogs of sinks are here, too, under filters
 //! that are not shared.
 
+mod jobs;
+
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::{Range, RangeInclusive};
 use std::sync::Arc;
@@ -14,6 +16,7 @@ use crate::cluster::host::{DiskPlace, GroupEntry, SharedMessage};
 use crate::machine::clock::Clocks;
 use crate::message::{OnDisk, StoredJob, Unneeded};
 use crate::topic::SubscriptionFilter;
+pub use jobs::AppendedJob;
 
 /// A group takes this many places at a time. Its numbers have few gaps then, which keeps its runs small.
 const PLACES: u64 = 1 << 16;
@@ -34,6 +37,8 @@ pub struct WaitingShares {
 #[derive(Debug, Default)]
 struct Group {
     backlog: Backlog<GroupEntry>,
+    /// The [jobs] that are outside the backlog, by their places.
+    lent: BTreeMap<u64, GroupEntry>,
     saved: SavedRuns,
     free_places: Range<u64>,
     /// When the backlog is dropped, unless the group has a member by then.
@@ -52,8 +57,10 @@ struct Unsaved {
     last_written: u64,
     /// The groups whose runs have changed.
     groups: BTreeSet<Arc<SubscriptionFilter>>,
-    /// Entries that were sealed. They stay on disk until the batch with their run.
-    sealed: Vec<GroupEntry>,
+    /// The queues with new jobs that have no number on disk yet, each with the place of the first.
+    fresh: BTreeMap<Arc<SubscriptionFilter>, u64>,
+    /// Entries that were sealed or rewritten. They stay on disk until the batch with their new form.
+    replaced: Vec<GroupEntry>,
     /// Whether a new keeper needs all runs.
     resends_runs: bool,
 }
@@ -100,10 +107,12 @@ impl WaitingShares {
 
     /// Returns all backlogs that are not empty.
     pub fn backlogs(&self) -> impl Iterator<Item = (&Arc<SubscriptionFilter>, &Backlog<GroupEntry>)> {
-        self.groups
-            .iter()
-            .map(|(share, group)| (share, &group.backlog))
-            .filter(|(_, backlog)| !backlog.is_empty())
+        self.all_backlogs().filter(|(_, backlog)| !backlog.is_empty())
+    }
+
+    /// Like [`WaitingShares::backlogs`], with empty ones, whose jobs may all be lent.
+    pub fn all_backlogs(&self) -> impl Iterator<Item = (&Arc<SubscriptionFilter>, &Backlog<GroupEntry>)> {
+        self.groups.iter().map(|(share, group)| (share, &group.backlog))
     }
 
     /// Gives a message the last place in its group, unless it has one.
@@ -129,9 +138,18 @@ impl WaitingShares {
         share: &Arc<SubscriptionFilter>,
         change: impl FnOnce(&mut Backlog<GroupEntry>) -> T,
     ) -> T {
-        let Group { backlog, saved, .. } = self.groups.entry(share.clone()).or_default();
-        let rest = (self.size.0 - backlog.len(), self.size.1 - backlog.bytes());
-        let result = change(backlog);
+        self.change_group(share, |group| change(&mut group.backlog))
+    }
+
+    fn change_group<T>(
+        &mut self,
+        share: &Arc<SubscriptionFilter>,
+        change: impl FnOnce(&mut Group) -> T,
+    ) -> T {
+        let group = self.groups.entry(share.clone()).or_default();
+        let rest = (self.size.0 - group.backlog.len(), self.size.1 - group.backlog.bytes());
+        let result = change(group);
+        let Group { backlog, saved, .. } = group;
         self.size = (rest.0 + backlog.len(), rest.1 + backlog.bytes());
         backlog.charge(&self.blocks);
         if let Some(unsaved) = self.unsaved.as_mut().filter(|_| saved.is_behind(backlog)) {
@@ -161,9 +179,7 @@ impl WaitingShares {
         if let Some(unsaved) = self.unsaved.as_mut().filter(|_| entry.on_disk.is_none()) {
             unsaved.add(&share, &mut entry);
         }
-        let run_bytes = self.blocks.budget().run_bytes();
-        // A run that was just loaded is within this window.
-        let window = 4 * run_bytes;
+        let (run_bytes, window) = (self.blocks.budget().run_bytes(), self.window_bytes());
         let is_long = self.change(&share, |backlog| {
             backlog.insert_loose(vec![entry]);
             backlog.has_run_to_seal(window, run_bytes)
@@ -174,12 +190,17 @@ impl WaitingShares {
         is_long
     }
 
+    /// Returns the bytes at the front of a backlog that stay in memory. A run that was just loaded is within them.
+    fn window_bytes(&self) -> usize {
+        4 * self.blocks.budget().run_bytes()
+    }
+
     /// Seals a backlog but for its first `window` bytes.
     pub fn seal(&mut self, share: &Arc<SubscriptionFilter>, window: usize) {
         let blocks = self.blocks.clone();
         let sealed = self.change(share, |backlog| backlog.seal((0, window), &blocks, true, Clocks::read()));
         if let Some(unsaved) = &mut self.unsaved {
-            unsaved.sealed.extend(sealed);
+            unsaved.replaced.extend(sealed);
         }
     }
 
@@ -214,7 +235,8 @@ impl WaitingShares {
         let shares: Vec<_> =
             self.groups.keys().filter(|it| !places.is_empty() && !stays(it)).cloned().collect();
         for share in shares {
-            self.change(&share, |backlog| {
+            self.change_group(&share, |Group { backlog, lent, .. }| {
+                lent.retain(|place, _| !is_taken(*place));
                 // Mostly it is all of the backlog, and its runs need not be read.
                 let oldest = backlog.first_number().filter(|first| is_taken(*first)).and_then(range_from);
                 oldest.into_iter().for_each(|range| backlog.remove_through(*range.end(), drop));
@@ -281,7 +303,10 @@ impl WaitingShares {
     /// Forgets the groups that have nothing here, and for which `is_in_use` returns `false`.
     pub fn forget_idle(&mut self, is_in_use: impl Fn(&SubscriptionFilter) -> bool) {
         self.groups.retain(|share, it| {
-            !it.backlog.is_empty() || it.saved.iter().next().is_some() || is_in_use(share)
+            !it.backlog.is_empty()
+                || !it.lent.is_empty()
+                || it.saved.iter().next().is_some()
+                || is_in_use(share)
         });
     }
 
@@ -335,7 +360,11 @@ impl WaitingShares {
         let unsaved = self.unsaved.get_or_insert_default();
         held.filter(|it| it.entry.on_disk.is_some()).for_each(|it| unsaved.add(&it.share, &mut it.entry));
         for (share, group) in &mut self.groups {
-            group.backlog.loose_mut(0).for_each(|entry| unsaved.add(share, entry));
+            group
+                .backlog
+                .loose_mut(0)
+                .chain(group.lent.values_mut())
+                .for_each(|entry| unsaved.add(share, entry));
         }
         unsaved.groups.extend(self.groups.keys().cloned());
         unsaved.resends_runs = true;
@@ -343,13 +372,16 @@ impl WaitingShares {
 
     /// Returns about how many changes [`WaitingShares::save`] would report.
     pub fn unsaved(&self) -> usize {
-        self.unsaved.as_ref().map_or(0, |it| it.unneeded.lock().len() + it.added.len() + it.groups.len())
+        self.unsaved
+            .as_ref()
+            .map_or(0, |it| it.unneeded.lock().len() + it.added.len() + it.groups.len() + it.fresh.len())
     }
 
     /// Reports the changes since the last call.
     pub fn save(&mut self, mut save: impl FnMut(ShareChange<'_>)) {
+        self.note_fresh_jobs();
         let Some(unsaved) = &mut self.unsaved else { return };
-        unsaved.sealed = Vec::new();
+        unsaved.replaced = Vec::new();
         for number in std::mem::take(&mut *unsaved.unneeded.lock()) {
             unsaved.added.remove(&number);
             if number <= unsaved.last_written {

@@ -17,7 +17,7 @@ use crate::backlog::{BacklogSize, Entry, Item, Publishes, interleave};
 use crate::cluster::host::Receipt;
 use crate::cluster::mesh::Delay;
 use crate::cluster::wire::forward::{Publication, Shares, StreamPosition};
-use crate::message::Message;
+use crate::message::{LeaseId, Message};
 
 /// How many forwards may be in flight while no publisher waits for the first of them. Such forwards have been delayed
 /// and arrive together. They are limited so that subscribers, who have received nothing meanwhile, have room for them.
@@ -395,7 +395,8 @@ impl ForwardStream {
             if let (None, Some(shares)) = (&forward.receipt, &forward.shares)
                 && forward.sequence > self.pinned_through
             {
-                self.handed_on.extend(shares.list.iter().map(|share| share.copy));
+                let copies = shares.list.iter().map(|share| share.copy);
+                self.handed_on.extend(copies.filter(|copy| LeaseId::of_copy(*copy).is_none()));
             }
             self.receipts -= usize::from(forward.receipt.is_some());
             done.extend(forward.receipt.take());

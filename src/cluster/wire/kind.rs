@@ -48,3 +48,5 @@ pub const CALL: u8 = 29;
 pub const QUESTION: u8 = 30;
 /// Answers [`QUESTION`]. May be skipped.
 pub const ANSWER: u8 = 31;
+/// Looks for an idle member of a group or a queue, or offers one. Not for a node of 0.1.1.
+pub const REBALANCE: u8 = 33;

@@ -7,6 +7,7 @@ pub mod frame;
 pub mod handover;
 pub mod kind;
 mod letters;
+mod rebalance;
 pub mod relay;
 mod share_reports;
 
@@ -19,6 +20,7 @@ pub use announced::{
     read_origins, write_origins,
 };
 pub use letters::{LetterHead, LettersIn, LettersOut};
+pub use rebalance::{MemberLoad, Rebalance};
 pub use share_reports::{ShareReport, ShareReportAck, ShareReports};
 
 /// Returns the number of a replica in the names of publishes. It is the same on all nodes (FNV-1a).

@@ -50,7 +50,7 @@ impl<T: Transport> Connection<T> {
             Close::TakenOver { between_frames: false } | Close::DiskFailed => None,
             Close::Kicked { between_frames: true } => Some(ReasonCode::AdministrativeAction),
             Close::Kicked { between_frames: false } => None,
-            Close::SubscriptionLost => Some(ReasonCode::QuotaExceeded),
+            Close::SubscriptionLost | Close::AckWait => Some(ReasonCode::QuotaExceeded),
             Close::Forbidden => Some(ReasonCode::NotAuthorized),
             Close::CertificateRevoked => Some(ReasonCode::NotAuthorized),
             // 5.0 has 0x8A (Banned) for CONNACK only.

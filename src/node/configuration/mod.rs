@@ -99,7 +99,7 @@ impl Configuration {
         broker: Arc<Broker>,
     ) -> Arc<Configuration> {
         warn_of_futile_rules(&own);
-        broker.shares.declare_queues(&own.queue);
+        broker.queues.declare(&own.queue);
         broker.permissions.replace_grants(&own.grant);
         let in_force = watch::Sender::new(Arc::new(InForce::of(own, None)));
         Arc::new(Configuration {
@@ -166,7 +166,7 @@ impl Configuration {
         next.log();
         let config = &next.config;
         self.sinks.get().inspect(|sinks| sinks.replace(&config.rule, &config.sink));
-        self.broker.shares.declare_queues(&config.queue);
+        self.broker.queues.declare(&config.queue);
         self.broker.permissions.replace_grants(&config.grant);
         self.broker.context.replace_limits(config.limits.clone());
         self.broker.context.replace_listener_limits(listeners::limits(config));

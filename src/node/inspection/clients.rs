@@ -9,8 +9,9 @@ use crate::admin::{FirstEntries, MAX_LIMIT, PageRange, RetainedSearch};
 use crate::broker::Broker;
 use crate::broker::client::Client;
 use crate::cluster::{Cluster, wall_clock_ms};
+use crate::codec::packet::QoS;
 use crate::machine::clock::{self, Clocks};
-use crate::message::QueuedMessage;
+use crate::message::{Message, QueuedMessage};
 use crate::node::clients::find;
 use crate::observation::trace::cut;
 use crate::topic::Topic;
@@ -114,15 +115,7 @@ pub(super) fn waiting_messages(broker: &Broker, id: &str) -> Vec<MessageView> {
             .into_iter()
             .flat_map(|run| run.entries::<QueuedMessage>(clocks).0),
     );
-    let view = |it: &QueuedMessage| {
-        message(
-            it.message.topic(),
-            it.qos as u8,
-            it.message.payload(),
-            PAYLOAD_MAX,
-            age_ms(it.message.taken_at, clocks.now),
-        )
-    };
+    let view = |it: &QueuedMessage| kept_message(&it.message, it.qos, clocks.now);
     messages.iter().take(MESSAGES_MAX).map(view).collect()
 }
 
@@ -148,6 +141,11 @@ pub(super) fn retained_messages(broker: &Broker, search: &RetainedSearch) -> Ret
         })
     };
     RetainedMessagesView { messages: first.into_page().0.into_iter().filter_map(view).collect(), total }
+}
+
+/// Returns the view of a message that waits for a delivery with this QoS.
+pub(super) fn kept_message(kept: &Message, qos: QoS, now: Instant) -> MessageView {
+    message(kept.topic(), qos as u8, kept.payload(), PAYLOAD_MAX, age_ms(kept.taken_at, now))
 }
 
 fn age_ms(taken_at: Option<Instant>, now: Instant) -> Option<u64> {

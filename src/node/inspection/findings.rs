@@ -7,6 +7,7 @@ use std::sync::Arc;
 use rumormq_gossip::NodeName;
 
 use super::overview::Settings;
+use super::queues;
 use crate::admin::view::{
     DeclinedView, Difference, Finding, LinkKind, MemberState, NodeOverview, NodeReport, OverviewView,
     WorkView,
@@ -57,6 +58,7 @@ pub(super) fn of(
     found.copies();
     found.work();
     found.sinks_and_bridges();
+    found.queues();
     found.configuration(revisions);
     if let Some(secret) = secrets.first() {
         let advice =
@@ -358,6 +360,41 @@ impl<'a> Findings<'a> {
                 let time = seconds_left.map(|it| format!(", about {it} s left")).unwrap_or_default();
                 let text = format!("{} {does} {sessions}: {percent} % done{time}.", report.stats.node);
                 self.add(false, "work", text, advice);
+            }
+        }
+    }
+
+    fn queues(&mut self) {
+        for (name, queue) in queues::sum(self.reports().flat_map(|it| &it.queues)) {
+            match (queue.stuck_ms.map(|ms| counted(ms / 60_000, "minute")), queue.stuck_worker) {
+                (Some(time), Some(worker)) => {
+                    let text = format!(
+                        "The queue {name} is stuck for {time}: the worker {worker:?} does not acknowledge a job."
+                    );
+                    let advice = "Restart or kick the worker, and its jobs go to others. Set the queue's ack_wait above your longest job.";
+                    self.add(false, "queues", text, advice);
+                }
+                (Some(time), None) => {
+                    let advice = format!(
+                        "Start a worker that subscribes to $queue/{name}. If it has workers, see `rumormq queues --peek {name}`."
+                    );
+                    self.add(
+                        false,
+                        "queues",
+                        format!("The queue {name} has jobs, and no progress for {time}."),
+                        &advice,
+                    );
+                }
+                (None, _) => {}
+            }
+            if queue.dead_letters > 0 {
+                let text = format!("The queue {name} has {}.", counted(queue.dead_letters, "dead letter"));
+                self.add(
+                    false,
+                    "queues",
+                    text,
+                    &format!("See `rumormq queues --show {name}`, then retry or discard them."),
+                );
             }
         }
     }

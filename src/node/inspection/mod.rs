@@ -23,8 +23,8 @@ use super::stats::Stats;
 use crate::access::explanation::{Attempt, Explanation, RuleSource};
 use crate::admin::view::{
     ClientsPage, ConfigView, DecisionView, DiagnosisView, EdgeRequest, EdgesView, MeshView, MessageView,
-    Missing, OverviewView, PurgedQueueView, QueuesView, RetainedMessagesView, RevisionView, Sample,
-    SinksView,
+    Missing, OverviewView, PurgedQueueView, QueueActedView, QueueAction, QueueStatesView,
+    RetainedMessagesView, RevisionView, Sample, SinksView,
 };
 use crate::admin::{Inspection, Later, RetainedSearch};
 use crate::bridge::BridgeStates;
@@ -249,25 +249,15 @@ impl Inspection for Inspector {
         self.node.broker.permissions.revoke_edge(name)
     }
 
-    fn queues(self: Arc<Self>) -> Later<QueuesView> {
-        Box::pin(async move {
-            let (nodes, missing) = self.ask_all::<Vec<_>>(NodeQuestion::Queues).await;
-            QueuesView { queues: queues::sum(nodes.into_iter().flat_map(|(_, queues)| queues)), missing }
-        })
+    fn queues(self: Arc<Self>) -> Later<QueueStatesView> {
+        Box::pin(queues::list(self))
+    }
+
+    fn act_on_queue(self: Arc<Self>, name: String, action: QueueAction) -> Later<Option<QueueActedView>> {
+        Box::pin(queues::act(self, name, action))
     }
 
     fn purge_queue(self: Arc<Self>, name: String) -> Later<Option<PurgedQueueView>> {
-        Box::pin(async move {
-            self.node.broker.permissions.queue(&name)?;
-            let (nodes, missing) =
-                self.ask_all::<(u64, bool)>(NodeQuestion::PurgeQueue { name: name.clone() }).await;
-            if missing.is_empty() && nodes.iter().all(|(_, (_, is_declared))| !is_declared) {
-                self.node.broker.permissions.forget_queue(&name);
-            }
-            Some(PurgedQueueView {
-                count: nodes.iter().map(|(_, (count, _))| *count).fold(0, u64::saturating_add),
-                missing,
-            })
-        })
+        Box::pin(queues::purge(self, name))
     }
 }

@@ -10,7 +10,7 @@ use rumormq_gossip::NodeName;
 use serde::{Deserialize, Serialize};
 use tokio::sync::watch;
 
-use super::{Inspector, findings};
+use super::{Inspector, findings, queues};
 use crate::admin::view::{
     DeclinedView, LinkKind, MemberState, MeshView, Missing, NodeOverview, NodeReport, OverviewView,
     PeerStats, WorkView,
@@ -181,6 +181,7 @@ impl Inspector {
             unseen_losses: blocks.losses.unseen().messages,
             dropped: self.recent_drops(),
             sinks,
+            queues: queues::in_trouble(broker),
             bridges: self.node.bridges.working(Duration::from_secs_f64(findings::LATE)),
             revision: in_force.revision.as_ref().map(|revision| revision.id()),
             faults: [in_force.faults.clone(), self.node.placement.faults()].concat(),

@@ -1,50 +1,149 @@
-//! The queues of the cluster, as the HTTP API and the metrics show them.
+//! The queues of the cluster, as the HTTP API and the metrics show them, and the orders for them.
 
+use std::cmp::Reverse;
 use std::collections::BTreeMap;
+use std::sync::Arc;
 
-use crate::admin::view::QueueView;
-use crate::broker::{Broker, QueueTerms};
-use crate::cluster::Cluster;
-use crate::machine::clock::Clocks;
-use crate::topic::SubscriptionFilter;
+use serde::{Deserialize, Serialize};
+
+use super::{Inspector, clients};
+use crate::admin::view::{
+    JobView, PurgedQueueView, QueueActedView, QueueAction, QueueStateView, QueueStatesView, QueueView,
+};
+use crate::broker::{Broker, QueueTerms, ShownJob};
+use crate::machine::clock;
+use crate::node::questions::NodeQuestion;
+
+/// The most jobs that are shown.
+const SHOWN: usize = 20;
+
+/// The numbers of a queue on one node. Each job counts on its origin.
+#[derive(Serialize, Deserialize)]
+pub(in crate::node) struct QueuePart {
+    #[serde(flatten)]
+    pub state: QueueStateView,
+    /// The jobs that wait on this node for a worker, while their origins count them as in flight.
+    #[serde(default)]
+    unsent: u64,
+}
 
 /// Returns the queues with the numbers of this node.
-pub(in crate::node) fn of_node(broker: &Broker, cluster: &Cluster) -> Vec<QueueView> {
-    let view = |(name, (terms, declared)): (String, (QueueTerms, bool))| {
-        let share = SubscriptionFilter::of_queue(&name).ok()?;
-        let size = cluster.shared.with_backlogs(|it| it.backlog(&share).map(|it| it.size(Clocks::read())));
-        let size = size.unwrap_or_default();
-        Some(QueueView {
+pub(in crate::node) fn of_node(broker: &Broker) -> Vec<QueuePart> {
+    let part = |(name, (terms, declared)): (String, (QueueTerms, bool))| {
+        let numbers = broker.queues.numbers(&name);
+        let queue = QueueView {
             name,
             filter: terms.filter.to_string(),
             declared,
-            workers: broker.shares.group(&share)?.connected.len() as u64,
-            waiting: size.messages as u64,
-            waiting_bytes: size.bytes as u64,
-            oldest_ms: size.oldest.as_millis() as u64,
-        })
+            workers: numbers.workers as u64,
+            waiting: numbers.waiting.messages as u64,
+            waiting_bytes: numbers.waiting.bytes as u64,
+            oldest_ms: numbers.waiting.oldest.as_millis() as u64,
+        };
+        let state = QueueStateView {
+            queue,
+            in_flight: numbers.lent as u64,
+            dead_letters: numbers.dead as u64,
+            stuck_ms: numbers.stuck_for.map(|time| time.as_millis() as u64),
+            stuck_worker: numbers.stuck_worker,
+        };
+        QueuePart { state, unsent: numbers.unsent as u64 }
     };
-    broker.permissions.queues().into_iter().filter_map(view).collect()
+    broker.permissions.queues().into_iter().map(part).collect()
 }
 
-/// Adds up the numbers of all nodes.
-pub(super) fn sum(parts: impl Iterator<Item = QueueView>) -> Vec<QueueView> {
-    let mut all: BTreeMap<String, QueueView> = BTreeMap::new();
-    for part in parts {
-        let empty =
-            || QueueView { name: part.name.clone(), filter: part.filter.clone(), ..QueueView::default() };
-        let sum = all.entry(part.name.clone()).or_insert_with(empty);
-        sum.declared |= part.declared;
-        sum.workers = sum.workers.saturating_add(part.workers);
-        sum.waiting = sum.waiting.saturating_add(part.waiting);
-        sum.waiting_bytes = sum.waiting_bytes.saturating_add(part.waiting_bytes);
-        sum.oldest_ms = sum.oldest_ms.max(part.oldest_ms);
+/// Returns the queues that need an operator, with the numbers of this node.
+pub(super) fn in_trouble(broker: &Broker) -> Vec<QueueStateView> {
+    let states = of_node(broker).into_iter().map(|part| part.state);
+    states.filter(|it| it.stuck_ms.is_some() || it.dead_letters > 0).collect()
+}
+
+/// Returns the queues with the numbers of all nodes.
+pub(super) async fn list(inspector: Arc<Inspector>) -> QueueStatesView {
+    let (nodes, missing) = inspector.ask_all::<Vec<QueuePart>>(NodeQuestion::Queues).await;
+    let parts = || nodes.iter().flat_map(|(_, parts)| parts);
+    let mut all = sum(parts().map(|part| &part.state));
+    for part in parts() {
+        let Some(sum) = all.get_mut(&*part.state.queue.name) else { continue };
+        let unsent = part.unsent.min(sum.in_flight);
+        (sum.in_flight, sum.queue.waiting) =
+            (sum.in_flight - unsent, sum.queue.waiting.saturating_add(unsent));
     }
-    all.into_values().collect()
+    QueueStatesView { queues: all.into_values().collect(), missing }
 }
 
-/// Drops this node's part of a queue. Returns the number of messages, and whether the node declares the queue.
-pub(in crate::node) fn purge(broker: &Broker, name: &str) -> (u64, bool) {
+/// Adds up the numbers of nodes, by queue.
+pub(super) fn sum<'a>(parts: impl Iterator<Item = &'a QueueStateView>) -> BTreeMap<&'a str, QueueStateView> {
+    let mut all: BTreeMap<&str, QueueStateView> = BTreeMap::new();
+    for part in parts {
+        let add = |sum: &mut QueueStateView| {
+            sum.queue.declared |= part.queue.declared;
+            sum.queue.workers = sum.queue.workers.saturating_add(part.queue.workers);
+            sum.queue.waiting = sum.queue.waiting.saturating_add(part.queue.waiting);
+            sum.queue.waiting_bytes = sum.queue.waiting_bytes.saturating_add(part.queue.waiting_bytes);
+            sum.queue.oldest_ms = sum.queue.oldest_ms.max(part.queue.oldest_ms);
+            sum.in_flight = sum.in_flight.saturating_add(part.in_flight);
+            sum.dead_letters = sum.dead_letters.saturating_add(part.dead_letters);
+            sum.stuck_ms = sum.stuck_ms.max(part.stuck_ms);
+            sum.stuck_worker = sum.stuck_worker.take().or_else(|| part.stuck_worker.clone());
+        };
+        all.entry(&part.queue.name).and_modify(add).or_insert_with(|| part.clone());
+    }
+    all
+}
+
+/// Carries out an order on all nodes.
+pub(super) async fn act(
+    inspector: Arc<Inspector>,
+    name: String,
+    action: QueueAction,
+) -> Option<QueueActedView> {
+    inspector.node.broker.permissions.queue(&name)?;
+    let (nodes, missing) =
+        inspector.ask_all::<QueueActedView>(NodeQuestion::ActOnQueue { name, action }).await;
+    let count = nodes.iter().map(|(_, acted)| acted.count).fold(0, u64::saturating_add);
+    let mut jobs: Vec<_> = nodes.into_iter().flat_map(|(_, acted)| acted.jobs).collect();
+    jobs.sort_by_key(|job| Reverse(job.message.age_ms));
+    jobs.truncate(SHOWN);
+    Some(QueueActedView { count, jobs, missing })
+}
+
+/// Carries out an order on this node. It blocks.
+pub(in crate::node) fn act_here(inspector: &Inspector, name: &str, action: QueueAction) -> QueueActedView {
+    let (broker, now) = (&inspector.node.broker, clock::now());
+    let (queues, numbers) = (&broker.queues, broker.queues.numbers(name));
+    let (count, shown) = match action {
+        QueueAction::Peek => (numbers.waiting.messages + numbers.unsent, queues.oldest(name, false, SHOWN)),
+        QueueAction::Show => (numbers.dead, queues.oldest(name, true, SHOWN)),
+        QueueAction::Retry => (queues.retry(name), Vec::new()),
+        QueueAction::Discard => (queues.discard(name), Vec::new()),
+    };
+    let view = |ShownJob { message, deliveries, reason }| JobView {
+        message: clients::kept_message(&message, message.qos, now),
+        node: inspector.name(),
+        deliveries,
+        reason,
+    };
+    QueueActedView { count: count as u64, jobs: shown.into_iter().map(view).collect(), missing: Vec::new() }
+}
+
+/// Drops the jobs of a queue on all nodes. A queue that no node declares is forgotten, with its dead letters.
+pub(super) async fn purge(inspector: Arc<Inspector>, name: String) -> Option<PurgedQueueView> {
+    let permissions = &inspector.node.broker.permissions;
+    permissions.queue(&name)?;
+    let ask = || inspector.ask_all::<(u64, bool)>(NodeQuestion::PurgeQueue { name: name.clone() });
+    // The second round finds the jobs that were between two nodes during the first.
+    let ((first, _), (second, missing)) = (ask().await, ask().await);
+    let mut count = first.iter().chain(&second).map(|(_, (count, _))| *count).fold(0, u64::saturating_add);
+    if missing.is_empty() && second.iter().all(|(_, (_, is_declared))| !is_declared) {
+        count = count.saturating_add(act(inspector.clone(), name.clone(), QueueAction::Discard).await?.count);
+        permissions.forget_queue(&name);
+    }
+    Some(PurgedQueueView { count, missing })
+}
+
+/// Drops this node's part of a queue. Returns the number of jobs, and whether the node declares the queue.
+pub(in crate::node) fn purge_here(broker: &Broker, name: &str) -> (u64, bool) {
     let is_declared = broker.permissions.queues().get(name).is_some_and(|(_, declared)| *declared);
-    (broker.shares.purge_queue(name) as u64, is_declared)
+    (broker.queues.purge(name) as u64, is_declared)
 }

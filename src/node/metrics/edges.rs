@@ -1,7 +1,8 @@
 //! Metrics of edges and queues. Each edge is shown by the node that has its session.
 
 use super::page::Page;
-use crate::admin::view::{EdgeState, EdgeView, QueueView};
+use crate::admin::view::{EdgeState, EdgeView, QueueStateView};
+use crate::node::inspection::queues::QueuePart;
 
 impl Page {
     pub fn edges(&mut self, all: &[EdgeView], now_ms: u64) {
@@ -43,19 +44,29 @@ impl Page {
         );
     }
 
-    pub fn queues(&mut self, queues: &[QueueView]) {
-        let mut add = |name, help, value: fn(&QueueView) -> f64| {
+    pub fn queues(&mut self, queues: &[QueuePart]) {
+        let mut add = |name, help, value: fn(&QueueStateView) -> f64| {
             self.gauges(
                 name,
                 help,
                 &["queue"],
-                queues.iter().map(|queue| (vec![&*queue.name], value(queue))),
+                queues.iter().map(|it| (vec![&*it.state.queue.name], value(&it.state))),
             );
         };
-        add("queue_workers", "Workers of the queue that are connected to this node.", |it| it.workers as f64);
-        add("queue_waiting_messages", "Messages on this node that no worker has got yet.", |it| {
-            it.waiting as f64
+        add("queue_workers", "Workers of the queue that are connected to this node.", |it| {
+            it.queue.workers as f64
         });
-        add("queue_oldest_seconds", "Age of the oldest of those.", |it| it.oldest_ms as f64 / 1e3);
+        add("queue_waiting_messages", "Jobs of this node that wait for a worker.", |it| {
+            it.queue.waiting as f64
+        });
+        add("queue_oldest_seconds", "Age of the oldest of those.", |it| it.queue.oldest_ms as f64 / 1e3);
+        add("queue_in_flight_messages", "Jobs of this node that workers or their nodes have.", |it| {
+            it.in_flight as f64
+        });
+        add("queue_dead_letters", "Jobs of this node that have failed too often.", |it| {
+            it.dead_letters as f64
+        });
+        let help = "How long no job of this node was done, or a worker here has held one; 0 within a minute and ack_wait.";
+        add("queue_stuck_seconds", help, |it| it.stuck_ms.unwrap_or(0) as f64 / 1e3);
     }
 }

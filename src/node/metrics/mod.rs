@@ -51,7 +51,7 @@ pub(super) fn render(
     page.sinks(sinks);
     let own = [(cluster.context.name_of_node().to_string(), inspection::edges::sessions(broker))];
     page.edges(&inspection::edges::list(broker, &own), wall_clock_ms());
-    page.queues(&inspection::queues::of_node(broker, cluster));
+    page.queues(&inspection::queues::of_node(broker));
     page.configuration(
         cluster.context.site().name(),
         agreed,

@@ -63,19 +63,24 @@ const PANELS: &[Panel] = &[
     Panel {
         title: "Queues",
         queries: &[
-            query("sum by (queue) (rumormq_queue_waiting_messages{@})", "{{queue}} messages"),
+            query("sum by (queue) (rumormq_queue_waiting_messages{@})", "{{queue}} waiting"),
+            query("sum by (queue) (rumormq_queue_in_flight_messages{@})", "{{queue}} in flight"),
+            query("sum by (queue) (rumormq_queue_dead_letters{@})", "{{queue}} dead letters"),
             query("sum by (queue) (rumormq_queue_workers{@})", "{{queue}} workers"),
         ],
-        shows: "The messages that no worker has got yet, and the workers.",
-        healthy: "few messages while a queue has workers.",
+        shows: "The jobs that wait, are in flight or are dead letters, and the workers.",
+        healthy: "few jobs wait while a queue has workers, and there is no dead letter.",
         ..LINES
     },
     Panel {
         title: "Oldest message of a queue",
         unit: "s",
-        queries: &[query("max by (queue) (rumormq_queue_oldest_seconds{@})", "{{queue}}")],
-        shows: "How far the workers are behind.",
-        healthy: "far below the queue's `max_age_secs`.",
+        queries: &[
+            query("max by (queue) (rumormq_queue_oldest_seconds{@})", "{{queue}}"),
+            query("max by (queue) (rumormq_queue_stuck_seconds{@})", "{{queue}} stuck"),
+        ],
+        shows: "How far the workers are behind, and for how long a queue has made no progress.",
+        healthy: "far below the queue's `max_age`, and none is stuck.",
         ..LINES
     },
 ];

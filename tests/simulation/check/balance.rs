@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 use super::excuses::starts_empty;
 use super::{Broken, Finding, Judge};
 use crate::boxes::{QUEUE_GROUP, box_of};
-use crate::device::{CREW, Habit, ROW_READER, WORKERS};
+use crate::device::{CREW, FLAWED, Habit, ORDERS, ROW_READER, WORKERS};
 use crate::history::{DeviceId, End, History, Incident, Kind, Message, MessageId};
 use crate::journal::{Exit, Name};
 use crate::nodes::name_of;
@@ -85,6 +85,7 @@ impl Judge<'_> {
         let history = self.history;
         let [sleepers, workers, queue_workers] =
             [Habit::Sleeping, Habit::Worker, Habit::QueueWorker].map(|habit| history.devices_with(habit));
+        let flawed = FLAWED.map(|habit| history.devices_with(habit)).concat();
         for (id, message) in history.messages.iter().enumerate().filter(|(_, it)| it.acknowledged.is_some()) {
             for device in (0..history.devices.len()).filter(|device| history.is_for(message.kind, *device)) {
                 if history.arrivals(message, device).is_empty()
@@ -99,6 +100,11 @@ impl Judge<'_> {
                 Kind::Job => (WORKERS, &sleepers),
                 Kind::Task => (CREW, &workers),
                 Kind::Up => (QUEUE_GROUP, &queue_workers),
+                Kind::Order { .. } if !history.dead_letters.contains(&id) => (ORDERS, &flawed),
+                Kind::Order { is_bad: false } => {
+                    self.find(Broken::Condemned, flawed[0], history.message(id, flawed[0]));
+                    continue;
+                }
                 _ => continue,
             };
             if members.iter().all(|it| history.arrivals(message, *it).is_empty() && self.is_owed(id, *it))
@@ -126,7 +132,7 @@ impl Judge<'_> {
         }
         let has_session = match history.devices[device] {
             Habit::Transient | Habit::Worker => self.has_clean_session(message, device),
-            Habit::QueueWorker => true,
+            Habit::QueueWorker | Habit::Flawed(_) => true,
             Habit::Boxed => self.has_session_at_hub(message, device),
             _ => !self.is_forgotten(message, device),
         };

@@ -3,6 +3,7 @@
 use rumormq::codec::packet::QoS;
 
 use super::{Broken, findings};
+use crate::features::Feature;
 use crate::history::{Connection, End, History, Kind, Message};
 use crate::isolation::isolated;
 use crate::journal::Exit;
@@ -101,5 +102,21 @@ fn the_checker_notices_each_broken_promise() {
         assert_eq!(broken(&leaks), [Broken::Leaked]);
         assert_eq!(broken(&|it| it.copies.extend([(1, 1)])), [Broken::NoCopy]);
         assert_eq!(broken(&|it| it.unsettled.push(1)), [Broken::Unsettled]);
+    });
+}
+
+#[test]
+fn the_checker_notices_a_job_that_is_lost_or_wrongly_a_dead_letter() {
+    isolated(|seed| {
+        let scenario = Scenario { seed, nodes: 2, steps: vec![(15_000, None)], ..Scenario::default() };
+        let (mut history, _) = scenario.with_features(vec![Feature::FlawedWorkers]).run();
+        let broken = |history: &History| Vec::from_iter(findings(history).iter().map(|it| it.broken));
+        assert_eq!(broken(&history), []);
+        let good =
+            history.messages.iter().position(|it| it.kind == Kind::Order { is_bad: false }).expect("a job");
+        history.messages[good].delivered.clear();
+        assert_eq!(broken(&history), [Broken::Lost]);
+        history.dead_letters.push(good);
+        assert_eq!(broken(&history), [Broken::Condemned]);
     });
 }

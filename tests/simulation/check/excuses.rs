@@ -3,7 +3,7 @@
 use std::ops::Range;
 
 use crate::boxes::QUEUE_GROUP;
-use crate::device::CREW;
+use crate::device::{CREW, ORDERS};
 use crate::features::Feature;
 use crate::history::{DeviceId, History, Incident};
 use crate::journal::Exit;
@@ -229,7 +229,8 @@ impl<'a> Excuses<'a> {
             // A queue may take half of the budget.
             "limit" => {
                 history.has(Feature::QueueLimit)
-                    || history.room == Room::Tight && loss.receiver == QUEUE_GROUP
+                    || history.room == Room::Tight
+                        && [QUEUE_GROUP, ORDERS].iter().any(|it| loss.receiver.starts_with(it))
             }
             "abandoned" => {
                 let is_forgotten =

@@ -25,6 +25,8 @@ pub enum Broken {
     Lost,
     /// A node has announced a loss without a cause, or does not show it to the operator.
     Announced,
+    /// A good job is a dead letter.
+    Condemned,
     /// A QoS 2 message has arrived more than once.
     Doubled,
     /// A message has overtaken an earlier one of its publisher's connection.
@@ -98,9 +100,9 @@ pub fn findings(history: &History) -> Vec<Finding> {
         Judge { history, excuses: Excuses::of(history), exits: Exits::of(history), findings: Vec::new() };
     for (device, habit) in history.devices.iter().enumerate() {
         judge.deliveries(device);
-        // Twins take one session from each other, a worker reads too slowly to keep its connection, and the faults
+        // Twins take one session from each other, a slow or flawed worker does not keep its connection, and the faults
         // of boxes are no incidents.
-        if !matches!(habit, Habit::Twin | Habit::Worker | Habit::Boxed) {
+        if !matches!(habit, Habit::Twin | Habit::Worker | Habit::Flawed(_) | Habit::Boxed) {
             judge.connections(device);
         }
         if !habit.is_guest() {

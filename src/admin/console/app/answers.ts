@@ -270,7 +270,26 @@ export interface Edges {
   missing: Missing[];
 }
 
+export interface Queue {
+  name: string;
+  filter: string;
+  declared: boolean;
+  workers: number;
+  waiting: number;
+  oldest_ms: number;
+  in_flight: number;
+  dead_letters: number;
+  stuck_ms: number | null;
+  stuck_worker: string | null;
+}
+
 export interface Queues {
-  queues: { name: string; filter: string; declared: boolean; workers: number; waiting: number; oldest_ms: number }[];
+  queues: Queue[];
+  missing: Missing[];
+}
+
+export interface QueueActed {
+  count: number;
+  jobs?: (Message & { deliveries: number; reason: string | null })[];
   missing: Missing[];
 }

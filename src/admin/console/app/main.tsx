@@ -13,6 +13,7 @@ import { shortName } from "./format";
 import { link, usePolled, useRepeated, useRoute } from "./hooks";
 import { advance, type Live, LiveContext } from "./live";
 import { Card, Field, Note, Problem, Verdict } from "./parts";
+import { QueuesPage } from "./queues/page";
 import { RulesPage } from "./rules/page";
 import { AccessPage } from "./settings/access";
 import { ConfigPage } from "./settings/config";
@@ -28,12 +29,19 @@ const MENU: [string, string, string][] = [
   ["clients", "Clients", "M7 7h10v10H7zM10 3v4M14 3v4M10 17v4M14 17v4M3 10h4M3 14h4M17 10h4M17 14h4"],
   ["topics", "Topics", "M4 5h10M7 5v14h4M7 12h4M14 12h6M14 19h6"],
   ["rules", "Rules", "M4 5h16l-6 7v7l-4-2v-5z"],
+  ["queues", "Queues", "M4 7v10M8 7v10M12 7v10M15 12h6M18 9l3 3-3 3"],
   ["edges", "Edges", "M9 3h6v5H9zM3 16h5v5H3zM16 16h5v5h-5zM12 8v4M5.500 16v-4h13v4"],
   ["access", "Access", "M6 11h12v9H6zM9 11V7a3 3 0 016 0v4"],
   ["config", "Config", "M4 7h9M17 7h3M4 17h3M11 17h9M15 5a2 2 0 100 4 2 2 0 000-4M9 15a2 2 0 100 4 2 2 0 000-4"],
 ];
 /** The page that deals with a subject of findings. */
-const PAGE_OF: Record<string, string> = { sinks: "rules", config: "config", bridges: "config", edges: "edges" };
+const PAGE_OF: Record<string, string> = {
+  sinks: "rules",
+  config: "config",
+  bridges: "config",
+  edges: "edges",
+  queues: "queues",
+};
 
 function Console(): JSX.Element {
   const [page, subject] = useRoute();
@@ -110,6 +118,8 @@ function Page({ page, subject }: { page: string; subject: string }): JSX.Element
       return <TopicsPage topic={subject} />;
     case "rules":
       return <RulesPage />;
+    case "queues":
+      return <QueuesPage name={subject} />;
     case "edges":
       return <EdgesPage />;
     case "access":

@@ -8,6 +8,7 @@ use crate::backlog::{Entry, Exit, LossReason, Publishes, Receiver};
 use crate::cluster::host::Receipt;
 use crate::cluster::stream::limits::ForwardLimits;
 use crate::cluster::stream::log::Forward;
+use crate::message::LeaseId;
 
 /// How many messages a live peer's buffer may hold beyond twice its limit. Clients may already have sent them when it
 /// was full.
@@ -90,7 +91,12 @@ impl ForwardStream {
 
     /// Returns the copies of shared messages that were dropped since the last call.
     pub fn take_lost(&mut self) -> Vec<u64> {
-        std::mem::take(&mut self.lost)
+        self.lost.extract_if(.., |copy| LeaseId::of_copy(*copy).is_none()).collect()
+    }
+
+    /// Like [`ForwardStream::take_lost`], for leases.
+    pub fn take_lost_leases(&mut self) -> Vec<u64> {
+        self.lost.extract_if(.., |copy| LeaseId::of_copy(*copy).is_some()).collect()
     }
 
     /// Returns how many accepted forwards were dropped before the destination had released them, and resets that

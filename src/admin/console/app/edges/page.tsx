@@ -1,8 +1,8 @@
-// The fleet of edges, with those first that need a look, and the queues.
+// The fleet of edges, with those first that need a look.
 
 import type { JSX } from "preact";
 import { useState } from "preact/hooks";
-import type { Edge, Edges, Queues } from "../answers";
+import type { Edge, Edges } from "../answers";
 import { duration, number, sum } from "../format";
 import { link, usePolled } from "../hooks";
 import { Badge, Card, Facts, Field, NodeLink, Note, Problem, Table, Unanswered } from "../parts";
@@ -20,15 +20,6 @@ function byUrgency(one: Edge, other: Edge): number {
 }
 
 export function EdgesPage(): JSX.Element {
-  return (
-    <>
-      <Fleet />
-      <QueueList />
-    </>
-  );
-}
-
-function Fleet(): JSX.Element {
   const [text, setText] = useState("");
   const { data, error } = usePolled<Edges>("edges", 5000);
   const all = data?.edges ?? [];
@@ -87,29 +78,6 @@ function Fleet(): JSX.Element {
         <Note>
           These are the {SHOWN} most urgent of {number(found.length)}. Search to find others.
         </Note>
-      )}
-      <Unanswered missing={data?.missing} />
-    </Card>
-  );
-}
-
-function QueueList(): JSX.Element {
-  const { data, error } = usePolled<Queues>("queues", 5000);
-  return (
-    <Card title="Queues">
-      <Problem text={error?.message} />
-      {data && (
-        <Table
-          columns={["Queue", "Filter", "#Workers", "#Waiting", "Oldest"]}
-          rows={data.queues.map((it) => [
-            it.name,
-            it.declared ? it.filter : <Badge tone="warn">no longer collects</Badge>,
-            number(it.workers),
-            number(it.waiting),
-            it.waiting > 0 ? duration(it.oldest_ms) : undefined,
-          ])}
-          empty="No queue is declared."
-        />
       )}
       <Unanswered missing={data?.missing} />
     </Card>

@@ -1,0 +1,218 @@
+//! The workers' side: follows their connections, sends them jobs, and acts on their answers.
+
+use std::collections::{HashMap, HashSet};
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+
+use rumormq_gossip::ReplicaId;
+
+use super::Queues;
+use super::inbox::{Offered, Sending};
+use super::mailbox::Reporter;
+use super::table::{Queue, QueueId, Table};
+use super::worker::{Worker, WorkerId};
+use crate::broker::client::{Client, Close};
+use crate::broker::context::Batch;
+use crate::broker::delivery::Occasion;
+use crate::cluster::Cluster;
+use crate::cluster::wire::{MemberLoad, Rebalance};
+use crate::codec::packet::QoS;
+use crate::message::{DeliveryToken, JobFailure, LeaseId, ShareOutcome, TokenOrigin};
+use crate::router::{Choice, MatchOptions};
+use crate::session::frames::Frames;
+use crate::session::{Delivered, DropReason, Session};
+
+/// The connection of a worker.
+pub(super) struct WorkerConnection {
+    pub client: Arc<Client>,
+    epoch: u64,
+    reporter: Arc<dyn TokenOrigin>,
+}
+
+impl Queues {
+    /// Reads the present limits and workers of a queue.
+    pub(super) fn refresh(&self, table: &mut Table, id: QueueId, cluster: &Cluster, now: Instant) {
+        let (queue, workers) = (&mut table.queues[usize::from(id)], &mut table.workers);
+        queue.limits = self.permissions.queue(queue.name()).map(|terms| terms.limits).unwrap_or_default();
+        let former = std::mem::replace(&mut queue.group, self.group(&queue.share));
+        let is_same = Arc::ptr_eq(&former, &queue.group) || former.connected == queue.group.connected;
+        if !std::mem::take(&mut queue.is_crew_stale) && is_same {
+            return;
+        }
+        queue.inbox.crew().for_each(|worker| _ = workers[worker].drains_for.take_if(|it| *it == id));
+        let key = |it: &WorkerConnection| (Arc::as_ptr(&it.client), it.epoch);
+        let known: HashMap<_, _> = workers.iter().map(|(id, worker)| (key(&worker.connection), id)).collect();
+        let crew = queue.group.connected.iter().enumerate().filter_map(|(index, member)| {
+            let (client, state) = (member.subscriber.0.clone(), member.subscriber.lock());
+            let (epoch, negotiated) = (state.epoch, state.session.negotiated()?);
+            state.attachment.as_ref().filter(|it| it.signal.closing().is_none())?;
+            drop(state);
+            let id = known.get(&(Arc::as_ptr(&client), epoch)).copied().unwrap_or_else(|| {
+                workers.insert(|id| {
+                    let (mailbox, name) = (self.mailbox.clone(), Choice::key_of(client.id()) as u32);
+                    let reporter = Arc::new(Reporter { mailbox, worker: Some(id), me: cluster.context.me() });
+                    Worker::new(
+                        WorkerConnection { client, epoch, reporter },
+                        name,
+                        negotiated.receive_maximum,
+                        now,
+                    )
+                })
+            });
+            (!workers[id].has_ended()).then_some((id, index))
+        });
+        queue.inbox.handle_crew(crew.collect());
+    }
+
+    /// Sends the jobs of a queue's inbox to its workers.
+    pub(super) fn hand_out(&self, table: &mut Table, id: QueueId, cluster: &Cluster, batch: &mut Batch) {
+        let (Queue { share, group, inbox, limits, .. }, now) =
+            (&mut table.queues[usize::from(id)], batch.now);
+        let named = |job: &Offered| {
+            let choice = self.choice(job.key, cluster);
+            choice.is_firm().then(|| group.choose_member(choice, &group.connected))
+        };
+        let send = |to: &WorkerConnection, member: usize, job: &Offered, delivery: LeaseId| {
+            let token = Arc::new(DeliveryToken::of_copy(share.clone(), to.reporter.clone(), delivery.copy()));
+            let sending = self.send(to, group.connected[member].subscription, job, &token, batch);
+            if !matches!(sending, Sending::Sent) {
+                token.release();
+            }
+            sending
+        };
+        inbox.hand_out(&mut table.workers, limits.prefetch, named, send, now);
+        // An answer for any queue may make room for the others.
+        table.due.extend(inbox.waiting_since().map(|_| id));
+    }
+
+    fn send(
+        &self,
+        to: &WorkerConnection,
+        subscription: MatchOptions,
+        job: &Offered,
+        token: &Arc<DeliveryToken>,
+        batch: &mut Batch,
+    ) -> Sending {
+        // A session of 0.1.1 may have been granted QoS 2.
+        let subscription = MatchOptions { qos: subscription.qos.min(QoS::AtLeastOnce), ..subscription };
+        let mut state = to.client.lock();
+        if state.epoch != to.epoch || !state.session.is_ready_for(subscription.qos) {
+            state.is_awaited_by_queue = true;
+            return Sending::Blocked;
+        }
+        let delivered = Frames::with_message(&job.message, batch.now, |frames| {
+            let occasion = Occasion::Shared(token, Session::is_ready_for);
+            self.delivery.deliver_copy(&to.client, state, &subscription, occasion, frames, batch)
+        });
+        match delivered {
+            Some(Ok(Delivered::Sent)) => Sending::Sent,
+            Some(Ok(Delivered::Dropped(DropReason::PacketTooLarge))) => Sending::TooLarge,
+            _ => Sending::Blocked,
+        }
+    }
+
+    /// Does the periodic work for all workers and inboxes.
+    pub(super) fn review_workers(&self, table: &mut Table, cluster: &Cluster, now: Instant) {
+        let in_crews: HashSet<WorkerId> = table.queues.iter().flat_map(|queue| queue.inbox.crew()).collect();
+        for id in table.workers.iter().map(|(id, _)| id).collect::<Vec<_>>() {
+            table.workers[id].handle_tick(now);
+            table.end_if_overdue(id, now);
+            if table.workers[id].load() == 0 && !in_crews.contains(&id) {
+                table.workers.remove(id);
+            }
+        }
+        let is_me = |node: &ReplicaId| node.name == *cluster.context.name_of_node();
+        for Queue { group, inbox, .. } in &mut table.queues {
+            inbox.handle_tick(
+                |it| !is_me(it) && cluster.sets.is_gone(it),
+                |it| is_me(it) || cluster.shared.knows(it),
+            );
+            if let Some(load) =
+                inbox.poll_question(&table.workers, now).filter(|_| !self.choice(0, cluster).is_firm())
+            {
+                cluster.shared.ask_for_members(&group.share, group.peers(), load);
+            }
+        }
+    }
+
+    pub(super) fn rebalance(
+        &self,
+        table: &mut Table,
+        from: &ReplicaId,
+        rebalance: Rebalance,
+        cluster: &Cluster,
+        now: Instant,
+    ) {
+        let id = self.open(table, &rebalance.share, now).id;
+        let inbox = &mut table.queues[usize::from(id)].inbox;
+        match rebalance.members {
+            MemberLoad::Available => inbox.handle_available(),
+            theirs if inbox.is_available(theirs, &table.workers, now) => {
+                cluster.shared.tell_load(from, &rebalance.share, MemberLoad::Available);
+            }
+            _ => {}
+        }
+    }
+}
+
+impl Table {
+    /// Handles the ends of deliveries to a worker. Its session returns a job when the connection has ended.
+    pub fn handle_answers(
+        &mut self,
+        id: WorkerId,
+        answers: Vec<(LeaseId, ShareOutcome)>,
+        cluster: &Cluster,
+        now: Instant,
+    ) {
+        self.due.extend(self.workers.get_mut(id).iter().flat_map(|worker| worker.queues()));
+        for (delivery, outcome) in answers {
+            let Some(worker) = self.workers.get_mut(id) else { return };
+            match outcome {
+                ShareOutcome::Consumed => worker.handle_answer(delivery, None, now),
+                ShareOutcome::Failed { failure, .. } => worker.handle_answer(delivery, Some(failure), now),
+                _ if worker.has(delivery) => {
+                    let failure = if cluster.copies.is_stopping() {
+                        JobFailure::Interrupted
+                    } else {
+                        worker.failure_by_loss()
+                    };
+                    self.end_worker(id, |_| failure);
+                }
+                _ => {}
+            }
+        }
+    }
+
+    fn end_worker(&mut self, id: WorkerId, failure: impl Fn(LeaseId) -> JobFailure) {
+        for queue in self.workers[id].queues() {
+            let queue = &mut self.queues[usize::from(queue)];
+            queue.is_crew_stale = true;
+            queue.inbox.begin_round();
+        }
+        self.workers[id].handle_end(failure);
+    }
+
+    /// Disconnects a worker that has had a job for longer than its queue's `ack_wait`. MQTT has no other way to take a PUBLISH back.
+    fn end_if_overdue(&mut self, id: WorkerId, now: Instant) {
+        let worker = &self.workers[id];
+        let overdue = worker.queues().find_map(|queue| {
+            let ack_wait = Duration::from_millis(self.queues[usize::from(queue)].limits.ack_wait_ms?);
+            worker.oldest(queue, now).filter(|(_, due_for)| *due_for >= ack_wait)
+        });
+        let Some((overdue, _)) = overdue else { return };
+        let WorkerConnection { client, epoch, .. } = &worker.connection;
+        tracing::warn!(
+            client = client.id(),
+            queue = self.queues[usize::from(overdue.queue())].name(),
+            "a worker has not acknowledged a job in time, and is disconnected: check the worker, or raise ack_wait"
+        );
+        let state = client.lock();
+        state
+            .attachment
+            .iter()
+            .filter(|_| state.epoch == *epoch)
+            .for_each(|it| it.signal.close(Close::AckWait));
+        drop(state);
+        self.end_worker(id, |it| if it == overdue { JobFailure::Overdue } else { JobFailure::Interrupted });
+    }
+}

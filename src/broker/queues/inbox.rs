@@ -1,0 +1,280 @@
+//! The jobs of one queue that are lent to this node and not sent yet, and the choice of their workers. This module is pure.
+
+use std::collections::VecDeque;
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+
+use rumormq_gossip::ReplicaId;
+
+use super::attempts::Attempts;
+use super::table::QueueId;
+use super::worker::{SentJob, WorkerId, Workers};
+use crate::cluster::wire::{MemberLoad, Rebalance};
+use crate::message::{JobFailure, LeaseId, Message, ShareOutcome, TokenOrigin};
+
+/// `handle_*` take input, and `poll_*` give output. Reports go straight to the origins.
+pub(super) struct Inbox {
+    queue: QueueId,
+    jobs: VecDeque<Offered>,
+    /// The connected workers, each with its index among the members of the queue's group.
+    crew: Vec<(WorkerId, usize)>,
+    lenders: Vec<Lender>,
+    /// Whether it has left its jobs to another node. It takes none until a worker has room.
+    has_yielded: bool,
+    asked_at: Option<Instant>,
+    /// Rotates the choice among workers with the same load.
+    turn: usize,
+}
+
+/// A job in an inbox.
+pub(super) struct Offered {
+    origin: Arc<dyn TokenOrigin>,
+    lease: LeaseId,
+    /// The message as a worker gets it.
+    pub message: Arc<Message>,
+    /// The key for the strategies that choose a worker by hash.
+    pub key: u64,
+    isolation: Duration,
+    avoided: Option<u32>,
+    since: Instant,
+}
+
+/// An origin that has lent jobs to this node.
+struct Lender {
+    origin: Arc<dyn TokenOrigin>,
+    /// The last lease that was accepted.
+    accepted: LeaseId,
+    round: u8,
+    /// The room that it knows of.
+    told: Option<u32>,
+}
+
+/// The result of an attempt to send a job.
+pub(super) enum Sending {
+    Sent,
+    /// The session takes no message at the moment.
+    Blocked,
+    TooLarge,
+}
+
+impl Offered {
+    pub fn new(
+        origin: Arc<dyn TokenOrigin>,
+        lease: LeaseId,
+        message: Arc<Message>,
+        key: u64,
+        since: Instant,
+    ) -> Offered {
+        let attempts = Attempts::of(&message);
+        let (isolation, avoided) = (attempts.isolation(), attempts.avoided());
+        Offered { origin, lease, message: attempts.for_worker(message), key, isolation, avoided, since }
+    }
+
+    fn report(self, outcome: ShareOutcome) {
+        self.origin.report(self.lease.copy(), outcome);
+    }
+}
+
+impl Inbox {
+    pub fn new(queue: QueueId) -> Inbox {
+        let (jobs, crew, lenders) = Default::default();
+        Inbox { queue, jobs, crew, lenders, has_yielded: false, asked_at: None, turn: 0 }
+    }
+
+    pub fn handle_offer(&mut self, job: Offered) {
+        let (replica, round) = (job.origin.replica(), job.lease.round());
+        let at = self.lenders.iter().position(|it| it.origin.replica() == replica).unwrap_or_else(|| {
+            let is_former = |it: &ReplicaId| it.name == replica.name && it.incarnation < replica.incarnation;
+            self.lenders.retain(|it| !is_former(it.origin.replica()));
+            self.lenders.push(Lender {
+                origin: job.origin.clone(),
+                accepted: job.lease,
+                round: round.max(1),
+                told: None,
+            });
+            self.lenders.len() - 1
+        });
+        let lender = &mut self.lenders[at];
+        if round != lender.round {
+            (lender.origin, lender.told) = (job.origin.clone(), None);
+            if round != 0 {
+                return job.report(ShareOutcome::Returned);
+            }
+        }
+        lender.accepted = job.lease;
+        self.jobs.push_back(job);
+    }
+
+    pub fn handle_crew(&mut self, crew: Vec<(WorkerId, usize)>) {
+        self.crew = crew;
+    }
+
+    /// Returns all jobs to their origins, also those that are under way. The origins send none until they are told of room
+    /// again. So the jobs that are reported meanwhile are not overtaken.
+    pub fn begin_round(&mut self) {
+        for lender in &mut self.lenders {
+            (lender.round, lender.told) = (lender.round % LeaseId::LAST_ROUND + 1, None);
+            lender.tell(0);
+        }
+        self.jobs.drain(..).for_each(|job| job.report(ShareOutcome::Returned));
+    }
+
+    /// Leaves the jobs to another node, which has said that its workers are available.
+    pub fn handle_available(&mut self) {
+        if !self.jobs.is_empty() {
+            self.has_yielded = true;
+            self.begin_round();
+        }
+    }
+
+    /// Drops the jobs of the origins that are gone, and forgets the origins that the cluster has forgotten.
+    pub fn handle_tick(
+        &mut self,
+        is_gone: impl Fn(&ReplicaId) -> bool,
+        is_known: impl Fn(&ReplicaId) -> bool,
+    ) {
+        if self.jobs.front().is_some_and(|job| is_gone(job.origin.replica())) {
+            self.begin_round();
+        }
+        self.lenders.retain(|it| is_known(it.origin.replica()));
+    }
+
+    /// Drops all jobs for good, and returns their messages.
+    pub fn purge(&mut self) -> Vec<Arc<Message>> {
+        let messages = self.messages().cloned().collect();
+        self.jobs.drain(..).for_each(|job| job.report(ShareOutcome::Consumed));
+        messages
+    }
+
+    /// Sends jobs as far as workers take them, and tells the origins of the room. `named` returns the member that has to get a
+    /// job, if the strategy names one. `send` gets a connection, its member, the job and the number of the delivery.
+    pub fn hand_out<C>(
+        &mut self,
+        workers: &mut Workers<C>,
+        prefetch: Option<u16>,
+        named: impl Fn(&Offered) -> Option<usize>,
+        mut send: impl FnMut(&C, usize, &Offered, LeaseId) -> Sending,
+        now: Instant,
+    ) {
+        let queue = self.queue;
+        if self.crew.is_empty() && !self.jobs.is_empty() {
+            self.begin_round();
+        }
+        self.crew.iter().for_each(|(id, _)| _ = workers[*id].drains_for.take_if(|it| *it == queue));
+        let mut open: Vec<_> =
+            self.crew.iter().copied().filter(|(id, _)| workers[*id].has_room(queue, prefetch)).collect();
+        self.has_yielded &= open.is_empty();
+        let mut next = 0;
+        while let Some(job) = self.jobs.get(next).filter(|_| !open.is_empty()) {
+            if job.message.is_expired(now) {
+                self.take(next).report(ShareOutcome::Returned);
+                continue;
+            }
+            let is_other =
+                |id: WorkerId, name: u32| workers[id].name != name && !workers[id].has_stalled(now);
+            let avoided = job.avoided.filter(|name| self.crew.iter().any(|(id, _)| is_other(*id, *name)));
+            let member = named(job).filter(|_| avoided.is_none());
+            let fits = |at: &usize| {
+                let (id, index) = open[*at];
+                workers[id].admits(queue, job.isolation, now)
+                    && avoided.is_none_or(|name| is_other(id, name))
+                    && member.is_none_or(|member| member == index)
+            };
+            let first = self.turn % open.len();
+            let in_turn = (first..open.len()).chain(0..first).filter(fits);
+            let Some(at) = least_loaded(in_turn, |at| workers[open[at].0].load()) else {
+                if avoided.is_none() && (member.is_none() || !job.isolation.is_zero()) {
+                    if !job.isolation.is_zero() {
+                        open.iter().for_each(|(id, _)| workers[*id].drains_for = Some(queue));
+                    }
+                    break;
+                }
+                // The job waits for a certain worker, and the others go on.
+                next += 1;
+                continue;
+            };
+            let ((id, index), delivery) = (open[at], workers.next_delivery(queue));
+            let worker = &mut workers[id];
+            match send(&worker.connection, index, job, delivery) {
+                Sending::Sent => {
+                    let Offered { origin, lease, isolation, .. } = self.take(next);
+                    worker.handle_sent(SentJob { delivery, origin, lease, at: now }, isolation);
+                    self.turn = at + 1;
+                    if !worker.has_room(queue, prefetch) {
+                        open.remove(at);
+                    }
+                }
+                Sending::TooLarge => {
+                    self.take(next)
+                        .report(ShareOutcome::Failed { failure: JobFailure::TooLarge, worker: worker.name });
+                }
+                Sending::Blocked => _ = open.remove(at),
+            }
+        }
+        let takes_jobs = !self.has_yielded && (!open.is_empty() || self.makes_progress(workers, now));
+        let room: usize =
+            self.crew.iter().filter(|_| takes_jobs).map(|(id, _)| workers[*id].limit(prefetch)).sum();
+        self.lenders.iter_mut().for_each(|lender| lender.tell(u32::try_from(room).unwrap_or(u32::MAX)));
+    }
+
+    fn take(&mut self, at: usize) -> Offered {
+        self.jobs.remove(at).expect("the job is in the inbox")
+    }
+
+    /// Returns the question for the other nodes with workers, if a job has waited here for too long.
+    pub fn poll_question<C>(&mut self, workers: &Workers<C>, now: Instant) -> Option<MemberLoad> {
+        let since = self.waiting_since()?;
+        (now >= self.asked_at.map_or(since, |at| at.max(since)) + Rebalance::PATIENCE).then(|| {
+            self.asked_at = Some(now);
+            if self.makes_progress(workers, now) { MemberLoad::Busy } else { MemberLoad::Stalled }
+        })
+    }
+
+    /// Returns whether this node's workers would take a job sooner than workers with this load.
+    pub fn is_available<C>(&self, theirs: MemberLoad, workers: &Workers<C>, now: Instant) -> bool {
+        let has_idle = self.jobs.is_empty() && self.crew.iter().any(|(id, _)| workers[*id].load() == 0);
+        has_idle || theirs == MemberLoad::Stalled && self.makes_progress(workers, now)
+    }
+
+    fn makes_progress<C>(&self, workers: &Workers<C>, now: Instant) -> bool {
+        self.crew.iter().any(|(id, _)| !workers[*id].has_stalled(now))
+    }
+
+    pub fn waiting_since(&self) -> Option<Instant> {
+        self.jobs.front().map(|job| job.since)
+    }
+
+    pub fn messages(&self) -> impl Iterator<Item = &Arc<Message>> {
+        self.jobs.iter().map(|job| &job.message)
+    }
+
+    pub fn crew(&self) -> impl Iterator<Item = WorkerId> {
+        self.crew.iter().map(|(id, _)| *id)
+    }
+
+    /// Returns whether it has neither jobs nor workers.
+    pub fn is_unused(&self) -> bool {
+        self.jobs.is_empty() && self.crew.is_empty()
+    }
+}
+
+impl Lender {
+    fn tell(&mut self, jobs: u32) {
+        if self.told.replace(jobs) != Some(jobs) {
+            self.origin.report(self.accepted.copy(), ShareOutcome::Room { jobs, round: self.round });
+        }
+    }
+}
+
+/// Returns the first of the workers with the lowest load.
+fn least_loaded(workers: impl Iterator<Item = usize>, load: impl Fn(usize) -> usize) -> Option<usize> {
+    let mut least = None;
+    for worker in workers {
+        match load(worker) {
+            0 => return Some(worker),
+            load if least.is_none_or(|(_, least)| load < least) => least = Some((worker, load)),
+            _ => {}
+        }
+    }
+    least.map(|(worker, _)| worker)
+}

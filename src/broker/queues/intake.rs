@@ -1,0 +1,56 @@
+//! Takes jobs in: those of this node's publishers, and those that other nodes send for its workers.
+
+use std::sync::Arc;
+
+use super::Queues;
+use super::attempts::Attempts;
+use super::inbox::Offered;
+use crate::broker::client::Subscriber;
+use crate::broker::context::Batch;
+use crate::cluster::wire::forward::ForwardedShare;
+use crate::message::{LeaseId, Message, ShareOutcome, TokenOrigin};
+use crate::router::ShareGroup;
+use crate::topic::SubscriptionFilter;
+
+impl Queues {
+    /// Appends a job with QoS 1 or 2. Its publisher is answered when the job is done or stored, whichever is first.
+    pub(crate) fn append(
+        &self,
+        group: &ShareGroup<Subscriber>,
+        message: Arc<Message>,
+        key: u64,
+        batch: &mut Batch,
+    ) {
+        let Some(cluster) = self.context.cluster() else { return };
+        let (job, dropped) = cluster.shared.append_job(&group.share, Attempts::clear(message), key);
+        if dropped > 0 {
+            self.context.metrics.messages_dropped.with_label_values(&["shared_buffer_full"]).inc_by(dropped);
+        }
+        if job.has_sealed {
+            self.storage.wait_if_congested(batch);
+        }
+        let has_workers =
+            !group.connected.is_empty() || group.peers().iter().any(|it| it.members.connected > 0);
+        match batch.note_job(&self.storage.gate, has_workers && !job.is_far_back) {
+            Some(turn) => self.mailbox.post_awaited(&group.share, job.place, turn),
+            None => self.note_jobs(&group.share),
+        }
+    }
+
+    /// Handles a job that another node sends for the workers of this one.
+    pub(crate) fn handle_forward(
+        &self,
+        &ForwardedShare { filter: name, key, copy, .. }: &ForwardedShare<'_>,
+        message: Arc<Message>,
+        origin: Arc<dyn TokenOrigin>,
+        batch: &mut Batch,
+    ) {
+        if let Some(lease) = LeaseId::of_copy(copy) {
+            return self.mailbox.post_offer(name, Offered::new(origin, lease, message, key, batch.now));
+        }
+        // A node of 0.1.1 does not lend its jobs, but hands them over.
+        let Ok(share) = SubscriptionFilter::of_queue(name) else { return };
+        self.append(&self.group(&share), message, key, batch);
+        self.storage.when_stored(Box::new(move || origin.report(copy, ShareOutcome::Consumed)));
+    }
+}

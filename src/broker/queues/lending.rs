@@ -1,0 +1,269 @@
+//! The origin's side: lends jobs to the nodes whose workers have room, and acts on their reports.
+
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+
+use rumormq_gossip::ReplicaId;
+
+use super::attempts::{Attempts, Ruling};
+use super::inbox::Offered;
+use super::ledger::{EndedLeases, Ledger, PausedJob};
+use super::mailbox::Reporter;
+use super::table::Queue;
+use super::{Queues, WantedRuns};
+use crate::backlog::Entry;
+use crate::broker::client::Subscriber;
+use crate::cluster::host::GroupEntry;
+use crate::cluster::link::MESH_PROTOCOL;
+use crate::cluster::shared::WaitingShares;
+use crate::cluster::wire::forward::Share;
+use crate::cluster::{Cluster, Peer};
+use crate::message::{JobFailure, LeaseId, Message, ShareOutcome, TokenOrigin};
+use crate::router::{ShareGroup, ShareTarget, Strategy};
+
+/// The most jobs of one queue in a turn.
+pub(super) const TURN: usize = 1000;
+/// The jobs for each worker on a node of 0.1.1, which tells no room, unless the queue has a `prefetch`.
+const UNTOLD_PREFETCH: usize = 1024;
+
+/// A node with connected workers that can be reached.
+struct Candidate {
+    target: ShareTarget,
+    /// `None` for this node.
+    peer: Option<(ReplicaId, Arc<Peer>)>,
+    /// Its index in the ledger.
+    borrower: usize,
+    workers: usize,
+    limit: usize,
+    is_near: bool,
+    knows_leases: bool,
+}
+
+/// A job that is to be sent to a candidate, with its key.
+struct Loan<'a>(&'a Candidate, LeaseId, Arc<Message>, u64);
+
+impl Queues {
+    /// Lends as many jobs as the nodes have room for.
+    pub(super) fn lend(&self, queue: &mut Queue, cluster: &Cluster, wanted: &mut WantedRuns, now: Instant) {
+        // The keeper may have taken the jobs over. A node that stops would not learn their outcome.
+        if cluster.copies.awaits_notice(now) || cluster.copies.is_stopping() {
+            return;
+        }
+        let candidates = candidates(queue, cluster);
+        let (loans, first_open) = cluster.shared.with_backlogs(|jobs| {
+            let is_within_limits = self.limit(queue, jobs, now);
+            self.move_retried_letters(queue, jobs, wanted, now);
+            let loans = if is_within_limits {
+                self.choose_loans(queue, &candidates, jobs, cluster, now)
+            } else {
+                Vec::new()
+            };
+            // A queue that gives nothing out needs only its first job.
+            let window = if loans.is_empty() { 1 } else { self.context.blocks.budget().window_bytes() };
+            let (run, first) = jobs.change(&queue.share, |it| (it.poll_load(0, window), it.first_number()));
+            wanted.extend(run.map(|run| (queue.share.clone(), run)));
+            queue.ledger.handle_backlog(first.is_some(), now);
+            (loans, jobs.all_lent(&queue.share).map(|job| job.place).take(1).chain(first).min())
+        });
+        self.send_loans(queue, loans, cluster, now);
+        let is_done = |place: u64| first_open.is_none_or(|first| place < first);
+        while let Some((_, turn)) = queue.turns.pop_front_if(|(last, turn)| is_done(*last) || turn.is_over())
+        {
+            if turn.close_one() {
+                turn.confirm(now);
+            }
+        }
+    }
+
+    /// Takes the jobs whose pauses have ended, and then the oldest of the backlog.
+    fn choose_loans<'a>(
+        &self,
+        Queue { share, group, ledger, .. }: &mut Queue,
+        candidates: &'a [Candidate],
+        jobs: &mut WaitingShares,
+        cluster: &Cluster,
+        now: Instant,
+    ) -> Vec<Loan<'a>> {
+        let (mut loans, mut expired) = (Vec::new(), Vec::new());
+        let mut takes = |ledger: &mut Ledger, job: &GroupEntry, avoided: Option<ShareTarget>| {
+            if loans.len() + expired.len() >= TURN {
+                self.note_jobs(share);
+                return false;
+            }
+            if job.message.is_expired(now) {
+                expired.push(job.place);
+                return true;
+            }
+            let Some(to) = self.choose_node(group, ledger, candidates, job, avoided, cluster) else {
+                return false;
+            };
+            loans.push(Loan(
+                to,
+                ledger.handle_lent(to.borrower, job.place, job.size()),
+                job.message.clone(),
+                job.key,
+            ));
+            true
+        };
+        while let Some(PausedJob { place, node, .. }) = ledger.poll_retry(now) {
+            // A node with several workers chooses another one itself.
+            let has_failed =
+                |it: &&Candidate| it.workers == 1 && it.peer.as_ref().map(|it| &it.0) == node.as_ref();
+            let avoided = candidates.iter().find(has_failed).map(|it| it.target);
+            if jobs.lent(share, *place).is_some_and(|job| !takes(ledger, job, avoided)) {
+                break;
+            }
+            ledger.handle_retried();
+        }
+        if !ledger.is_congested() {
+            jobs.lend(share, |job| takes(ledger, job, None));
+        }
+        if !expired.is_empty() {
+            self.context
+                .metrics
+                .messages_dropped
+                .with_label_values(&["expired"])
+                .inc_by(expired.len() as u64);
+            jobs.settle(share, expired);
+        }
+        loans
+    }
+
+    /// Returns the node for a job, or `None` if the job has to wait.
+    fn choose_node<'a>(
+        &self,
+        group: &ShareGroup<Subscriber>,
+        ledger: &Ledger,
+        candidates: &'a [Candidate],
+        job: &GroupEntry,
+        avoided: Option<ShareTarget>,
+        cluster: &Cluster,
+    ) -> Option<&'a Candidate> {
+        let choice = self.choice(job.key, cluster);
+        let may_get = |it: &Candidate| {
+            (it.limit > 0 || choice.is_firm())
+                && (it.is_near || !cluster.context.site().is_local(job.message.topic()))
+        };
+        // Another worker comes first, and then one of this site.
+        let rank = |it: &Candidate| (Some(it.target) == avoided, !it.is_near);
+        let best = candidates.iter().filter(|it| may_get(it)).map(rank).min()?;
+        let find = |target| candidates.iter().find(|it| it.target == target);
+        let among = |fits: &dyn Fn(&Candidate) -> bool| {
+            let admits = |target| find(target).is_some_and(|it| fits(it) && rank(it) == best && may_get(it));
+            group.choose_node(choice, |members| members.connected, admits).and_then(find)
+        };
+        let has_room = |it: &Candidate| ledger.borrower(it.borrower).has_room(it.limit, it.workers);
+        let has_idle = |it: &Candidate| ledger.borrower(it.borrower).lent() < it.workers && has_room(it);
+        match choice.strategy {
+            _ if choice.is_firm() => among(&|_| true).filter(|it| has_room(it)),
+            Strategy::RoundRobin | Strategy::Random if candidates.iter().any(has_idle) => {
+                among(&has_idle).or_else(|| among(&has_room))
+            }
+            _ => among(&has_room),
+        }
+    }
+
+    fn send_loans(&self, queue: &mut Queue, loans: Vec<Loan<'_>>, cluster: &Cluster, now: Instant) {
+        let mut own: Option<Arc<dyn TokenOrigin>> = None;
+        for Loan(to, lease, message, key) in loans {
+            let Some((_, peer)) = &to.peer else {
+                let reporter =
+                    || Reporter { mailbox: self.mailbox.clone(), worker: None, me: cluster.context.me() };
+                let origin = own.get_or_insert_with(|| Arc::new(reporter())).clone();
+                queue.inbox.handle_offer(Offered::new(origin, lease, message, key, now));
+                continue;
+            };
+            let message = if to.knows_leases { message } else { Attempts::of(&message).for_worker(message) };
+            let share = Share { share: queue.share.clone(), key, copy: lease.copy() };
+            cluster.streams.forward_share(peer.clone(), share, message, || None, now);
+        }
+    }
+
+    /// Ends the leases on which a node reports.
+    pub(super) fn apply_reports(
+        &self,
+        queue: &mut Queue,
+        from: Option<&ReplicaId>,
+        reports: &[(LeaseId, ShareOutcome)],
+        cluster: &Cluster,
+        now: Instant,
+    ) {
+        let EndedLeases { done, unsent: mut back, failed } = queue.ledger.handle_reports(from, reports, now);
+        let has_failures = !failed.is_empty();
+        cluster.shared.with_backlogs(|jobs| {
+            jobs.settle(&queue.share, done);
+            for (place, failure, worker) in failed {
+                let Some(job) = jobs.lent(&queue.share, place) else { continue };
+                let mut attempts = Attempts::of(&job.message);
+                let ruling = attempts.handle_failure(failure, worker, queue.limits.max_deliveries);
+                let paused = PausedJob { place, bytes: job.size(), node: from.cloned() };
+                let message = attempts.write(&job.message);
+                match ruling {
+                    Ruling::Return => back.push(place),
+                    Ruling::Pause(pause) => queue.ledger.handle_paused(paused, pause, false, now),
+                    Ruling::AwaitWitness(pause) => queue.ledger.handle_paused(paused, pause, true, now),
+                    Ruling::DeadLetter => {
+                        note_dead_letter(queue, &message, attempts, now);
+                        jobs.transfer(&queue.share, place, &queue.dead, message);
+                        continue;
+                    }
+                }
+                jobs.rewrite(&queue.share, place, message);
+            }
+            jobs.take_back(&queue.share, back);
+        });
+        if has_failures {
+            self.storage.gate.wake_writer();
+        }
+    }
+
+    /// Takes back the jobs of the nodes that are gone. Their workers may have got them.
+    pub(super) fn review_leases(&self, queue: &mut Queue, cluster: &Cluster, now: Instant) {
+        let outcome = ShareOutcome::Failed { failure: JobFailure::Interrupted, worker: 0 };
+        for (node, leases) in
+            queue.ledger.handle_tick(&cluster.context.me(), |node| cluster.sets.is_gone(node), now)
+        {
+            cluster.shared.revoke_leases(&node, &leases);
+            let reports: Vec<_> = leases.into_iter().map(|lease| (lease, outcome)).collect();
+            self.apply_reports(queue, Some(&node), &reports, cluster, now);
+        }
+    }
+}
+
+fn candidates(Queue { group, ledger, limits, .. }: &mut Queue, cluster: &Cluster) -> Vec<Candidate> {
+    let context = &cluster.context;
+    let others = group.peers().iter().filter_map(|it| {
+        Some((ShareTarget::Peer(it.peer), it.members.connected as usize, Some(context.reached(it.peer)?)))
+    });
+    let candidate = |(target, workers, peer): (_, usize, Option<(ReplicaId, Arc<Peer>)>)| {
+        let (knows_leases, is_near, round_trip) = match &peer {
+            Some((node, peer)) => (
+                context.protocol_of(node)? >= MESH_PROTOCOL,
+                !context.has_sites() || peer.is_near(),
+                peer.round_trip(),
+            ),
+            None => (true, true, Duration::ZERO),
+        };
+        let untold = if knows_leases { 1 } else { limits.prefetch.map_or(UNTOLD_PREFETCH, usize::from) };
+        let borrower = ledger.index_of(peer.as_ref().map(|(node, _)| node));
+        let limit = ledger.borrower(borrower).limit(workers.saturating_mul(untold), round_trip);
+        Some(Candidate { target, peer, borrower, workers, limit, is_near, knows_leases })
+    };
+    let all = [(ShareTarget::Here, group.connected.len(), None)].into_iter().chain(others);
+    all.filter(|(_, workers, _)| *workers > 0).filter_map(candidate).collect()
+}
+
+fn note_dead_letter(queue: &mut Queue, message: &Message, attempts: Attempts, now: Instant) {
+    // The job is not done, so a publisher that still waits for it has to wait for the batch.
+    queue.turns.clear();
+    if let Some(suppressed) = queue.warnings.admit(now) {
+        tracing::warn!(
+            queue = queue.name(),
+            topic = message.topic(),
+            deliveries = attempts.deliveries,
+            reason = attempts.reason(),
+            suppressed,
+            "a job is a dead letter: look at it with `rumormq queues --show`, then retry or discard it"
+        );
+    }
+}

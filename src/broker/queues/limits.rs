@@ -1,0 +1,56 @@
+//! Keeps a queue within `max_age` and `max_bytes`.
+
+use std::time::{Duration, Instant};
+
+use super::Queues;
+use super::lending::TURN;
+use super::table::Queue;
+use crate::backlog::{Backlog, Exit, LossReason, Receiver};
+use crate::cluster::host::GroupEntry;
+use crate::cluster::shared::WaitingShares;
+use crate::machine::clock::Clocks;
+
+impl Queues {
+    /// Drops the oldest jobs and dead letters beyond the limits. Returns `false` if that takes a further turn.
+    pub(super) fn limit(&self, queue: &mut Queue, jobs: &mut WaitingShares, now: Instant) -> bool {
+        let (blocks, max_age) = (&self.context.blocks, Duration::from_secs(queue.limits.max_age_secs));
+        let max_bytes =
+            queue.limits.max_bytes.unwrap_or(blocks.budget().disk.unwrap_or(blocks.budget().memory) / 2);
+        let is_old = |job: &GroupEntry| {
+            job.message.taken_at.is_some_and(|at| now.saturating_duration_since(at) > max_age)
+        };
+        if jobs.all_lent(&queue.share).next().is_some_and(is_old) {
+            let mut old = Vec::new();
+            queue.ledger.retain_paused(|place| {
+                let goes = jobs.lent(&queue.share, place).is_none_or(is_old);
+                old.extend(goes.then_some(place));
+                !goes
+            });
+            jobs.take_back(&queue.share, old);
+        }
+        let mut dropped = 0;
+        for (share, max_age) in [(&queue.share, max_age), (&queue.dead, Duration::MAX)] {
+            while jobs
+                .backlog(share)
+                .is_some_and(|it| it.bytes() > max_bytes || age_of_first(it, now) > max_age)
+            {
+                if dropped == TURN {
+                    self.note_jobs(share);
+                    return false;
+                }
+                let lost = jobs.drop_oldest(share);
+                blocks.note_exit(Exit::Loss(LossReason::Limit), Receiver::Group(share), || lost);
+                dropped += 1;
+            }
+        }
+        true
+    }
+}
+
+/// Returns the age of the oldest job, or zero if that has to be loaded first.
+fn age_of_first(backlog: &Backlog<GroupEntry>, now: Instant) -> Duration {
+    let Some(first) = backlog.loaded_from(0).next() else { return Duration::ZERO };
+    // A job that was restored has lost its time. It is older than the next run.
+    let next = backlog.runs().next().map(|run| Clocks::read().to_past_instant(run.times().oldest_ms));
+    now.saturating_duration_since(first.message.taken_at.into_iter().chain(next).min().unwrap_or(now))
+}

@@ -1,0 +1,202 @@
+//! Declared queues: each job goes to one worker, anywhere in the cluster.
+//!
+//! **A job stays with its origin, the node of its publisher, until a worker has acknowledged it.** The origin *lends* it to a
+//! node with workers, which may be the origin itself. That node stores nothing, and a worker's session has only what was
+//! sent to it. The folder does not know how jobs are stored, or how they travel between nodes.
+//!
+//! | message | from | meaning |
+//! |---|---|---|
+//! | a forward with a [`LeaseId`] | the origin | a job, within the last `Room`. It waits in the inbox if another origin has taken that room |
+//! | `Consumed`, `Failed` | the workers' node | a worker has done the job, or has not |
+//! | `Returned` | the workers' node | no worker was sent the job |
+//! | `Room` | the workers' node | how many jobs its workers take. A new round voids the leases under way, which keeps the order |
+//! | [`Rebalance`] | a workers' node, to the others | jobs wait in its inbox. If another node answers, they return to their origins |
+//!
+//! | side | pure core | driver |
+//! |---|---|---|
+//! | origin | `ledger`, `attempts` | `lending`, `limits` |
+//! | workers' node | `inbox`, `worker` | `handing` |
+//!
+//! All input passes the mailbox, and one task [serves](Queues::serve) it. The lock of the table comes before all others.
+
+mod attempts;
+mod handing;
+mod inbox;
+mod intake;
+mod ledger;
+mod lending;
+mod limits;
+mod mailbox;
+mod orders;
+mod table;
+#[cfg(test)]
+mod tests;
+mod worker;
+
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::time::Instant;
+
+use parking_lot::Mutex;
+use rumormq_gossip::ReplicaId;
+
+use crate::backlog::Run;
+use crate::broker::auth::Permissions;
+use crate::broker::client::Subscriber;
+use crate::broker::context::{Batch, BrokerContext};
+use crate::broker::delivery::Deliverer;
+use crate::broker::persistence::Storage;
+use crate::broker::settings::QueueConfig;
+use crate::cluster::Cluster;
+use crate::cluster::wire::Rebalance;
+use crate::message::{LeaseId, ShareOutcome};
+use crate::router::{Choice, Router, Strategy};
+use crate::topic::SubscriptionFilter;
+use mailbox::{Event, Mailbox};
+pub use orders::{QueueNumbers, ShownJob};
+use table::Table;
+
+/// The runs that have to be read, each with its backlog.
+pub type WantedRuns = Vec<(Arc<SubscriptionFilter>, Run)>;
+
+/// The queues of one node: the jobs that were published here, and the workers that are connected here.
+pub struct Queues {
+    context: Arc<BrokerContext>,
+    permissions: Arc<Permissions>,
+    storage: Arc<Storage>,
+    delivery: Arc<Deliverer>,
+    router: Arc<Router<Subscriber>>,
+    strategy: Strategy,
+    mailbox: Arc<Mailbox>,
+    table: Mutex<Table>,
+    is_in_use: AtomicBool,
+}
+
+impl Queues {
+    pub(crate) fn new(
+        context: Arc<BrokerContext>,
+        permissions: Arc<Permissions>,
+        storage: Arc<Storage>,
+        delivery: Arc<Deliverer>,
+        router: Arc<Router<Subscriber>>,
+    ) -> Queues {
+        Queues {
+            strategy: context.limits().shared_strategy,
+            context,
+            permissions,
+            storage,
+            delivery,
+            router,
+            mailbox: Arc::default(),
+            table: Mutex::default(),
+            is_in_use: false.into(),
+        }
+    }
+
+    /// Lets these queues collect, and no others. Jobs that wait stay.
+    pub fn declare(&self, queues: &[QueueConfig]) {
+        self.permissions.replace_queues(queues);
+        let route = |queue: &QueueConfig| {
+            Some((queue.terms.filter.clone(), SubscriptionFilter::of_queue(&queue.name).ok()?))
+        };
+        self.router.replace_queues(queues.iter().filter_map(route).collect());
+    }
+
+    /// Notes that a queue may have jobs to give out.
+    pub(crate) fn note_jobs(&self, share: &Arc<SubscriptionFilter>) {
+        self.mailbox.post(Event::Jobs(share.clone()));
+    }
+
+    /// Notes that a queue has a new worker, or one with a new connection.
+    pub(crate) fn note_worker(&self, share: &SubscriptionFilter) {
+        self.mailbox.post(Event::Worker(Arc::new(share.clone())));
+    }
+
+    /// Notes that a worker's session has room again, which other messages had taken.
+    pub(crate) fn note_room(&self) {
+        self.mailbox.wake();
+    }
+
+    /// Handles what another node reports on its leases.
+    pub(crate) fn handle_reports(&self, from: &ReplicaId, reports: Vec<(LeaseId, ShareOutcome)>) {
+        self.mailbox.post(Event::Reports(Some(from.clone()), reports));
+    }
+
+    /// Handles a question or an answer of another node with workers.
+    pub(crate) fn handle_rebalance(&self, from: &ReplicaId, rebalance: Rebalance) {
+        self.mailbox.post(Event::Rebalance(from.clone(), rebalance));
+    }
+
+    /// Has the next turn do the periodic work.
+    pub(crate) fn handle_tick(&self) {
+        if self.is_in_use.load(Ordering::Relaxed) {
+            self.mailbox.post(Event::Tick);
+        }
+    }
+
+    /// Waits until [`Queues::serve`] has work.
+    pub async fn changed(&self) {
+        self.mailbox.changed().await;
+    }
+
+    /// Handles the input, and gives out jobs. Pass each run to [`BrokerContext::handle_group_loaded`] when it is read.
+    pub fn serve(&self, cluster: &Cluster, now: Instant) -> WantedRuns {
+        let (mut table, mut batch, mut wanted) = (self.table.lock(), Batch::new(now), Vec::new());
+        self.is_in_use.store(true, Ordering::Relaxed);
+        self.read_mailbox(&mut table, cluster, now);
+        let mut due = Vec::from_iter(std::mem::take(&mut table.due));
+        for id in &due {
+            self.refresh(&mut table, *id, cluster, now);
+            self.lend(&mut table.queues[usize::from(*id)], cluster, &mut wanted, now);
+        }
+        // A worker of several queues gets the job that has waited longest for it.
+        due.sort_by_key(|id| table.queues[usize::from(*id)].inbox.waiting_since());
+        due.into_iter().for_each(|id| self.hand_out(&mut table, id, cluster, &mut batch));
+        drop(table);
+        batch.finish(&self.context.metrics);
+        wanted
+    }
+
+    fn read_mailbox(&self, table: &mut Table, cluster: &Cluster, now: Instant) {
+        // The answers of workers to this node's own jobs cause reports, which the same turn handles.
+        for _ in 0..2 {
+            self.mailbox.take().into_iter().for_each(|event| self.handle_event(table, event, cluster, now));
+        }
+    }
+
+    fn handle_event(&self, table: &mut Table, event: Event, cluster: &Cluster, now: Instant) {
+        match event {
+            Event::Jobs(share) => _ = self.open(table, &share, now),
+            Event::Awaited(share, place, turn) => {
+                self.open(table, &share, now).turns.push_back((place, turn))
+            }
+            Event::Worker(share) => self.open(table, &share, now).is_crew_stale = true,
+            Event::Offers(share, jobs) => {
+                let inbox = &mut self.open(table, &share, now).inbox;
+                jobs.into_iter().for_each(|job| inbox.handle_offer(job));
+            }
+            Event::Answers(worker, answers) => table.handle_answers(worker, answers, cluster, now),
+            Event::Reports(from, reports) => {
+                for reports in reports.chunk_by(|one, next| one.0.queue() == next.0.queue()) {
+                    let Some(queue) = table.queues.get_mut(usize::from(reports[0].0.queue())) else {
+                        continue;
+                    };
+                    table.due.insert(queue.id);
+                    self.apply_reports(queue, from.as_ref(), reports, cluster, now);
+                }
+            }
+            Event::Rebalance(from, rebalance) => self.rebalance(table, &from, rebalance, cluster, now),
+            Event::Tick => {
+                self.review_workers(table, cluster, now);
+                for queue in &mut table.queues {
+                    self.review_leases(queue, cluster, now);
+                    table.due.insert(queue.id);
+                }
+            }
+        }
+    }
+
+    fn choice(&self, key: u64, cluster: &Cluster) -> Choice {
+        Choice { strategy: self.strategy, key, me: cluster.context.identity() }
+    }
+}

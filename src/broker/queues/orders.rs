@@ -1,0 +1,238 @@
+//! An operator's questions and orders for this node's part of a queue.
+
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+
+use super::attempts::Attempts;
+use super::handing::WorkerConnection;
+use super::lending::TURN;
+use super::table::Queue;
+use super::worker::Workers;
+use super::{Queues, WantedRuns};
+use crate::backlog::{BacklogSize, EndReason, Exit, Receiver};
+use crate::cluster::Cluster;
+use crate::cluster::host::GroupEntry;
+use crate::cluster::shared::WaitingShares;
+use crate::machine::clock::{self, Clocks};
+use crate::message::Message;
+use crate::topic::SubscriptionFilter;
+
+/// A queue or a worker counts as stuck after this time, and the queue's `ack_wait` if it has one.
+const STUCK: Duration = Duration::from_secs(60);
+const DISCARDED: Exit = Exit::End(EndReason::Discarded);
+
+/// The numbers of a queue on one node.
+#[derive(Debug, Default)]
+pub struct QueueNumbers {
+    /// The workers that are connected here.
+    pub workers: usize,
+    /// This node's jobs that are not lent.
+    pub waiting: BacklogSize,
+    /// This node's jobs that are lent, to any node.
+    pub lent: usize,
+    /// The jobs of any node that are lent to this one, and that no worker was sent.
+    pub unsent: usize,
+    /// This node's dead letters.
+    pub dead: usize,
+    /// For how long this node's jobs have made no progress, or a worker here has owed one answer, if that is too long.
+    pub stuck_for: Option<Duration>,
+    /// The client identifier of that worker.
+    pub stuck_worker: Option<String>,
+}
+
+/// A job or a dead letter that an operator looks at.
+#[derive(Debug)]
+pub struct ShownJob {
+    /// Its message.
+    pub message: Arc<Message>,
+    /// How often a worker has got it.
+    pub deliveries: u32,
+    /// The last failure.
+    pub reason: Option<String>,
+}
+
+impl Queues {
+    /// Returns the numbers of a queue.
+    pub fn numbers(&self, name: &str) -> QueueNumbers {
+        self.with_queue(name, |queue, workers, cluster| {
+            let clocks = Clocks::read();
+            let (waiting, dead) = cluster.shared.with_backlogs(|jobs| {
+                let mut size = jobs.backlog(&queue.share).map(|it| it.size(clocks)).unwrap_or_default();
+                for job in paused(queue, jobs) {
+                    let age =
+                        clocks.now.saturating_duration_since(job.message.taken_at.unwrap_or(clocks.now));
+                    size.messages += 1;
+                    (size.bytes, size.oldest) = (size.bytes + job.message.size(), size.oldest.max(age));
+                }
+                (size, jobs.backlog(&queue.dead).map_or(0, |it| it.len()))
+            });
+            let patience = STUCK + Duration::from_millis(queue.limits.ack_wait_ms.unwrap_or(0));
+            let holders = workers.iter().filter(|(_, it)| it.count(queue.id) > 0);
+            let owed = holders
+                .filter_map(|(_, it)| Some((it.oldest(queue.id, clocks.now)?.1, it.connection.client.id())));
+            let worker = owed.max().filter(|(time, _)| *time >= patience);
+            let has_jobs = waiting.messages + queue.ledger.lent() > 0;
+            let own =
+                Some(queue.ledger.without_progress(clocks.now)).filter(|time| has_jobs && *time >= patience);
+            QueueNumbers {
+                workers: self.group(&queue.share).connected.len(),
+                waiting,
+                lent: queue.ledger.lent(),
+                unsent: queue.inbox.messages().count(),
+                dead,
+                stuck_for: own.max(worker.map(|(time, _)| time)),
+                stuck_worker: worker.map(|(_, id)| id.to_owned()),
+            }
+        })
+    }
+
+    /// Returns so many of the oldest jobs that wait, or of the oldest dead letters. It blocks while it reads them.
+    pub fn oldest(&self, name: &str, of_dead: bool, count: usize) -> Vec<ShownJob> {
+        let (mut messages, mut entries, runs) = self.with_queue(name, |queue, _, cluster| {
+            let unsent: Vec<_> = queue.inbox.messages().filter(|_| !of_dead).take(count).cloned().collect();
+            cluster.shared.with_backlogs(|jobs| {
+                let backlog = jobs.backlog(if of_dead { &queue.dead } else { &queue.share });
+                let loose = backlog.into_iter().flat_map(|it| it.loose()).take(count);
+                let entries: Vec<_> =
+                    loose.chain(paused(queue, jobs).filter(|_| !of_dead)).cloned().collect();
+                let runs: Vec<_> =
+                    backlog.into_iter().flat_map(|it| it.unloaded_from(0)).take(count).cloned().collect();
+                (unsent, entries, runs)
+            })
+        });
+        for run in runs {
+            if entries.iter().filter(|it| it.place < run.first()).count() < count {
+                entries.extend(
+                    self.context
+                        .blocks
+                        .load_now(&run)
+                        .into_iter()
+                        .flat_map(|it| it.entries(Clocks::read()).0),
+                );
+            }
+        }
+        entries.sort_by_key(|entry| entry.place);
+        messages.extend(entries.into_iter().map(|entry| entry.message));
+        let shown = |message: Arc<Message>| {
+            let attempts = Attempts::of(&message);
+            ShownJob { message, deliveries: attempts.deliveries, reason: attempts.reason() }
+        };
+        messages.into_iter().take(count).map(shown).collect()
+    }
+
+    /// Drops the jobs that no worker was sent, and returns their number. This node's jobs in flight will not return.
+    pub fn purge(&self, name: &str) -> usize {
+        self.with_queue(name, |queue, _, cluster| {
+            let unsent = &queue.inbox.purge();
+            cluster.shared.with_backlogs(|jobs| {
+                let (count, receiver) = (paused(queue, jobs).count(), Receiver::Group(&queue.share));
+                let messages = jobs.all_lent(&queue.share).map(|job| &job.message).chain(unsent);
+                self.context
+                    .blocks
+                    .note_exit(DISCARDED, receiver, || messages.map(|it| it.publish).collect());
+                jobs.settle(
+                    &queue.share,
+                    jobs.all_lent(&queue.share).map(|job| job.place).collect::<Vec<_>>(),
+                );
+                queue.ledger.retain_paused(|_| false);
+                count + unsent.len() + self.empty(&queue.share, jobs)
+            })
+        })
+    }
+
+    /// Drops the dead letters, and returns their number.
+    pub fn discard(&self, name: &str) -> usize {
+        self.with_queue(name, |queue, _, cluster| {
+            cluster.shared.with_backlogs(|jobs| self.empty(&queue.dead, jobs))
+        })
+    }
+
+    fn empty(&self, share: &Arc<SubscriptionFilter>, jobs: &mut WaitingShares) -> usize {
+        jobs.change(share, |backlog| {
+            let count = backlog.len();
+            self.context
+                .blocks
+                .note_exit(DISCARDED, Receiver::Group(share), || backlog.publishes(0..=u64::MAX));
+            backlog.remove_through(u64::MAX - 1, drop);
+            self.storage.gate.wake_writer();
+            count
+        })
+    }
+
+    /// Appends the dead letters to the queue as new jobs, and returns their number. Many take further turns.
+    pub fn retry(&self, name: &str) -> usize {
+        self.with_queue(name, |queue, _, cluster| {
+            cluster.shared.with_backlogs(|jobs| {
+                let Some(letters) = jobs.backlog(&queue.dead) else { return 0 };
+                let last = letters
+                    .loose()
+                    .back()
+                    .map(|it| it.place)
+                    .max(letters.runs().next_back().map(|it| it.last()));
+                let count = letters.len();
+                queue.retries_before = last.map_or(0, |last| last + 1);
+                self.move_loaded_letters(queue, jobs, clock::now());
+                count
+            })
+        })
+    }
+
+    /// Goes on with a [retry](Queues::retry).
+    pub(super) fn move_retried_letters(
+        &self,
+        queue: &Queue,
+        jobs: &mut WaitingShares,
+        wanted: &mut WantedRuns,
+        now: Instant,
+    ) {
+        if jobs
+            .backlog(&queue.dead)
+            .and_then(|it| it.first_number())
+            .is_some_and(|first| first < queue.retries_before)
+        {
+            self.move_loaded_letters(queue, jobs, now);
+            wanted.extend(
+                jobs.change(&queue.dead, |it| it.poll_load(0, 1)).map(|run| (queue.dead.clone(), run)),
+            );
+        }
+    }
+
+    fn move_loaded_letters(&self, queue: &Queue, jobs: &mut WaitingShares, now: Instant) {
+        let mut letters = Vec::new();
+        jobs.lend(&queue.dead, |letter| {
+            let goes = letter.place < queue.retries_before && letters.len() < TURN;
+            letters.extend(goes.then(|| (letter.place, Attempts::clear(letter.message.clone()))));
+            goes
+        });
+        if !letters.is_empty() {
+            self.note_jobs(&queue.share);
+            self.storage.gate.wake_writer();
+        }
+        for (place, message) in letters {
+            let mut message = Arc::unwrap_or_clone(message);
+            message.taken_at = Some(now);
+            jobs.transfer(&queue.dead, place, &queue.share, message);
+        }
+    }
+
+    /// Calls `work` with a queue, after all input so far is handled.
+    fn with_queue<T: Default>(
+        &self,
+        name: &str,
+        work: impl FnOnce(&mut Queue, &Workers<WorkerConnection>, &Cluster) -> T,
+    ) -> T {
+        let Some((cluster, share)) = self.context.cluster().zip(SubscriptionFilter::of_queue(name).ok())
+        else {
+            return T::default();
+        };
+        let (table, now) = (&mut *self.table.lock(), clock::now());
+        self.read_mailbox(table, cluster, now);
+        let id = self.open(table, &share, now).id;
+        self.mailbox.wake();
+        work(&mut table.queues[usize::from(id)], &table.workers, cluster)
+    }
+}
+
+fn paused<'a>(queue: &'a Queue, jobs: &'a WaitingShares) -> impl Iterator<Item = &'a GroupEntry> {
+    queue.ledger.paused().filter_map(|job| jobs.lent(&queue.share, job.place))
+}

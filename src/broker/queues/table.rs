@@ -1,0 +1,111 @@
+//! The state of all queues and workers of a node.
+
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use std::sync::Arc;
+use std::time::Instant;
+
+use super::Queues;
+use super::handing::WorkerConnection;
+use super::inbox::Inbox;
+use super::ledger::Ledger;
+use super::worker::Workers;
+use crate::broker::client::{Subscriber, UnsavedTurn};
+use crate::broker::settings::QueueLimits;
+use crate::log_throttle::LogThrottle;
+use crate::router::ShareGroup;
+use crate::topic::SubscriptionFilter;
+
+/// The dead letters of a queue are the backlog of a queue whose name has this end. No queue can be declared with such a name,
+/// so no worker can read it, and a keeper of 0.1.1 keeps it.
+const DEAD: &str = "/dead";
+
+/// The index of a queue in the [`Table`].
+pub(super) type QueueId = u16;
+
+#[derive(Default)]
+pub(super) struct Table {
+    pub queues: Vec<Queue>,
+    ids: BTreeMap<String, QueueId>,
+    pub workers: Workers<WorkerConnection>,
+    /// The queues that the next turn serves.
+    pub due: BTreeSet<QueueId>,
+}
+
+pub(super) struct Queue {
+    pub id: QueueId,
+    /// The keys of its jobs and of its dead letters.
+    pub share: Arc<SubscriptionFilter>,
+    pub dead: Arc<SubscriptionFilter>,
+    /// Its limits and its members, as of the last turn.
+    pub limits: QueueLimits,
+    pub group: Arc<ShareGroup<Subscriber>>,
+    /// Whether a member may have another connection than the inbox knows.
+    pub is_crew_stale: bool,
+    pub ledger: Ledger,
+    pub inbox: Inbox,
+    /// The turns of publishers that wait until their jobs are done or stored, each with the place of its last job.
+    pub turns: VecDeque<(u64, Arc<UnsavedTurn>)>,
+    /// The dead letters before this place go back into the queue.
+    pub retries_before: u64,
+    pub warnings: LogThrottle<10>,
+}
+
+impl Queue {
+    pub fn name(&self) -> &str {
+        self.share.filter.as_str()
+    }
+}
+
+impl Queues {
+    /// Returns the queue that has this backlog, and has the next turn serve it.
+    pub(super) fn open<'a>(
+        &self,
+        table: &'a mut Table,
+        share: &SubscriptionFilter,
+        now: Instant,
+    ) -> &'a mut Queue {
+        let name = share.filter.as_str();
+        let name = name.strip_suffix(DEAD).filter(|name| !name.is_empty()).unwrap_or(name);
+        let id = table.ids.get(name).copied().unwrap_or_else(|| self.add(table, name, share, now));
+        table.due.insert(id);
+        &mut table.queues[usize::from(id)]
+    }
+
+    /// Adds a queue, in the place of a forgotten one if there is any.
+    fn add(&self, table: &mut Table, name: &str, share: &SubscriptionFilter, now: Instant) -> QueueId {
+        let is_forgotten = |queue: &Queue| {
+            queue.ledger.is_idle()
+                && queue.inbox.is_unused()
+                && self.permissions.queue(queue.name()).is_none()
+                && table.workers.iter().all(|(_, worker)| worker.count(queue.id) == 0)
+        };
+        let at = table.queues.iter().position(is_forgotten).unwrap_or(table.queues.len());
+        let id = QueueId::try_from(at).expect("the cluster remembers fewer queues");
+        // Only a peer's nonsense is no valid name.
+        let key = |name: &str| Arc::new(SubscriptionFilter::of_queue(name).unwrap_or_else(|_| share.clone()));
+        let queue = Queue {
+            id,
+            share: key(name),
+            dead: key(&format!("{name}{DEAD}")),
+            limits: QueueLimits::default(),
+            group: self.group(share),
+            is_crew_stale: true,
+            ledger: Ledger::new(id, table.queues.get(at).map_or(0, |former| former.ledger.serial()), now),
+            inbox: Inbox::new(id),
+            turns: VecDeque::new(),
+            retries_before: 0,
+            warnings: LogThrottle::default(),
+        };
+        match table.queues.get_mut(at) {
+            Some(former) => _ = table.ids.remove(std::mem::replace(former, queue).name()),
+            None => table.queues.push(queue),
+        }
+        table.ids.insert(name.to_owned(), id);
+        id
+    }
+
+    pub(super) fn group(&self, share: &SubscriptionFilter) -> Arc<ShareGroup<Subscriber>> {
+        let group = share.share.as_ref().and_then(|name| self.router.group(name, &share.filter));
+        group.expect("the group of a queue always exists")
+    }
+}

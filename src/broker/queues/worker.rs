@@ -1,0 +1,241 @@
+//! One connection that takes jobs, from any number of queues: which it has, and whether it takes another. This module is pure.
+//!
+//! Without a `prefetch`, a worker's *window* starts small, so that a slow worker leaves the jobs to others. It grows to twice
+//! the jobs that the worker is seen to handle at a time. A worker that acknowledges in batches shows nothing until its
+//! batch is full, so the window also doubles while a worker is silent.
+
+use std::collections::VecDeque;
+use std::ops::{Index, IndexMut};
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+
+use smallvec::SmallVec;
+
+use super::table::QueueId;
+use crate::message::{JobFailure, LeaseId, ShareOutcome, TokenOrigin};
+
+const FIRST_WINDOW: usize = 4;
+/// Answers within this time count as given at a time.
+const BURST: Duration = Duration::from_millis(50);
+/// The silence after which the full window of a worker doubles, if it has never answered. Any other worker has to stall first.
+const FIRST_PATIENCE: Duration = Duration::from_secs(1);
+/// A worker has stalled when it is silent for this long, and four times as long as ever before.
+const STALL: Duration = Duration::from_secs(10);
+
+/// The index of a worker in [`Workers`].
+pub(super) type WorkerId = usize;
+
+/// The workers of a node. `C` is a worker's connection.
+pub(super) struct Workers<C> {
+    slots: Vec<Option<Worker<C>>>,
+    /// Counts the deliveries to all workers.
+    deliveries: u64,
+}
+
+pub(super) struct Worker<C> {
+    pub connection: C,
+    /// The hash of its client identifier.
+    pub name: u32,
+    /// The queue whose suspect waits until this worker has no job.
+    pub drains_for: Option<QueueId>,
+    /// It is 0 when the connection has ended.
+    receive_maximum: usize,
+    in_flight: VecDeque<SentJob>,
+    /// The number of those by queue.
+    counts: SmallVec<[(QueueId, usize); 1]>,
+    window: usize,
+    grown_at: Instant,
+    /// The beginning of the last burst, and its answers.
+    burst: (Instant, usize),
+    /// Since when an answer is due, and since when the oldest job has been the oldest.
+    silent_since: Instant,
+    oldest_since: Instant,
+    /// `None` until its first answer.
+    longest_silence: Option<Duration>,
+    /// The isolation of the suspect that it has alone.
+    isolation: Duration,
+}
+
+/// A job in flight.
+pub(super) struct SentJob {
+    /// This node's number for the delivery.
+    pub delivery: LeaseId,
+    pub origin: Arc<dyn TokenOrigin>,
+    pub lease: LeaseId,
+    pub at: Instant,
+}
+
+impl<C> Worker<C> {
+    pub fn new(connection: C, name: u32, receive_maximum: u16, now: Instant) -> Worker<C> {
+        Worker {
+            connection,
+            name,
+            drains_for: None,
+            receive_maximum: receive_maximum.into(),
+            in_flight: VecDeque::new(),
+            counts: SmallVec::new(),
+            window: FIRST_WINDOW,
+            grown_at: now,
+            burst: (now, 0),
+            silent_since: now,
+            oldest_since: now,
+            longest_silence: None,
+            isolation: Duration::ZERO,
+        }
+    }
+
+    pub fn handle_sent(&mut self, job: SentJob, isolation: Duration) {
+        if self.in_flight.is_empty() {
+            (self.silent_since, self.oldest_since, self.isolation) = (job.at, job.at, isolation);
+        }
+        match self.counts.iter_mut().find(|(queue, _)| *queue == job.delivery.queue()) {
+            Some((_, count)) => *count += 1,
+            None => self.counts.push((job.delivery.queue(), 1)),
+        }
+        self.in_flight.push_back(job);
+    }
+
+    /// Handles the PUBACK for a delivery, and tells the job's origin.
+    pub fn handle_answer(&mut self, delivery: LeaseId, refusal: Option<JobFailure>, now: Instant) {
+        let Some(at) = self.in_flight.iter().position(|job| job.delivery == delivery) else { return };
+        let job = self.in_flight.remove(at).expect("it was found");
+        let failed = |failure| ShareOutcome::Failed { failure, worker: self.name };
+        job.origin.report(job.lease.copy(), refusal.map_or(ShareOutcome::Consumed, failed));
+        self.counts
+            .iter_mut()
+            .filter(|(queue, _)| *queue == delivery.queue())
+            .for_each(|(_, count)| *count -= 1);
+        if self.silent_since != now || self.longest_silence.is_none() {
+            self.longest_silence =
+                self.longest_silence.max(Some(now.saturating_duration_since(self.silent_since)));
+            self.burst = if now < self.burst.0 + BURST { self.burst } else { (now, 0) };
+        }
+        (self.silent_since, self.isolation) = (now, Duration::ZERO);
+        self.oldest_since = if at == 0 { now } else { self.oldest_since };
+        self.burst.1 += 1;
+        self.window = self.window.max(2 * self.burst.1.max(at + 1));
+    }
+
+    /// Handles the end of the connection, and tells the origins of all its jobs. `failure` returns the failure of a delivery.
+    pub fn handle_end(&mut self, failure: impl Fn(LeaseId) -> JobFailure) {
+        for job in self.in_flight.drain(..) {
+            job.origin.report(
+                job.lease.copy(),
+                ShareOutcome::Failed { failure: failure(job.delivery), worker: self.name },
+            );
+        }
+        (self.receive_maximum, self.counts) = (0, SmallVec::new());
+    }
+
+    pub fn handle_tick(&mut self, now: Instant) {
+        let patience = if self.longest_silence.is_some() { self.stall_time() } else { FIRST_PATIENCE };
+        if self.in_flight.len() >= self.window && now >= self.silent_since.max(self.grown_at) + patience {
+            (self.window, self.grown_at) = (2 * self.window, now);
+        }
+    }
+
+    /// Returns the failure of its jobs if its connection is lost now.
+    pub fn failure_by_loss(&self) -> JobFailure {
+        if self.in_flight.len() == 1 { JobFailure::LostAlone } else { JobFailure::LostInCompany }
+    }
+
+    /// Returns how many jobs of a queue with this `prefetch` it may have.
+    pub fn limit(&self, prefetch: Option<u16>) -> usize {
+        prefetch.map_or(self.window, usize::from).min(self.receive_maximum)
+    }
+
+    pub fn has_room(&self, queue: QueueId, prefetch: Option<u16>) -> bool {
+        self.count(queue) < self.limit(prefetch) && self.in_flight.len() < self.receive_maximum
+    }
+
+    /// Returns whether the search for a culprit lets it have a job of this queue, with this isolation.
+    pub fn admits(&self, queue: QueueId, isolation: Duration, now: Instant) -> bool {
+        let silence = isolation.max(self.isolation);
+        (!isolation.is_zero() || self.drains_for.is_none_or(|other| other == queue))
+            && (silence.is_zero() || self.in_flight.is_empty() || now >= self.silent_since + silence)
+    }
+
+    pub fn has_stalled(&self, now: Instant) -> bool {
+        !self.in_flight.is_empty() && now >= self.silent_since + self.stall_time()
+    }
+
+    fn stall_time(&self) -> Duration {
+        STALL.max(4 * self.longest_silence.unwrap_or_default())
+    }
+
+    /// Returns its oldest job of a queue, and for how long that is due. The time in which it has done older jobs does not count.
+    pub fn oldest(&self, queue: QueueId, now: Instant) -> Option<(LeaseId, Duration)> {
+        let job = self.in_flight.iter().find(|job| job.delivery.queue() == queue)?;
+        Some((job.delivery, now.saturating_duration_since(job.at.max(self.oldest_since))))
+    }
+
+    pub fn has(&self, delivery: LeaseId) -> bool {
+        self.in_flight.iter().any(|job| job.delivery == delivery)
+    }
+
+    pub fn has_ended(&self) -> bool {
+        self.receive_maximum == 0
+    }
+
+    /// Returns the number of its jobs.
+    pub fn load(&self) -> usize {
+        self.in_flight.len()
+    }
+
+    pub fn count(&self, queue: QueueId) -> usize {
+        self.counts.iter().find(|(of, _)| *of == queue).map_or(0, |(_, count)| *count)
+    }
+
+    /// Returns the queues of which it has jobs.
+    pub fn queues(&self) -> impl Iterator<Item = QueueId> {
+        self.counts.iter().filter(|(_, count)| *count > 0).map(|(queue, _)| *queue)
+    }
+}
+
+impl<C> Default for Workers<C> {
+    fn default() -> Self {
+        Workers { slots: Vec::new(), deliveries: 0 }
+    }
+}
+
+impl<C> Workers<C> {
+    /// Adds the worker that `make` returns for its index.
+    pub fn insert(&mut self, make: impl FnOnce(WorkerId) -> Worker<C>) -> WorkerId {
+        let id = self.slots.iter().position(Option::is_none).unwrap_or(self.slots.len());
+        self.slots.resize_with(self.slots.len().max(id + 1), || None);
+        self.slots[id] = Some(make(id));
+        id
+    }
+
+    pub fn remove(&mut self, id: WorkerId) {
+        self.slots[id] = None;
+    }
+
+    pub fn get_mut(&mut self, id: WorkerId) -> Option<&mut Worker<C>> {
+        self.slots.get_mut(id)?.as_mut()
+    }
+
+    pub fn iter(&self) -> impl Iterator<Item = (WorkerId, &Worker<C>)> {
+        self.slots.iter().enumerate().filter_map(|(id, slot)| Some((id, slot.as_ref()?)))
+    }
+
+    /// Returns the number for a delivery. No two workers get the same, so a late answer for a former one finds no job.
+    pub fn next_delivery(&mut self, queue: QueueId) -> LeaseId {
+        self.deliveries += 1;
+        LeaseId::new(queue, self.deliveries, 0)
+    }
+}
+
+impl<C> Index<WorkerId> for Workers<C> {
+    type Output = Worker<C>;
+
+    fn index(&self, id: WorkerId) -> &Worker<C> {
+        self.slots[id].as_ref().expect("a worker stays while a queue names it")
+    }
+}
+
+impl<C> IndexMut<WorkerId> for Workers<C> {
+    fn index_mut(&mut self, id: WorkerId) -> &mut Worker<C> {
+        self.get_mut(id).expect("a worker stays while a queue names it")
+    }
+}

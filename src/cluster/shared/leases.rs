@@ -1,0 +1,66 @@
+//! The frames for leases of jobs and for idle members. The broker decides all of it.
+
+use rumormq_gossip::ReplicaId;
+
+use super::SharedCopies;
+use crate::cluster::link::MESH_PROTOCOL;
+use crate::cluster::wire::forward::append_small;
+use crate::cluster::wire::{MemberLoad, Rebalance, kind};
+use crate::message::{LeaseId, ShareOutcome};
+use crate::router::PeerMembers;
+use crate::topic::SubscriptionFilter;
+
+impl SharedCopies {
+    /// Passes the outcomes that concern leases to the broker.
+    pub(super) fn report_leases(
+        &self,
+        from: &ReplicaId,
+        outcomes: impl IntoIterator<Item = (u64, ShareOutcome)>,
+    ) {
+        let of_lease = |(copy, outcome)| Some((LeaseId::of_copy(copy)?, outcome));
+        let reports: Vec<_> = outcomes.into_iter().filter_map(of_lease).collect();
+        if !reports.is_empty() {
+            self.context.host.handle_lease_reports(from, reports);
+        }
+    }
+
+    /// Ends the leases whose forwards were dropped.
+    pub(super) fn report_lost_leases(&self) {
+        let lost: Vec<u64> =
+            self.context.peers.all().iter().flat_map(|it| it.stream().take_lost_leases()).collect();
+        self.report_leases(&self.context.me(), lost.into_iter().map(|copy| (copy, ShareOutcome::Returned)));
+    }
+
+    /// Does not send the jobs of these leases any more. The leases are in order.
+    pub fn revoke_leases(&self, node: &ReplicaId, leases: &[LeaseId]) {
+        if let Some(peer) = self.context.peers.find(&node.name) {
+            peer.stream()
+                .revoke(|copy| LeaseId::of_copy(copy).is_some_and(|it| leases.binary_search(&it).is_ok()));
+        }
+    }
+
+    /// Returns whether a node of this name is a member, reachable or not.
+    pub fn knows(&self, node: &ReplicaId) -> bool {
+        self.context.peers.find(&node.name).is_some()
+    }
+
+    /// Tells the other nodes with connected members that messages wait here. Other sites hear only of stalled members.
+    pub fn ask_for_members(&self, share: &SubscriptionFilter, peers: &[PeerMembers], load: MemberLoad) {
+        let with_members = peers.iter().filter(|it| it.members.connected > 0);
+        for (node, peer) in with_members.filter_map(|it| self.context.reached(it.peer)) {
+            if load == MemberLoad::Stalled || !self.context.has_sites() || peer.is_near() {
+                self.tell_load(&node, share, load);
+            }
+        }
+    }
+
+    /// Tells a node the load of the members that a group has on this one.
+    pub fn tell_load(&self, to: &ReplicaId, share: &SubscriptionFilter, members: MemberLoad) {
+        let understands = self.context.protocol_of(to) >= Some(MESH_PROTOCOL);
+        if let Some(peer) = self.context.peers.find(&to.name).filter(|_| understands) {
+            peer.send(to, |out| {
+                append_small(out, kind::REBALANCE, &Rebalance { share: share.clone(), members })
+            });
+        }
+    }
+}

@@ -1,0 +1,118 @@
+//! The jobs of queues. A job is *lent* while a worker has it or while it pauses: it is outside the backlog, and stays stored.
+
+use std::sync::Arc;
+
+use super::{Group, WaitingShares};
+use crate::cluster::host::GroupEntry;
+use crate::message::Message;
+use crate::topic::SubscriptionFilter;
+
+/// The result of [`WaitingShares::append_job`].
+#[derive(Clone, Copy, Debug)]
+pub struct AppendedJob {
+    /// The place of the job.
+    pub place: u64,
+    /// Whether a run was sealed.
+    pub has_sealed: bool,
+    /// Whether the job waits behind a run.
+    pub is_far_back: bool,
+}
+
+impl WaitingShares {
+    /// Appends a job. The next batch stores it, unless it is done by then.
+    pub fn append_job(
+        &mut self,
+        share: &Arc<SubscriptionFilter>,
+        message: Arc<Message>,
+        key: u64,
+    ) -> AppendedJob {
+        let place = self.next_place(share);
+        if let Some(unsaved) = &mut self.unsaved {
+            unsaved.fresh.entry(share.clone()).or_insert(place);
+        }
+        let (run_bytes, window) = (self.blocks.budget().run_bytes(), self.window_bytes());
+        let (has_sealed, is_far_back) = self.change(share, |backlog| {
+            backlog.push(GroupEntry::new(message, key, place));
+            (backlog.has_run_to_seal(window, run_bytes), backlog.has_runs())
+        });
+        if has_sealed {
+            self.seal(share, window);
+        }
+        AppendedJob { place, has_sealed, is_far_back }
+    }
+
+    /// Lends the oldest jobs, as long as they are in memory and `takes` accepts them.
+    pub fn lend(&mut self, share: &Arc<SubscriptionFilter>, mut takes: impl FnMut(&GroupEntry) -> bool) {
+        self.change_group(share, |Group { backlog, lent, .. }| {
+            while backlog.loaded_from(0).next().is_some_and(&mut takes) {
+                lent.extend(backlog.pop().map(|entry| (entry.place, entry)));
+            }
+        });
+    }
+
+    /// Returns the job that is lent from this place. A purge or a keeper may have removed it.
+    pub fn lent(&self, share: &SubscriptionFilter, place: u64) -> Option<&GroupEntry> {
+        self.groups.get(share)?.lent.get(&place)
+    }
+
+    /// Returns all lent jobs of a queue, in order.
+    pub fn all_lent(&self, share: &SubscriptionFilter) -> impl Iterator<Item = &GroupEntry> + use<'_> {
+        self.groups.get(share).into_iter().flat_map(|group| group.lent.values())
+    }
+
+    /// Returns the number of lent jobs of all queues.
+    pub fn lent_count(&self) -> usize {
+        self.groups.values().map(|group| group.lent.len()).sum()
+    }
+
+    /// Removes lent jobs for good.
+    pub fn settle(&mut self, share: &SubscriptionFilter, places: impl IntoIterator<Item = u64>) {
+        if let Some(group) = self.groups.get_mut(share) {
+            places.into_iter().for_each(|place| drop(group.lent.remove(&place)));
+        }
+    }
+
+    /// Puts lent jobs back at their places.
+    pub fn take_back(&mut self, share: &Arc<SubscriptionFilter>, mut places: Vec<u64>) {
+        places.sort_unstable();
+        self.change_group(share, |Group { backlog, lent, .. }| {
+            backlog.insert_loose(places.iter().filter_map(|place| lent.remove(place)).collect());
+        });
+    }
+
+    /// Replaces the message of a lent job.
+    pub fn rewrite(&mut self, share: &Arc<SubscriptionFilter>, place: u64, message: Message) {
+        let Some(entry) = self.groups.get_mut(share).and_then(|it| it.lent.get_mut(&place)) else { return };
+        let former = std::mem::replace(&mut entry.message, Arc::new(message));
+        if let Some(unsaved) = &mut self.unsaved {
+            unsaved.add(share, entry);
+            unsaved.replaced.push(GroupEntry::new(former, entry.key, place));
+        }
+    }
+
+    /// Moves a lent job to the end of another backlog, with another message.
+    pub fn transfer(
+        &mut self,
+        from: &SubscriptionFilter,
+        place: u64,
+        to: &Arc<SubscriptionFilter>,
+        message: Message,
+    ) {
+        let Some(entry) = self.groups.get_mut(from).and_then(|it| it.lent.remove(&place)) else { return };
+        self.append_job(to, Arc::new(message), entry.key);
+        if let Some(unsaved) = &mut self.unsaved {
+            unsaved.replaced.push(entry);
+        }
+    }
+
+    /// Notes for the batch that is being collected the new jobs that are not done yet.
+    pub(super) fn note_fresh_jobs(&mut self) {
+        let Some(unsaved) = &mut self.unsaved else { return };
+        for (share, from) in std::mem::take(&mut unsaved.fresh) {
+            let Some(Group { backlog, lent, .. }) = self.groups.get_mut(&share) else { continue };
+            let lent = lent.range_mut(from..).map(|(_, entry)| entry);
+            let fresh = lent.chain(backlog.loose_mut(backlog.index_of(from)));
+            fresh.filter(|entry| entry.on_disk.is_none()).for_each(|entry| unsaved.add(&share, entry));
+        }
+    }
+}

@@ -1,0 +1,32 @@
+//! The two messages by which unsent work of a group or a queue finds an idle member on another node.
+
+use std::time::Duration;
+
+use serde::{Deserialize, Serialize};
+
+use crate::topic::SubscriptionFilter;
+
+/// The body of [`REBALANCE`](super::kind::REBALANCE). It may be lost, and the question is repeated.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Rebalance {
+    /// The group or the queue.
+    pub share: SubscriptionFilter,
+    /// The state of the sender's members.
+    pub members: MemberLoad,
+}
+
+/// The state of the members that a group has on one node.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum MemberLoad {
+    /// Messages wait for them. A node with an idle member answers.
+    Busy,
+    /// Messages wait for them, and they acknowledge none. A node whose members make progress answers.
+    Stalled,
+    /// The answer: they would take those messages sooner.
+    Available,
+}
+
+impl Rebalance {
+    /// The time that a message waits for the members of its node before others are asked, and between two questions.
+    pub const PATIENCE: Duration = Duration::from_millis(100);
+}

@@ -1,0 +1,62 @@
+//! A lease: one attempt to have a job of a queue done. The job stays with its origin until that learns the outcome.
+
+use serde::{Deserialize, Serialize};
+
+/// The number of a lease. It travels in the place of the number of a copy, so a node of 0.1.1 reports on it, too.
+///
+/// From the highest bit on, it has a mark, the origin's index of the queue, a serial number, and the round.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub struct LeaseId(u64);
+
+const MARK: u64 = 1 << 63;
+const QUEUE_SHIFT: u32 = 47;
+const ROUND_BITS: u32 = 4;
+
+/// The reason why a worker that was sent a job has not done it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum JobFailure {
+    /// The worker has answered with this reason code.
+    Refused(u8),
+    /// The job is larger than the worker's Maximum Packet Size.
+    TooLarge,
+    /// The worker has not answered within `ack_wait`.
+    Overdue,
+    /// The connection has ended, with no other job in flight.
+    LostAlone,
+    /// The connection has ended, with other jobs in flight.
+    LostInCompany,
+    /// The node has ended the connection, and not because of this job.
+    Interrupted,
+}
+
+impl LeaseId {
+    /// The highest round. Round 0 says that the origin has heard of none.
+    pub const LAST_ROUND: u8 = (1 << ROUND_BITS) - 1;
+
+    /// Creates a number. Those of one queue rise with `serial`.
+    pub fn new(queue: u16, serial: u64, round: u8) -> LeaseId {
+        let serial = (serial << ROUND_BITS) & ((1 << QUEUE_SHIFT) - 1);
+        LeaseId(MARK | u64::from(queue) << QUEUE_SHIFT | serial | u64::from(round & LeaseId::LAST_ROUND))
+    }
+
+    /// Returns the lease that the number of a copy stands for, if it stands for one.
+    #[inline]
+    pub fn of_copy(copy: u64) -> Option<LeaseId> {
+        (copy & MARK != 0).then_some(LeaseId(copy))
+    }
+
+    /// Returns the number that travels.
+    pub fn copy(self) -> u64 {
+        self.0
+    }
+
+    /// Returns the origin's index of the queue.
+    pub fn queue(self) -> u16 {
+        (self.0 >> QUEUE_SHIFT) as u16
+    }
+
+    /// Returns the round of [`ShareOutcome::Room`](super::ShareOutcome::Room) that the origin had heard of.
+    pub fn round(self) -> u8 {
+        self.0 as u8 & LeaseId::LAST_ROUND
+    }
+}
