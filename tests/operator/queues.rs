@@ -181,3 +181,20 @@ fn a_publisher_cannot_set_the_attempts_of_its_job() {
         .publishes(Publish { properties, ..publish(1, Q1, "jobs/1", "a") });
     assert!(asks(&node, "queues --peek q").0.contains(r#""deliveries":0"#));
 }
+
+#[test]
+fn a_dead_letter_does_not_expire() {
+    let (files, node) = (Directory::new("queues-expiry"), Launch::new("n1").start());
+    apply(&files, &node, &format!("{QUEUE}max_deliveries = 1\n"));
+    let mut worker = worker(&node, connect("worker"), "$queue/q");
+    let properties = PropertySet { message_expiry_interval_secs: Some(600), ..PropertySet::EMPTY }.into();
+    Client::connect(node.mqtt_addr(), connect(""))
+        .publishes(Publish { properties, ..publish(1, Q1, "jobs/1", "a") });
+    takes_without_answer(&mut worker);
+    worker.sends(Packet::PubAck(Ack { reason: ReasonCode::UnspecifiedError, ..ack(1) }));
+    awaits("it is retried", PATIENCE, || asks(&node, "queues --retry q").0.starts_with("1 "));
+    let frame = worker.frame().expect("the job");
+    assert!(
+        matches!(frame.packet(), Packet::Publish(job) if job.properties.message_expiry_interval_secs.is_none())
+    );
+}

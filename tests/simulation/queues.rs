@@ -347,6 +347,45 @@ fn ack_wait_takes_a_job_from_a_stuck_worker_and_none_from_a_slow_one() {
 }
 
 #[test]
+fn ack_wait_does_not_count_the_time_for_a_job_of_another_queue() {
+    isolated(|seed| {
+        let both = |config: &mut Config| {
+            declare(config, "jobs", "ack_wait = '2s'");
+            declare(config, "mail", "");
+        };
+        let mut stand = Stand::of(Script::new(seed, 1, both));
+        stand.post_to("mail/a", 1, 0..1);
+        stand.hire(Worker { filters: &["$queue/jobs", "$queue/mail"], receive_maximum: None, ..busy(1) });
+        stand.run(100);
+        stand.post(1, 1..2);
+        stand.run(SOON);
+        assert_eq!((stand.counts(1), stand.deliveries_of(0).len()), ([0, 1, 0], 1));
+    });
+}
+
+#[test]
+fn a_worker_that_hangs_gets_few_jobs_beside_a_sound_one() {
+    isolated(|seed| {
+        let mut stand = Stand::new(seed, 1);
+        stand.post(1, 0..150);
+        stand.hire(Worker { receive_maximum: None, ..busy(1) });
+        stand.hire(Worker { takes: 100, ..Worker::on(1) });
+        stand.await_counts(1, [0, 8, 0], 20_000);
+    });
+}
+
+#[test]
+fn a_purge_names_a_stopped_node() {
+    isolated(|seed| {
+        let mut stand = Stand::new(seed, 2);
+        stand.script.nodes.terminate(2);
+        stand.run(SOON);
+        let purged = stand.script.nodes.inspect(1, |it| it.purge_queue("jobs".to_owned())).expect("a queue");
+        assert_eq!(Vec::from_iter(purged.missing.iter().map(|it| &*it.reason)), ["it is stopped"]);
+    });
+}
+
+#[test]
 fn a_job_that_returns_keeps_its_age() {
     isolated(|seed| {
         let mut stand = Stand::new(seed, 2);

@@ -114,8 +114,11 @@ impl Queues {
     /// Does the periodic work for all workers and inboxes.
     pub(super) fn review_workers(&self, table: &mut Table, cluster: &Cluster, now: Instant) {
         let in_crews: HashSet<WorkerId> = table.queues.iter().flat_map(|queue| queue.inbox.crew()).collect();
+        let is_served = |queue: &Queue| queue.inbox.crew().any(|id| table.workers[id].is_answering(now));
+        let are_served: Vec<bool> = table.queues.iter().map(is_served).collect();
         for id in table.workers.iter().map(|(id, _)| id).collect::<Vec<_>>() {
-            table.workers[id].handle_tick(now);
+            let has_relief = table.workers[id].queues().all(|queue| are_served[usize::from(queue)]);
+            table.workers[id].handle_tick(has_relief, now);
             table.end_if_overdue(id, now);
             if table.workers[id].load() == 0 && !in_crews.contains(&id) {
                 table.workers.remove(id);

@@ -198,7 +198,7 @@ impl Inbox {
             match send(&worker.connection, index, job, delivery) {
                 Sending::Sent => {
                     let Offered { origin, lease, isolation, .. } = self.take(next);
-                    worker.handle_sent(SentJob { delivery, origin, lease, at: now }, isolation);
+                    worker.handle_sent(SentJob { delivery, origin, lease }, isolation, now);
                     self.turn = at + 1;
                     if !worker.has_room(queue, prefetch) {
                         open.remove(at);

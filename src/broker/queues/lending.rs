@@ -197,13 +197,15 @@ impl Queues {
                 let mut attempts = Attempts::of(&job.message);
                 let ruling = attempts.handle_failure(failure, worker, queue.limits.max_deliveries);
                 let paused = PausedJob { place, bytes: job.size(), node: from.cloned() };
-                let message = attempts.write(&job.message);
+                let mut message = attempts.write(&job.message);
                 match ruling {
                     Ruling::Return => back.push(place),
                     Ruling::Pause(pause) => queue.ledger.handle_paused(paused, pause, false, now),
                     Ruling::AwaitWitness(pause) => queue.ledger.handle_paused(paused, pause, true, now),
                     Ruling::DeadLetter => {
                         note_dead_letter(queue, &message, attempts, now);
+                        // From now on, an operator decides whether it is still wanted.
+                        message.expires_at = None;
                         jobs.transfer(&queue.share, place, &queue.dead, message);
                         continue;
                     }

@@ -100,6 +100,18 @@ impl Queues {
             Some((queue.terms.filter.clone(), SubscriptionFilter::of_queue(&queue.name).ok()?))
         };
         self.router.replace_queues(queues.iter().filter_map(route).collect());
+        for QueueConfig { name, terms } in queues {
+            let is_subscribed = |text: String| {
+                let shared = SubscriptionFilter::parse(&format!("$share/$queue/{text}")).ok();
+                shared.and_then(|it| self.router.group(it.share.as_ref()?, &it.filter)).is_some()
+            };
+            if is_subscribed(name.clone()) || is_subscribed(format!("{name}/{}", terms.filter)) {
+                tracing::warn!(
+                    queue = name,
+                    "clients have subscribed to a queue before it was declared, and get none of its jobs: let them subscribe again"
+                );
+            }
+        }
     }
 
     /// Notes that a queue may have jobs to give out.

@@ -67,8 +67,8 @@ impl Queues {
                 (size, jobs.backlog(&queue.dead).map_or(0, |it| it.len()))
             });
             let patience = STUCK + Duration::from_millis(queue.limits.ack_wait_ms.unwrap_or(0));
-            let holders = workers.iter().filter(|(_, it)| it.count(queue.id) > 0);
-            let owed = holders
+            let owed = workers
+                .iter()
                 .filter_map(|(_, it)| Some((it.oldest(queue.id, clocks.now)?.1, it.connection.client.id())));
             let worker = owed.max().filter(|(time, _)| *time >= patience);
             let has_jobs = waiting.messages + queue.ledger.lent() > 0;

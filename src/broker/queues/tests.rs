@@ -54,7 +54,7 @@ impl Stand {
     /// Lets time pass, and returns the worker and the place of each job that is sent then.
     fn sent_after(&mut self, ms: u64) -> Vec<(usize, u64)> {
         self.now += Duration::from_millis(ms);
-        self.workers[0].handle_tick(self.now);
+        self.workers[0].handle_tick(false, self.now);
         let mut sent = Vec::new();
         let send = |(): &(), worker, job: &Offered, _| {
             sent.push((worker, job.key));
@@ -87,6 +87,10 @@ fn a_window_grows_with_quick_answers_and_not_with_slow_ones() {
             stand.acknowledge(0);
         }
         assert_eq!(stand.workers[0].limit(None), window);
+        stand.inbox.purge();
+        (0..stand.workers[0].load()).for_each(|_| stand.acknowledge(0));
+        stand.sent_after(10_000);
+        assert_eq!(stand.workers[0].limit(None), 4, "an idle worker starts anew");
     }
 }
 

@@ -17,7 +17,7 @@ use crate::message::{JobFailure, LeaseId, ShareOutcome, TokenOrigin};
 const FIRST_WINDOW: usize = 4;
 /// Answers within this time count as given at a time.
 const BURST: Duration = Duration::from_millis(50);
-/// The silence after which the full window of a worker doubles, if it has never answered. Any other worker has to stall first.
+/// The silence after which the full window of a worker doubles, if neither it nor another answers. Otherwise it has to stall first.
 const FIRST_PATIENCE: Duration = Duration::from_secs(1);
 /// A worker has stalled when it is silent for this long, and four times as long as ever before.
 const STALL: Duration = Duration::from_secs(10);
@@ -62,7 +62,6 @@ pub(super) struct SentJob {
     pub delivery: LeaseId,
     pub origin: Arc<dyn TokenOrigin>,
     pub lease: LeaseId,
-    pub at: Instant,
 }
 
 impl<C> Worker<C> {
@@ -84,9 +83,9 @@ impl<C> Worker<C> {
         }
     }
 
-    pub fn handle_sent(&mut self, job: SentJob, isolation: Duration) {
+    pub fn handle_sent(&mut self, job: SentJob, isolation: Duration, now: Instant) {
         if self.in_flight.is_empty() {
-            (self.silent_since, self.oldest_since, self.isolation) = (job.at, job.at, isolation);
+            (self.silent_since, self.oldest_since, self.isolation) = (now, now, isolation);
         }
         match self.counts.iter_mut().find(|(queue, _)| *queue == job.delivery.queue()) {
             Some((_, count)) => *count += 1,
@@ -127,8 +126,14 @@ impl<C> Worker<C> {
         (self.receive_maximum, self.counts) = (0, SmallVec::new());
     }
 
-    pub fn handle_tick(&mut self, now: Instant) {
-        let patience = if self.longest_silence.is_some() { self.stall_time() } else { FIRST_PATIENCE };
+    /// Adjusts the window. `has_relief` says that other workers do the jobs which this one does not get.
+    pub fn handle_tick(&mut self, has_relief: bool, now: Instant) {
+        // Its next jobs may be of another kind.
+        if self.in_flight.is_empty() && now >= self.silent_since + STALL {
+            (self.window, self.longest_silence) = (FIRST_WINDOW, None);
+        }
+        let patience =
+            if has_relief || self.longest_silence.is_some() { self.stall_time() } else { FIRST_PATIENCE };
         if self.in_flight.len() >= self.window && now >= self.silent_since.max(self.grown_at) + patience {
             (self.window, self.grown_at) = (2 * self.window, now);
         }
@@ -159,14 +164,19 @@ impl<C> Worker<C> {
         !self.in_flight.is_empty() && now >= self.silent_since + self.stall_time()
     }
 
+    /// Returns whether it has answered lately.
+    pub fn is_answering(&self, now: Instant) -> bool {
+        self.longest_silence.is_some() && !self.has_stalled(now)
+    }
+
     fn stall_time(&self) -> Duration {
         STALL.max(4 * self.longest_silence.unwrap_or_default())
     }
 
-    /// Returns its oldest job of a queue, and for how long that is due. The time in which it has done older jobs does not count.
+    /// Returns its oldest job if that is of this queue, and for how long it has been the oldest.
     pub fn oldest(&self, queue: QueueId, now: Instant) -> Option<(LeaseId, Duration)> {
-        let job = self.in_flight.iter().find(|job| job.delivery.queue() == queue)?;
-        Some((job.delivery, now.saturating_duration_since(job.at.max(self.oldest_since))))
+        let job = self.in_flight.front().filter(|job| job.delivery.queue() == queue)?;
+        Some((job.delivery, now.saturating_duration_since(self.oldest_since)))
     }
 
     pub fn has(&self, delivery: LeaseId) -> bool {

@@ -1,5 +1,7 @@
 //! The configuration of a queue.
 
+use std::fmt;
+
 use serde::{Deserialize, Serialize};
 
 use crate::topic::{TopicFilter, check_name};
@@ -15,7 +17,7 @@ pub struct QueueConfig {
 }
 
 /// The filter and the limits of a queue. All nodes remember them when the queue is no longer declared.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct QueueTerms {
     pub(crate) filter: TopicFilter,
     #[serde(flatten)]
@@ -51,6 +53,21 @@ struct Fields {
 impl QueueConfig {
     /// The most queues. Each publish to a new topic is compared with all of them.
     pub(crate) const MAX: usize = 1000;
+}
+
+/// Nodes compare this text, so it is that of 0.1.1 unless a later key is set.
+impl fmt::Debug for QueueTerms {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let (QueueLimits { max_age_secs, max_bytes, .. }, mut text) =
+            (self.limits, f.debug_struct("QueueTerms"));
+        text.field("filter", &self.filter)
+            .field("max_age_secs", &max_age_secs)
+            .field("max_bytes", &max_bytes);
+        if self.limits != (QueueLimits { max_age_secs, max_bytes, ..QueueLimits::default() }) {
+            text.field("limits", &self.limits);
+        }
+        text.finish()
+    }
 }
 
 impl Default for QueueLimits {

@@ -37,7 +37,7 @@ pub struct WaitingShares {
 #[derive(Debug, Default)]
 struct Group {
     backlog: Backlog<GroupEntry>,
-    /// The [jobs] that are outside the backlog, by their places.
+    /// The jobs that are outside the backlog, by their places.
     lent: BTreeMap<u64, GroupEntry>,
     saved: SavedRuns,
     free_places: Range<u64>,

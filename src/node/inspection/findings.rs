@@ -376,7 +376,7 @@ impl<'a> Findings<'a> {
                 }
                 (Some(time), None) => {
                     let advice = format!(
-                        "Start a worker that subscribes to $queue/{name}. If it has workers, see `rumormq queues --peek {name}`."
+                        "Start a worker that subscribes to $queue/{name}, or restart one that is older than the queue. If it has workers, see `rumormq queues --peek {name}`."
                     );
                     self.add(
                         false,
