@@ -3,6 +3,7 @@
 
 mod connector;
 mod headers;
+mod proxy;
 mod redirect;
 
 use std::error::Error;
@@ -35,7 +36,7 @@ const REDIRECTS_MAX: usize = 5;
 const REDIRECT_LENGTH_MAX: usize = 64 << 10;
 
 /// The firewalls of many providers refuse requests without a User-Agent.
-const AGENT: &str = concat!("rumormq/", env!("CARGO_PKG_VERSION"));
+pub(crate) const AGENT: &str = concat!("rumormq/", env!("CARGO_PKG_VERSION"));
 
 /// A service, and the headers that it is sent.
 #[derive(Clone, Debug, PartialEq, Eq)]

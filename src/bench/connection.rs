@@ -6,7 +6,6 @@ use std::time::Duration;
 
 use bytes::{Buf, BytesMut};
 use tokio::io::{AsyncReadExt, AsyncWriteExt, ReadHalf, WriteHalf, split};
-use tokio::net::TcpStream;
 use tokio::time::{Interval, MissedTickBehavior, interval, timeout};
 use tokio_rustls::rustls::pki_types::ServerName;
 
@@ -16,6 +15,7 @@ use crate::codec::packet::{
     ReasonCode, RetainHandling, Subscribe, SubscriptionOptions,
 };
 use crate::codec::{self, DecodeError, EncodeError};
+use crate::machine::socket;
 use crate::net::packet_stream::Stream;
 
 /// Buffer space for one read.
@@ -106,8 +106,7 @@ impl BenchConnection {
     ) -> Result<BenchConnection, ClientError> {
         let failed = |error| ClientError::Connect(address.to_owned(), error);
         let opening = async {
-            let stream = TcpStream::connect(address).await?;
-            stream.set_nodelay(true)?;
+            let stream = socket::connect_by_name(address).await?;
             let stream: Box<dyn Stream> = match &plan.tls {
                 None => Box::new(stream),
                 Some(connector) => Box::new(connector.connect(server_name(address)?, stream).await?),

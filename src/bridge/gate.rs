@@ -201,6 +201,12 @@ impl Gate {
         self.pings_answered == self.pings_sent
     }
 
+    /// Returns the bytes of the oldest packet that the other broker has yet to answer.
+    pub fn oldest_unanswered(&self) -> Option<usize> {
+        let ping = (!self.is_ping_answered()).then_some(PINGREQ.len());
+        self.unanswered.front().map(|(subject, _)| subject.bytes).or(ping)
+    }
+
     /// Returns the state in which the connection has ended.
     pub fn at_break(&self, now: Instant) -> Break<'_> {
         match (self.trial, self.waiting.front(), self.unanswered.front()) {

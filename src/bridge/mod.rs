@@ -29,6 +29,7 @@ mod send_window;
 mod subscriptions;
 mod suspects;
 mod topics;
+mod watchdog;
 
 use std::collections::{BTreeMap, HashSet};
 use std::sync::Arc;

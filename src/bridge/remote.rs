@@ -10,7 +10,7 @@ use tokio_rustls::rustls::pki_types::ServerName;
 use super::config::{BridgeConfig, BridgeTls};
 use crate::machine::socket;
 use crate::net::packet_stream::Stream;
-use crate::pki::{ClientTlsError, FileError, client_config};
+use crate::pki::{ClientTlsError, FileError, client_config, explain_to_client};
 
 /// The reason why a bridge cannot be set up. The operator must correct all of these.
 #[derive(Debug, thiserror::Error)]
@@ -51,6 +51,8 @@ pub enum RemoteError {
 /// The address of the other broker, and the configuration of TLS.
 pub struct Remote {
     address: String,
+    /// It chooses the first of the addresses of a name.
+    turn: usize,
     tls: Option<(TlsConnector, ServerName<'static>)>,
 }
 
@@ -58,17 +60,22 @@ impl Remote {
     /// Reads the files for TLS.
     pub fn new(config: &BridgeConfig) -> Result<Remote, RemoteError> {
         let tls = config.tls.as_ref().map(|tls| connector(config, tls)).transpose()?;
-        Ok(Remote { address: config.address.clone(), tls })
+        Ok(Remote { address: config.address.clone(), turn: 0, tls })
+    }
+
+    /// Has later connections begin with another address of the name.
+    pub fn leave_address(&mut self) {
+        self.turn += 1;
     }
 
     /// Opens a connection.
     pub async fn connect(&self) -> io::Result<Box<dyn Stream>> {
-        let stream = socket::connect_by_name(&self.address).await?;
+        let stream = socket::connect_in_turn(&self.address, self.turn).await?;
         match &self.tls {
             None => Ok(Box::new(stream)),
             Some((connector, name)) => match connector.connect(name.clone(), stream).await {
                 Ok(stream) => Ok(Box::new(stream)),
-                Err(error) => Err(io::Error::new(error.kind(), crate::pki::explain(&error))),
+                Err(error) => Err(explain_to_client(&error, "tls_ca_file")),
             },
         }
     }

@@ -27,6 +27,7 @@ use super::send_window::SendWindow;
 use super::subscriptions::{Options, Subscriptions};
 use super::suspects::{Cause, Suspects};
 use super::topics::BridgedTopics;
+use super::watchdog::Watchdog;
 use crate::broker::{BRIDGE_MARK, Capabilities, KEEP_ORDER};
 use crate::codec::encoded;
 use crate::codec::packet::{
@@ -76,6 +77,9 @@ pub struct Bridge {
     memory: Option<Memory>,
     /// Set if the other broker is the hub of this edge.
     uplink: Option<Uplink>,
+    watchdog: Watchdog,
+    /// Whether the last attempt has reached the hub.
+    was_connected: bool,
 }
 
 /// The reason why the connections of a bridge end.
@@ -165,6 +169,8 @@ impl Bridge {
             },
             memory: None,
             uplink: None,
+            watchdog: Watchdog::default(),
+            was_connected: false,
             config,
             node,
         })
@@ -238,6 +244,10 @@ impl Bridge {
             if matches!(error, RunError::NoBridgeBit) {
                 self.bridge_bit = false;
                 continue;
+            }
+            if matches!(error, RunError::Silent) {
+                self.remote.leave_address();
+                self.uplink.iter_mut().for_each(Uplink::leave_address);
             }
             if clock::since(began) > RETRY_MAX {
                 self.backoff.reset();
@@ -449,6 +459,8 @@ impl Bridge {
         let waiting_max = if batcher.is_some() { hub::WAITING_MAX } else { BACKLOG_MAX };
         if let Some(uplink) = &mut self.uplink {
             remote.output.extend_from_slice(&uplink.report(self.local.backlog(), true));
+            // Its answer shows the round trip.
+            exchange.gate.ping();
         }
         // Messages that have waited there may have come together with CONNACK.
         self.read_remote(exchange, remote)?;
@@ -463,7 +475,13 @@ impl Bridge {
             let write_due =
                 self.memory.as_mut().and_then(|memory| memory.poll(&mut self.lasting, clock::now()));
             let held_until = batcher.as_mut().and_then(|batcher| batcher.hold(&exchange.gate, clock::now()));
-            let due = due.into_iter().chain(write_due).chain(held_until).min();
+            let unanswered = exchange.gate.oldest_unanswered().filter(|_| batcher.is_some());
+            let deadline = self.watchdog.poll(unanswered, clock::now());
+            if deadline.is_some_and(|deadline| deadline <= clock::now()) {
+                self.watchdog.handle_verdict(clock::now());
+                return Err(RunError::Silent);
+            }
+            let due = due.into_iter().chain(deadline).chain(write_due).chain(held_until).min();
             if held_until.is_none() {
                 remote.output.extend_from_slice(&std::mem::take(&mut exchange.gate.to_remote));
             }
@@ -471,6 +489,7 @@ impl Bridge {
             self.node.count(&self.config.name, std::mem::take(&mut exchange.relay.counts));
             let read_remote = local.output.len() < BACKLOG_MAX && exchange.inward.bytes() < UNACCEPTED_MAX;
             let read_local = remote.output.len() + exchange.gate.waiting_bytes() < waiting_max;
+            let heard_before = heard;
             tokio::select! {
                 progress = remote.progress(read_remote) => if progress.map_err(RunError::Lost)? == StreamProgress::Read {
                     heard = clock::now();
@@ -486,6 +505,7 @@ impl Bridge {
                         return Err(RunError::Silent);
                     }
                     exchange.gate.ping();
+                    self.watchdog.handle_tick();
                     if let Some(uplink) = &mut self.uplink {
                         exchange.gate.to_remote.extend(uplink.report(self.local.backlog(), false));
                     }
@@ -494,6 +514,9 @@ impl Bridge {
             if !read_remote {
                 heard = clock::now();
                 exchange.handle_delay(clock::now());
+            }
+            if heard > heard_before {
+                self.watchdog.handle_progress(heard);
             }
         }
     }

@@ -7,17 +7,18 @@ use std::sync::Arc;
 use hyper::Uri;
 use tokio_rustls::TlsConnector;
 use tokio_rustls::rustls::pki_types::ServerName;
-use tower_service::Service;
 
 use super::token::{EdgeToken, HubAddress};
 use crate::http_client::Connector;
-use crate::machine::socket::{self, SocketStream};
+use crate::machine::socket;
 use crate::net::packet_stream::Stream;
 use crate::net::web_socket::WebSocketClient;
-use crate::pki::{client_config, client_config_with, explain};
+use crate::pki::{client_config, client_config_with, explain_to_client};
 
 /// The most bytes that wait in TLS. A ping cannot overtake them.
 const UNSENT_MAX: usize = 8 << 10;
+/// The way in which a box gets other authorities.
+const AUTHORITIES: &str = "`rumormq edges add --replace --ca-file FILE` at the hub";
 
 /// The ways to a hub.
 pub(super) struct Dialer {
@@ -56,18 +57,25 @@ impl Dialer {
         self.has_worked = true;
     }
 
+    /// Has the next attempt take another address.
+    pub fn leave_address(&mut self) {
+        self.has_worked = false;
+    }
+
+    /// Returns whether the next attempt takes the address of the last one.
+    pub fn repeats_address(&self) -> bool {
+        self.has_worked || self.addresses.len() == 1
+    }
+
     pub async fn connect(&mut self) -> io::Result<Box<dyn Stream>> {
         self.turn += usize::from(!std::mem::take(&mut self.has_worked));
         let address = self.address().clone();
         let server = format!("{}:{}", address.url.host().unwrap_or_default(), address.port);
         let as_https: Uri = format!("https://{server}").parse().map_err(io::Error::other)?;
-        let tcp = match address.has_tls && self.proxies.has_proxy_for(&as_https) {
-            true => {
-                let tunnel = self.proxies.call(as_https).await.map_err(io::Error::other)?.into_inner();
-                tunnel.set_nodelay(true)?;
-                SocketStream::from(tunnel)
-            }
-            false => socket::connect_by_name(&server).await?,
+        let round = self.turn / self.addresses.len();
+        let tcp = match address.has_tls {
+            true => self.proxies.connect(&as_https, round).await?,
+            false => socket::connect_in_turn(&server, round).await?,
         };
         tcp.control().tune_for_line();
         let stream: Box<dyn Stream> = match self.tls.as_ref().filter(|_| address.has_tls) {
@@ -75,7 +83,7 @@ impl Dialer {
             Some(tls) => {
                 let name = ServerName::try_from(address.host().to_owned()).map_err(io::Error::other)?;
                 let opening = tls.connect_with(name, tcp, |it| it.set_buffer_limit(Some(UNSENT_MAX)));
-                Box::new(opening.await.map_err(|error| io::Error::new(error.kind(), explain(&error)))?)
+                Box::new(opening.await.map_err(|error| explain_to_client(&error, AUTHORITIES))?)
             }
         };
         match address.is_web_socket {

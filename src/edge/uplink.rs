@@ -96,6 +96,16 @@ impl Uplink {
         self.dialer.address().clone().into()
     }
 
+    /// Has the next attempt take another address, because the node at this one does not answer.
+    pub fn leave_address(&mut self) {
+        self.dialer.leave_address();
+    }
+
+    /// Returns whether the next attempt takes the address of the last one.
+    pub fn repeats_address(&self) -> bool {
+        self.dialer.repeats_address()
+    }
+
     /// Connects to an address of the hub. Returns the connection, and the answer to CONNECT.
     pub async fn connect(&mut self, limits: &Limits) -> io::Result<(PacketStream, Bytes)> {
         let id = format!("{EDGE_CLIENTS}{}", self.token.name);

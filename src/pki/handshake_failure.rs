@@ -42,3 +42,16 @@ pub fn explain(error: &(dyn Error + 'static)) -> String {
         _ => error.to_string(),
     }
 }
+
+/// Like [`explain`], for a client that gets its authorities from `setting`.
+pub fn explain_to_client(error: &io::Error, setting: &str) -> io::Error {
+    use CertificateError::{BadSignature, UnknownIssuer};
+    let text = match error.get_ref().and_then(|inner| inner.downcast_ref()) {
+        // A signature is bad if a known authority has only the name of the right one.
+        Some(TlsError::InvalidCertificate(UnknownIssuer | BadSignature)) => format!(
+            "{error}; its authority is unknown here, or is that of a proxy which inspects TLS: name the authority with {setting}"
+        ),
+        _ => explain(error),
+    };
+    io::Error::new(error.kind(), text)
+}

@@ -17,7 +17,7 @@ use std::sync::Arc;
 
 pub use client::{ClientTlsError, client_config, client_config_with};
 pub use files::FileError;
-pub use handshake_failure::explain;
+pub use handshake_failure::{explain, explain_to_client};
 use tokio_rustls::rustls::crypto::{CryptoProvider, ring};
 
 /// Returns the cryptography for TLS. The library deprecates it, because it has no key exchange that resists quantum

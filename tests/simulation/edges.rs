@@ -5,10 +5,11 @@ use rumormq::config::EdgeToken;
 
 use crate::boxes::{QUEUE, configure_hub};
 use crate::isolation::isolated;
-use crate::nodes::MQTT_PORT;
+use crate::nodes::{MQTT_PORT, name_of};
+use crate::random::Random;
 use crate::rules::lasting;
 use crate::script::{SOON, Script};
-use crate::world::{HostId, Millis, address_of};
+use crate::world::{HostId, Line, Millis, address_of};
 
 const BOX: HostId = 50;
 const DAY: Millis = 24 * 3_600_000;
@@ -34,6 +35,20 @@ fn edge(script: &mut Script, node: HostId) -> EdgeView {
 fn start_box(script: &mut Script, token: &EdgeToken) {
     script.nodes.start_box(BOX, token.clone());
     script.awaits("it is connected", 6 * SOON, |script| edge(script, 1).state == EdgeState::Connected);
+}
+
+fn set_line(script: &mut Script, line: Line) {
+    script
+        .nodes
+        .world
+        .network()
+        .lines
+        .extend((1..=3).flat_map(|node| [((BOX, node), line), ((node, BOX), line)]));
+}
+
+/// Returns a text that compression shortens by less than a fifth.
+fn noise(random: &mut Random, bytes: usize) -> String {
+    (0..bytes).map(|_| char::from(b' ' + random.below(95) as u8)).collect()
 }
 
 /// Lets days pass, of which the nodes see a moment each.
@@ -120,5 +135,44 @@ fn a_queue_announces_what_is_older_than_its_limit() {
         assert_eq!(script.nodes.labelled(1, "messages_lost_total", "limit"), Some(1.0));
         let worker = script.subscriber(1, "worker", QUEUE);
         assert_eq!(script.payloads(&worker), ["new"]);
+    });
+}
+
+#[test]
+fn a_box_with_messages_leaves_a_node_that_hangs_within_20_seconds() {
+    isolated(|seed| {
+        let script = &mut Script::new(seed, 3, configure_hub);
+        set_line(script, Line { delay: 40, loss: 0.0, rate: 1250 });
+        let token = add(script, &[1, 2, 3]);
+        start_box(script, &token);
+        let name = edge(script, 1).node.expect("it is connected");
+        let hung = (1..=3).find(|node| name_of(*node).as_str() == name).expect("a node");
+        let (service, till) =
+            (script.subscriber(hung % 3 + 1, "service", "edges/#"), script.client(BOX, "till"));
+        script.nodes.world.run(SOON);
+        script.nodes.world.pause(hung);
+        let began = script.nodes.world.now();
+        script.publish(&till, "up", "1", false);
+        script.awaits("it arrives", 20_000, |_| service.messages() > 0);
+        println!("it has arrived after {} ms", script.nodes.world.now() - began);
+    });
+}
+
+#[test]
+fn a_box_keeps_its_connection_on_a_thin_line() {
+    isolated(|seed| {
+        let (script, random) = (&mut Script::new(seed, 1, configure_hub), &mut Random::of(seed, 0));
+        set_line(script, Line { delay: 300, loss: 0.02, rate: 1 });
+        let token = add(script, &[1]);
+        start_box(script, &token);
+        let (service, till) =
+            (script.subscriber(1, "service", "edges/e/up"), script.subscriber(BOX, "till", "down"));
+        let since = edge(script, 1).since_ms;
+        for bytes in [30_000].into_iter().chain([1000; 50]) {
+            script.publish(&till, "up", &noise(random, bytes), false);
+            script.publish(&service, "edges/e/down", &noise(random, bytes), false);
+        }
+        script.awaits("all arrive", 120_000, |_| service.messages() + till.messages() >= 102);
+        assert_eq!(edge(script, 1).since_ms, since);
     });
 }

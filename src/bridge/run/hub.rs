@@ -16,6 +16,7 @@ use crate::broker::EDGE_CONTROL;
 use crate::codec;
 use crate::codec::packet::{Packet, ProtocolVersion, QoS, ReasonCode};
 use crate::edge::{KEEP_ALIVE, Uplink};
+use crate::machine::clock;
 use crate::net::packet_stream::PacketStream;
 use crate::topic::TopicFilter;
 
@@ -81,7 +82,11 @@ impl Bridge {
     pub(super) async fn connect_hub(&mut self) -> Result<(PacketStream, Accepted), RunError> {
         let (limits, uplink) =
             (self.node.broker.context.limits(), self.uplink.as_mut().expect("it is an edge"));
-        let opened = tokio::time::timeout(CONNECT_MAX, uplink.connect(&limits)).await;
+        // The same address may lead to a node that has begun to hang, and the speed of the line is known.
+        let is_repeated = std::mem::take(&mut self.was_connected) && uplink.repeats_address();
+        let limit = if is_repeated { self.watchdog.patience(0).min(CONNECT_MAX) } else { CONNECT_MAX };
+        let began = clock::now();
+        let opened = tokio::time::timeout(limit, uplink.connect(&limits)).await;
         self.config.address = uplink.address();
         let (remote, answer) = opened.map_err(|_| RunError::Silent)?.map_err(RunError::Unreachable)?;
         let Ok(Packet::ConnAck(connack)) = codec::decode(&answer, ProtocolVersion::V500) else {
@@ -92,6 +97,8 @@ impl Bridge {
             ReasonCode::NotAuthorized => return Err(RunError::NoEdge),
             reason => return Err(RunError::Refused(reason)),
         }
+        self.was_connected = true;
+        self.watchdog.handle_connected(clock::since(began));
         if uplink.adopt(&connack).await.map_err(RunError::Unreachable)? {
             let topics = uplink.topics().borrow().clone();
             tracing::info!(?topics.prefix, "the hub has changed the grant of this edge");

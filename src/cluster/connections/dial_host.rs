@@ -52,7 +52,7 @@ pub async fn dial_host(cluster: &Arc<Cluster>, host: &str, turn: usize) -> DialO
         }
         Err(_) => {}
     };
-    for address in addresses.into_iter().take(ADDRESSES_MAX) {
+    for address in socket::interleave_families(addresses).into_iter().take(ADDRESSES_MAX) {
         let dialling = cluster.clone();
         attempts.spawn(async move {
             let opened = if dialling.context.has_sites() {
@@ -92,12 +92,10 @@ pub async fn dial_address(
 
 /// Dials a node of another site, and runs the line if one comes up. Returns when it has ended.
 pub async fn dial_site(cluster: &Arc<Cluster>, host: &str) {
-    let found = resolve(host).await.unwrap_or_default();
-    for address in found.into_iter().filter(|it| *it != cluster.context.config.advertise_socket).take(2) {
-        if let opened @ Ok(_) = connect_far(address).await {
-            run_opened(cluster, address, opened, || true).await;
-            return;
-        }
+    let mut found = resolve(host).await.unwrap_or_default();
+    found.retain(|it| *it != cluster.context.config.advertise_socket);
+    if let Ok((address, opened)) = socket::connect_to_any(found, connect_far).await {
+        run_opened(cluster, address, Ok(opened), || true).await;
     }
 }
 

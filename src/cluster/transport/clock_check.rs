@@ -93,14 +93,9 @@ impl ClusterTransport {
 }
 
 async fn ask(host: &str, is_far: bool, credentials: &LinkCredentials) -> Option<Witness> {
-    for address in socket::resolve(host).await.ok()? {
-        if let Ok(stream) = socket::connect(address).await {
-            let hello = read_hello(stream, credentials).await.ok()?;
-            let ahead_ms = clock::wall_ms().saturating_sub(hello.wall_clock_ms);
-            return Some(Witness { ahead_ms, started_ms: (!is_far).then_some(hello.replica.incarnation.0) });
-        }
-    }
-    None
+    let hello = read_hello(socket::connect_by_name(host).await.ok()?, credentials).await.ok()?;
+    let ahead_ms = clock::wall_ms().saturating_sub(hello.wall_clock_ms);
+    Some(Witness { ahead_ms, started_ms: (!is_far).then_some(hello.replica.incarnation.0) })
 }
 
 /// Returns how far this node's clock is ahead, if at least half of the witnesses say so. It tells of a downtime of `gap_ms`.

@@ -2,6 +2,7 @@
 
 mod control;
 mod datagrams;
+mod dialing;
 mod stream;
 
 use std::fmt::Debug;
@@ -17,6 +18,7 @@ use tokio::net::{TcpListener, TcpStream};
 use super::simulated;
 pub use control::{PacketCount, SocketControl};
 pub use datagrams::{DatagramSocket, SimulatedDatagrams};
+pub use dialing::{connect_by_name, connect_in_turn, connect_to_any, interleave_families};
 pub use stream::{SimulatedStream, SocketReader, SocketStream, SocketWriter};
 
 /// Most connections that the kernel queues before they are accepted.
@@ -82,18 +84,6 @@ pub async fn connect(address: SocketAddr) -> io::Result<SocketStream> {
     let stream = TcpStream::connect(address).await?;
     stream.set_nodelay(true)?;
     Ok(stream.into())
-}
-
-/// Opens a TCP connection to the first address of `HOST:PORT` that accepts one.
-pub async fn connect_by_name(host: &str) -> io::Result<SocketStream> {
-    let mut failure = io::Error::new(io::ErrorKind::InvalidInput, "the name has no address");
-    for address in resolve(host).await? {
-        match connect(address).await {
-            Ok(stream) => return Ok(stream),
-            Err(error) => failure = error,
-        }
-    }
-    Err(failure)
 }
 
 /// Returns the addresses of `HOST:PORT`. Simulated machines have no names.

@@ -205,7 +205,7 @@ fn a_box_verifies_its_hub_through_an_http_proxy() {
     let (shop, mut service) = (hub.connected(add("a", &authority)), subscriber(&hub.nodes[0], "shops/#"));
     client(&shop).publishes(publish(1, Q1, "sales/1", "x"));
     assert_eq!(next(&mut service), "shops/a/sales/1 x");
-    add("b", &stranger).start().logs(&["certificate"]);
+    add("b", &stranger).start().logs(&["certificate", "--ca-file"]);
     assert_eq!(hub.edge("b")["state"], "new");
 }
 
@@ -285,4 +285,47 @@ fn a_box_does_not_start_without_its_token() {
     drop(hub.add("a").start());
     let (code, said) = crate::processes::Launch::new("a").flag("--data-dir", &hub.files.path("a")).fails();
     assert!(code == Some(2) && said.contains("give --edge-token-file"), "{code:?}: {said}");
+}
+
+/// Starts a server that refuses one request with this status. Returns its address, and the thread that gives the head.
+fn refusing(status: &'static str) -> (SocketAddr, std::thread::JoinHandle<String>) {
+    let listener = TcpListener::bind("127.0.0.1:0").expect("a port");
+    let address = listener.local_addr().expect("bound");
+    let serve = move || {
+        let (mut stream, _) = listener.accept().expect("a connection");
+        let lines = BufReader::new(&stream).lines().map_while(Result::ok);
+        let head: Vec<_> = lines.take_while(|line| !line.is_empty()).collect();
+        let answer = format!("HTTP/1.1 {status}\r\nContent-Length: 0\r\n\r\n");
+        stream.write_all(answer.as_bytes()).expect("it waits");
+        head.join("\n")
+    };
+    (address, std::thread::spawn(serve))
+}
+
+#[test]
+fn a_box_never_goes_around_its_proxy_and_logs_a_refusal() {
+    let (hub, authority) = (Hub::start("refusing-proxy", 1, ""), Authority::new());
+    let address =
+        format!("wss://{} --ca-file {}", hub.nodes[0].mqtt_addr(), authority.certificate().display());
+    let start = |name, setting: &str| {
+        let launch = hub.add_at(name, &address).variable("https_proxy", setting);
+        ["HTTPS_PROXY", "NO_PROXY", "no_proxy"]
+            .into_iter()
+            .fold(launch, |it, name| it.variable(name, ""))
+            .start()
+    };
+    let (proxy, request) = refusing("403 Forbidden");
+    let refused = start("a", &format!(r"http://CORP\ann:a^b@{proxy}"));
+    refused.logs(&["the proxy", "status 403"]);
+    assert!(request.join().expect("no panic").contains("Proxy-Authorization: Basic Q09SUFxhbm46YV5i"));
+    let mistaken = start("b", &format!("htp://ann:a^b@{proxy}"));
+    mistaken.logs(&["https_proxy cannot be used"]);
+    assert!(!(refused.log() + &mistaken.log()).contains("a^b"));
+}
+
+#[test]
+fn the_request_for_a_web_socket_has_a_user_agent() {
+    let (hub, (firewall, request)) = (Hub::start("agent", 1, ""), refusing("403 Forbidden"));
+    hub.add_at("a", &format!("ws://{firewall}")).start().logs(&["WebSocket", "403"]);
+    assert!(request.join().expect("no panic").to_lowercase().contains("user-agent: rumormq/"));
 }

@@ -1,5 +1,6 @@
 //! The servers of a sink, and the connection to the first that answers.
 
+use std::io;
 use std::net::IpAddr;
 use std::path::PathBuf;
 use std::sync::LazyLock;
@@ -13,6 +14,7 @@ use tokio_postgres::{Client, Config};
 use tokio_postgres_rustls::MakeRustlsConnect;
 
 use super::errors::cause;
+use crate::machine::socket;
 use crate::sink::credentials::Secrets;
 use crate::sink::keys::{PostgresKeys, ServerKeys};
 use crate::sink::writing::Away;
@@ -103,22 +105,12 @@ impl Servers {
         let head_start = HEAD_START.min(timeout / (count as u32 + 1));
         loop {
             if let Some(server) = servers.next() {
-                let tls = tls.clone();
-                attempts.spawn(async move { server.connect(tls).await });
+                attempts.spawn(connect_to(server, tls.clone()));
             }
             let patience = if servers.peek().is_some() { head_start } else { timeout };
             match tokio::time::timeout(patience, attempts.join_next()).await {
-                Ok(Some(Ok(Ok((client, connection))))) => {
-                    let mut task = JoinSet::new();
-                    // The client gets the error of a connection that ends.
-                    task.spawn(async move { drop(connection.await) });
-                    return Ok((client, task));
-                }
-                Ok(Some(Ok(Err(error)))) if error.to_string().contains("TLS") => failures.push(format!(
-                    "{}; give tls_ca_file, or add ?sslmode=disable to go without TLS",
-                    cause(&error)
-                )),
-                Ok(Some(Ok(Err(error)))) => failures.push(cause(&error)),
+                Ok(Some(Ok(Ok(connected)))) => return Ok(connected),
+                Ok(Some(Ok(Err(error)))) => failures.push(error.to_string()),
                 Ok(Some(Err(error))) => failures.push(error.to_string()),
                 Ok(None) => return Err(Away::because(failures.join("; "))),
                 Err(_) => {}
@@ -144,7 +136,6 @@ impl Servers {
         all.get_keepalives_interval().inspect(|time| _ = one.keepalives_interval(*time));
         all.get_keepalives_retries().inspect(|count| _ = one.keepalives_retries(*count));
         one.application_name(all.get_application_name().unwrap_or("rumormq"))
-            // A name may have several addresses, which are tried in turn.
             .connect_timeout(all.get_connect_timeout().copied().unwrap_or(timeout / 3))
             .keepalives(all.get_keepalives())
             .keepalives_idle(all.get_keepalives_idle())
@@ -154,6 +145,33 @@ impl Servers {
             .load_balance_hosts(all.get_load_balance_hosts())
             .target_session_attrs(all.get_target_session_attrs());
         one
+    }
+}
+
+/// Connects to any address of one server. The library would try them one after the other.
+async fn connect_to(server: Config, tls: MakeRustlsConnect) -> io::Result<(Client, JoinSet<()>)> {
+    let open = |address: Option<IpAddr>| {
+        let (mut server, tls) = (server.clone(), tls.clone());
+        address.inspect(|address| _ = server.hostaddr(*address));
+        async move {
+            let (client, connection) = server.connect(tls).await.map_err(|error| {
+                let advice = "; give tls_ca_file, or add ?sslmode=disable to go without TLS";
+                io::Error::other(cause(&error) + if error.to_string().contains("TLS") { advice } else { "" })
+            })?;
+            let mut task = JoinSet::new();
+            // The client gets the error of a connection that ends.
+            task.spawn(async move { drop(connection.await) });
+            Ok((client, task))
+        }
+    };
+    match (server.get_hosts(), server.get_hostaddrs()) {
+        ([Host::Tcp(name)], []) if let Ok(mut addresses) = socket::resolve(&format!("{name}:0")).await => {
+            if server.get_load_balance_hosts() == LoadBalanceHosts::Random {
+                addresses.sort_by_cached_key(|_| getrandom::u32().unwrap_or_default());
+            }
+            Ok(socket::connect_to_any(addresses, |address| open(Some(address.ip()))).await?.1)
+        }
+        _ => open(None).await,
     }
 }
 

@@ -1,0 +1,89 @@
+//! Tells a hub that hangs from a thin line, sooner than the Keep Alive does. It is pure: `now` is an argument.
+//!
+//! The hub answers each message and each ping. How long that may take follows from the answers so far.
+
+use std::time::{Duration, Instant};
+
+/// The time that the hub has for an answer, beside the time on the line.
+const ANSWER_MAX: Duration = Duration::from_secs(8);
+/// The bytes that a line carries in the time of a round trip, at least: those of two small packets with their headers.
+const ROUND_TRIP_BYTES: usize = 256;
+/// The bytes that may have to arrive before any can be read: a compressed block, or a record of TLS.
+const BLOCK_BYTES: usize = 16 << 10;
+/// The time after a verdict in which there is no other. It may have been wrong, so the line is measured anew.
+const LEARNING: Duration = Duration::from_secs(120);
+
+/// The watchdog of the connections of one session.
+#[derive(Default)]
+pub struct Watchdog {
+    /// The shortest round trip of this connection.
+    round_trip: Duration,
+    /// The longest recent silence that an answer has ended.
+    slowest: Duration,
+    /// Since when an answer is owed, and since when nothing has happened meanwhile.
+    waiting: Option<(Instant, Instant)>,
+    last_verdict: Option<Instant>,
+}
+
+impl Watchdog {
+    /// Handles a new connection, whose handshakes have taken this time. Those are at least two round trips.
+    pub fn handle_connected(&mut self, handshakes: Duration) {
+        (self.round_trip, self.waiting) = (handshakes / 2, None);
+    }
+
+    /// Handles a sign of life.
+    pub fn handle_progress(&mut self, now: Instant) {
+        if let Some((_, silent_since)) = &mut self.waiting {
+            self.slowest = self.slowest.max(now.saturating_duration_since(*silent_since));
+            *silent_since = now;
+        }
+    }
+
+    /// Lets slow answers of the past count less. Call this with each ping.
+    pub fn handle_tick(&mut self) {
+        self.slowest = self.slowest * 3 / 4;
+    }
+
+    /// Notes that a connection was given up for its silence.
+    pub fn handle_verdict(&mut self, now: Instant) {
+        self.last_verdict = Some(now);
+    }
+
+    /// Returns when to give up the connection. `unanswered` has the bytes of the oldest packet without an answer.
+    pub fn poll(&mut self, unanswered: Option<usize>, now: Instant) -> Option<Instant> {
+        if let Some((asked, _)) = self.waiting.take_if(|_| unanswered.is_none()) {
+            self.round_trip = self.round_trip.min(now.saturating_duration_since(asked));
+        }
+        let patience = self.patience(unanswered?);
+        let deadline = self.waiting.get_or_insert((now, now)).1 + patience;
+        Some(self.last_verdict.map_or(deadline, |at| deadline.max(at + LEARNING)))
+    }
+
+    /// Returns how long the answer to a packet of this size may take.
+    pub fn patience(&self, bytes: usize) -> Duration {
+        let round_trips = (bytes.max(BLOCK_BYTES) / ROUND_TRIP_BYTES) as u32;
+        ANSWER_MAX + (self.round_trip * round_trips).max(4 * self.slowest)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn patience_follows_the_line_and_the_packet() {
+        let (mut watchdog, start) = (Watchdog::default(), Instant::now());
+        let at = |millis| start + Duration::from_millis(millis);
+        watchdog.handle_connected(Duration::from_secs(2));
+        assert_eq!(watchdog.poll(Some(2), at(0)), Some(at(72_000)));
+        watchdog.handle_progress(at(100));
+        assert_eq!(watchdog.poll(None, at(100)), None);
+        assert_eq!(watchdog.poll(Some(2), at(1000)), Some(at(15_400)));
+        assert_eq!(watchdog.poll(Some(256_000), at(2000)), Some(at(109_000)));
+        watchdog.handle_progress(at(6000));
+        assert_eq!(watchdog.poll(Some(2), at(6000)), Some(at(34_000)));
+        watchdog.handle_verdict(at(34_000));
+        watchdog.handle_connected(Duration::ZERO);
+        assert_eq!(watchdog.poll(Some(2), at(35_000)), Some(at(154_000)));
+    }
+}
