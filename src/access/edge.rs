@@ -1,10 +1,12 @@
 //! The rights of edges: clusters that a hub does not trust, and that it serves as one lasting client each. This module
 //! is pure.
 
+use std::fmt;
 use std::time::Duration;
 
 use serde::{Deserialize, Serialize};
 
+use super::lane::{Lane, check_urgent};
 use crate::topic::{Topic, TopicFilter, check_name, discouraged_character};
 use crate::unit::{ByteSize, TimeSpan};
 
@@ -23,7 +25,12 @@ const AWAY_MAX_SECS: u64 = 3650 * 24 * 3600;
 /// Returns the name of the edge that has this client identifier.
 #[inline]
 pub fn edge_name(client_id: &str) -> Option<&str> {
-    client_id.strip_prefix(EDGE_CLIENTS)
+    client_id.strip_prefix(EDGE_CLIENTS).map(|rest| Lane::of_session(rest).1)
+}
+
+/// Returns the client identifier of one of an edge's sessions at its hub.
+pub fn edge_session(name: &str, lane: Lane) -> String {
+    lane.session(&format!("{EDGE_CLIENTS}{name}"))
 }
 
 /// A table `[[grant]]`: the topics and the limits of some edges. A program makes one by deserializing such a table.
@@ -43,7 +50,7 @@ pub struct GrantConfig {
 }
 
 /// The topics that one edge shares with its hub. The filters have the names that they have on the edge.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct EdgeTopics {
     /// The levels before the topics of `up` and `down` at the hub.
     pub prefix: String,
@@ -53,6 +60,9 @@ pub struct EdgeTopics {
     pub down: Vec<TopicFilter>,
     /// The topics that come from the hub to all edges, without a prefix.
     pub common: Vec<TopicFilter>,
+    /// Those of all these topics that overtake the others.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub urgent: Vec<TopicFilter>,
 }
 
 #[derive(Deserialize)]
@@ -66,6 +76,8 @@ struct Fields {
     down: Vec<TopicFilter>,
     #[serde(default)]
     common: Vec<TopicFilter>,
+    #[serde(default)]
+    urgent: Vec<TopicFilter>,
     max_away: Option<TimeSpan>,
     max_away_secs: Option<u64>,
     max_message_rate: Option<usize>,
@@ -121,13 +133,13 @@ impl TryFrom<Fields> for GrantConfig {
     type Error = String;
 
     fn try_from(fields: Fields) -> Result<GrantConfig, String> {
-        let Fields { name, prefix, up, down, common, .. } = fields;
+        let Fields { name, prefix, up, down, common, urgent, .. } = fields;
         check_name(&name)?;
         let max_away = TimeSpan::or_secs("max_away", fields.max_away, fields.max_away_secs)
             .map_err(|reason| format!("grant {name}: {reason}"))?;
         let grant = GrantConfig {
             name,
-            topics: EdgeTopics { prefix, up, down, common },
+            topics: EdgeTopics { prefix, up, down, common, urgent },
             max_away: max_away.unwrap_or(Duration::from_secs(90 * 24 * 3600)),
             max_message_rate: fields.max_message_rate.unwrap_or(2000),
             max_byte_rate: fields.max_byte_rate.map_or(4 << 20, |size| size.0),
@@ -168,7 +180,7 @@ impl EdgeTopics {
         if !(1..=FILTERS_MAX).contains(&all.len()) {
             return Err(format!("up, down and common together have 1 to {FILTERS_MAX} filters"));
         }
-        for (list, filter) in &all {
+        for (list, filter) in all.iter().copied().chain(self.urgent.iter().map(|it| ("urgent", it))) {
             if !is_plain(filter.as_str())
                 || filter.as_str().len() > TEXT_MAX
                 || filter.as_str().contains("${")
@@ -178,13 +190,37 @@ impl EdgeTopics {
                     filter.as_str()
                 ));
             }
+        }
+        for (list, filter) in &all {
             if let Some((other_list, other)) = all.iter().find(|it| it.0 != *list && it.1.overlaps(filter)) {
                 return Err(format!(
                     "{filter} of {list} and {other} of {other_list} have topics in common, and a topic has one direction"
                 ));
             }
         }
-        Ok(())
+        check_urgent(&self.urgent, &all.into_iter().map(|(_, filter)| filter.clone()).collect::<Vec<_>>())
+    }
+
+    /// Returns the filters at the hub of the urgent topics that go to the edge.
+    pub fn urgent_downward(&self) -> Vec<String> {
+        let parts = self.downward().flat_map(|(prefix, filter)| {
+            self.urgent
+                .iter()
+                .filter_map(move |urgent| Some(format!("{prefix}{}", filter.intersection(urgent)?)))
+        });
+        parts.collect()
+    }
+
+    /// Returns a checksum of [`EdgeTopics::urgent_downward`]. It is the same in all releases.
+    pub fn urgent_checksum(&self) -> String {
+        format!("{:08x}", crc32fast::hash(self.urgent_downward().join("\n").as_bytes()))
+    }
+
+    /// Returns whether the edge may read all topics of this filter of the hub.
+    pub fn covers_down(&self, other: &TopicFilter) -> bool {
+        self.downward().any(|(prefix, filter)| {
+            TopicFilter::parse(&format!("{prefix}{filter}")).is_ok_and(|it| it.covers(other))
+        })
     }
 
     /// Returns the filters of the way to the hub, each with its prefix there.
@@ -211,6 +247,19 @@ impl EdgeTopics {
     /// Returns whether the edge may ask for an answer at this topic of the hub. No other edge reads it.
     pub fn takes_answers(&self, topic: Topic<'_>) -> bool {
         self.down.iter().any(|filter| name_on_edge((&self.prefix, filter), topic).is_some())
+    }
+}
+
+/// Nodes compare a checksum of this text, also with earlier releases. So it has `urgent` only if that is used.
+impl fmt::Debug for EdgeTopics {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let EdgeTopics { prefix, up, down, common, urgent } = self;
+        let mut text = f.debug_struct("EdgeTopics");
+        text.field("prefix", prefix).field("up", up).field("down", down).field("common", common);
+        if !urgent.is_empty() {
+            text.field("urgent", urgent);
+        }
+        text.finish()
     }
 }
 
@@ -257,6 +306,7 @@ mod tests {
             ("s/${edge}/", "common = ['$SYS/#']", "plain filter"),
             ("s/${edge}/", "up = ['a/#']\ndown = ['+/b']", "one direction"),
             ("s/${edge}/", "up = ['a']\nmax_away_secs = 0", "from 1"),
+            ("s/${edge}/", "up = ['a']\nurgent = ['b']", "matches none"),
         ] {
             let error = grant("g", prefix, keys).unwrap_err();
             assert!(error.contains(expected), "{prefix} {keys}: {error}");

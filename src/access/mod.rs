@@ -10,6 +10,7 @@ pub mod client_id;
 pub mod edge;
 pub mod explanation;
 pub mod jwt;
+pub mod lane;
 pub mod method;
 pub mod mountpoint;
 pub mod origin;

@@ -6,7 +6,8 @@ use tokio::sync::{mpsc, watch};
 use tokio::task::JoinSet;
 
 use super::local::LocalSession;
-use super::{BridgeConfig, Node, WAIT_MAX, run};
+use super::{BridgeConfig, Node, UrgentFilters, WAIT_MAX, run};
+use crate::access::lane::Lane;
 use crate::broker::BRIDGE_CLIENTS;
 
 /// Those of the cluster's bridges that run on this node. They end when this is dropped.
@@ -34,10 +35,11 @@ impl CommonBridges {
     }
 
     /// Runs these bridges and no others. Returns when their sessions keep messages, with the reasons why some do not run.
-    pub async fn run_only(&mut self, configs: &[&BridgeConfig]) -> Vec<String> {
+    pub async fn run_only(&mut self, configs: &[&BridgeConfig], urgent: &UrgentFilters) -> Vec<String> {
+        let show = |config: &BridgeConfig| format!("{config:?} {:?}", urgent.get(&config.name));
         let stays = |name: &str, running: &mut RunningBridge| {
             running.task.try_join_next().is_none()
-                && configs.iter().any(|it| it.name == name && format!("{it:?}") == running.shown)
+                && configs.iter().any(|it| it.name == name && show(it) == running.shown)
         };
         let ending: Vec<_> = self.running.extract_if(.., |name, running| !stays(name, running)).collect();
         for (name, mut running) in ending {
@@ -49,16 +51,14 @@ impl CommonBridges {
             if self.running.contains_key(&config.name) {
                 continue;
             }
-            match run::Bridge::new((*config).clone(), self.node.clone()) {
+            match run::Bridge::new((*config).clone(), urgent, self.node.clone()) {
                 Ok(bridge) => {
                     tracing::info!(bridge = config.name, "a bridge of the cluster runs on this node");
                     let ((_stopping, stopping), mut task) = (watch::channel(false), JoinSet::new());
                     // Each node would have a file of another age.
                     task.spawn(bridge.run(None, preparing.clone(), stopping));
-                    self.running.insert(
-                        config.name.clone(),
-                        RunningBridge { shown: format!("{config:?}"), _stopping, task },
-                    );
+                    self.running
+                        .insert(config.name.clone(), RunningBridge { shown: show(config), _stopping, task });
                 }
                 Err(error) => faults.push(error.to_string()),
             }
@@ -72,8 +72,10 @@ impl CommonBridges {
     pub async fn retire_others(&self, configs: &[BridgeConfig]) {
         let (broker, node) = (&self.node.broker, &self.node.name);
         for id in broker.sessions.bridge_sessions_here() {
-            let name =
-                id.strip_prefix(BRIDGE_CLIENTS).and_then(|rest| rest.strip_suffix(node)?.strip_suffix('/'));
+            let (lane, ordinary) = Lane::of_session(&id);
+            let name = ordinary
+                .strip_prefix(BRIDGE_CLIENTS)
+                .and_then(|rest| rest.strip_suffix(node)?.strip_suffix('/'));
             let Some(name) = name.filter(|name| configs.iter().all(|config| config.name != *name)) else {
                 continue;
             };
@@ -84,7 +86,7 @@ impl CommonBridges {
                 .is_some_and(|it| it.subscriptions > 0)
             {
                 // If this fails, the next call tries again.
-                let _ = LocalSession::new(broker.clone(), name, node, Vec::new()).retire(name).await;
+                let _ = LocalSession::new(broker.clone(), name, node, lane).retire(name).await;
             }
         }
     }

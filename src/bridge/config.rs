@@ -1,10 +1,12 @@
 //! The configuration of a bridge.
 
+use std::collections::BTreeMap;
 use std::path::PathBuf;
 use std::time::Duration;
 
 use serde::Deserialize;
 
+use crate::access::lane::check_urgent;
 use crate::codec::packet::{ProtocolVersion, QoS};
 use crate::topic::{TopicFilter, discouraged_character};
 
@@ -31,6 +33,17 @@ pub struct BridgeConfig {
     pub keep_alive: Duration,
     /// The shared topics.
     pub topics: Vec<BridgeTopic>,
+}
+
+/// The urgent filters of bridges, by the names of these.
+pub type UrgentFilters = BTreeMap<String, Vec<TopicFilter>>;
+
+/// A table `[[bridge]]`. Programs write a [`BridgeConfig`] with all its fields, so that type cannot get another.
+#[derive(Deserialize)]
+#[serde(try_from = "Fields")]
+pub(crate) struct BridgeTable {
+    pub config: BridgeConfig,
+    pub urgent: Vec<TopicFilter>,
 }
 
 /// The certificates for TLS.
@@ -75,6 +88,8 @@ struct Fields {
     #[serde(default = "minute")]
     keep_alive_secs: u16,
     topics: Vec<TopicFields>,
+    #[serde(default)]
+    urgent: Vec<TopicFilter>,
 }
 
 #[derive(Deserialize)]
@@ -106,10 +121,50 @@ fn minute() -> u16 {
     60
 }
 
+impl BridgeConfig {
+    /// Checks that the bridge can have these urgent filters.
+    pub(crate) fn check_urgent(&self, urgent: &[TopicFilter]) -> Result<(), String> {
+        let parse = |text: String| TopicFilter::parse(&text).map_err(|error| error.to_string());
+        let sides = self.topics.iter().map(|it| Ok((parse(it.local())?, parse(it.remote())?)));
+        let (local, remote): (Vec<_>, Vec<_>) = sides.collect::<Result<_, String>>()?;
+        check_urgent(urgent, &local)?;
+        // The other broker cannot leave topics out of a subscription, so it would send them on both connections.
+        for (_, incoming) in self.topics.iter().zip(&remote).filter(|(topic, _)| topic.into) {
+            let related = || local.iter().zip(&remote).filter(|it| it.1.overlaps(incoming)).map(|it| it.0);
+            if related().any(|filter| urgent.iter().any(|it| it.overlaps(filter)))
+                && !related().all(|filter| urgent.iter().any(|it| it.covers(filter)))
+            {
+                return Err(format!(
+                    "{incoming} comes in, so it and the topics that overlap it are urgent as a whole or not at all: give the \
+                     urgent topics an entry in topics that overlaps no other"
+                ));
+            }
+        }
+        Ok(())
+    }
+}
+
+impl TryFrom<Fields> for BridgeTable {
+    type Error = String;
+
+    fn try_from(mut fields: Fields) -> Result<BridgeTable, String> {
+        let (urgent, config) = (std::mem::take(&mut fields.urgent), BridgeConfig::try_from(fields)?);
+        if !urgent.is_empty() {
+            config.check_urgent(&urgent)?;
+        }
+        Ok(BridgeTable { config, urgent })
+    }
+}
+
 impl TryFrom<Fields> for BridgeConfig {
     type Error = String;
 
     fn try_from(fields: Fields) -> Result<BridgeConfig, String> {
+        if !fields.urgent.is_empty() {
+            return Err(
+                "a BridgeConfig has no urgent: put these filters into Config::bridge_urgent".to_owned()
+            );
+        }
         let name_fits = |byte: u8| byte.is_ascii_alphanumeric() || b"-_.".contains(&byte);
         if fields.name.is_empty() || fields.name.len() > 64 || !fields.name.bytes().all(name_fits) {
             return Err(format!("name {:?} is not 1 to 64 letters, digits, -, _ and .", fields.name));
@@ -210,6 +265,25 @@ mod tests {
 
     const TOPICS: &str =
         "topics = [{ filter = \"a/#\", direction = \"both\", qos = 1, remote_prefix = \"r/\" }]\n";
+
+    #[test]
+    fn only_a_topic_that_goes_out_can_be_urgent_in_part() {
+        for (direction, urgent, mistake) in [
+            ("out", "a/b", None),
+            ("both", "a/#", None),
+            ("in", "a/b", Some("as a whole")),
+            ("out", "r/a/#", Some("matches none")),
+        ] {
+            let text = format!(
+                "name = 'b'\naddress = 'h:1'\nurgent = ['{urgent}']\n{}",
+                TOPICS.replace("both", direction)
+            );
+            match toml::from_str::<BridgeTable>(&text) {
+                Ok(_) => assert_eq!(mistake, None),
+                Err(error) => assert!(mistake.is_some_and(|it| error.message().contains(it)), "{error}"),
+            }
+        }
+    }
 
     #[test]
     fn missing_settings_have_defaults() {

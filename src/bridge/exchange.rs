@@ -14,10 +14,11 @@ use std::time::{Duration, Instant};
 
 use super::gate::{Gate, GateOutcome, GateSubject};
 use super::relay::{BridgeRelay, RelayError};
-use super::retained::{CatchUp, Fate, IncomingRetained, Ledger, Lull, Near, RetainedOrigin, digest};
+use super::retained::{CatchUp, Fate, IncomingRetained, Ledger, Lull, NONE, Near, RetainedOrigin, digest};
 use super::send_window::{AckVerdict, SendWindow};
 use super::subscriptions::{RequestPurpose, Subscriptions};
 use super::suspects::{Cause, Suspects};
+use super::topics::BridgedTopics;
 use crate::codec::packet::{Packet, Properties, Publish, QoS, ReasonCode};
 use crate::topic::Topic;
 
@@ -45,6 +46,9 @@ pub struct BridgeExchange {
     /// Has the bytes for the other broker.
     pub gate: Gate,
     catch_up: CatchUp,
+    /// The topics of this lane, outward and inward. A message of the other lane has waited here since before a change of
+    /// `urgent`. It loses its retain flag, because the other lane has brought a newer value, or will.
+    own: (BridgedTopics, BridgedTopics),
     /// The Subscription Identifier of this connection.
     identifier: Option<NonZeroU32>,
     has_suback: bool,
@@ -65,6 +69,7 @@ impl BridgeExchange {
         (outward, inward): (SendWindow, SendWindow),
         gate: Gate,
         catch_up: CatchUp,
+        own: (BridgedTopics, BridgedTopics),
         identifier: Option<NonZeroU32>,
         backlog: usize,
     ) -> BridgeExchange {
@@ -74,6 +79,7 @@ impl BridgeExchange {
             inward,
             gate,
             catch_up,
+            own,
             identifier,
             has_suback: false,
             backlog,
@@ -91,7 +97,14 @@ impl BridgeExchange {
         near: &impl Near,
         now: Instant,
     ) -> Result<(), RelayError> {
-        let packet = self.relay.decode_local(frame)?;
+        let mut packet = self.relay.decode_local(frame)?;
+        if let Packet::Publish(Publish { retain: retain @ true, topic: Some(topic), payload, .. }) =
+            &mut packet
+            && self.own.0.rename(*topic).is_none()
+        {
+            // The catch-up of the other lane does not know of a topic that was cleared before.
+            *retain = !self.relay.peer().is_hub && payload.is_empty() && near.value(*topic) == NONE;
+        }
         match &packet {
             Packet::PingResp => self.catch_up.handle_stored(&mut lasting.ledger, near),
             Packet::Publish(Publish { packet_id: Some(_), retain, topic, .. }) => {
@@ -124,7 +137,11 @@ impl BridgeExchange {
     ) -> Result<(), RelayError> {
         let mut packet = self.relay.decode_remote(frame)?;
         match &mut packet {
-            Packet::Publish(publish) => return self.handle_publish(publish, lasting, near, now),
+            Packet::Publish(publish) => {
+                publish.retain =
+                    publish.retain && publish.topic.is_some_and(|topic| self.own.1.rename(topic).is_some());
+                return self.handle_publish(publish, lasting, near, now);
+            }
             Packet::SubAck(_) => self.has_suback = true,
             Packet::PubRel(_) => (self.releasing, self.is_drained) = (self.releasing + 1, false),
             Packet::PubAck(ack) | Packet::PubRec(ack) => {

@@ -10,6 +10,7 @@ use super::greeting::subscribe;
 use super::relay::LOCAL_VERSION;
 use super::retained::{Digest, NONE, Near, digest};
 use super::subscriptions::Options;
+use crate::access::lane::Lane;
 use crate::broker::{BRIDGE_CLIENTS, Broker, KEEP_ORDER, Kick};
 use crate::codec;
 use crate::codec::encoded;
@@ -33,7 +34,9 @@ pub struct LocalSession {
     /// The client identifier.
     id: String,
     /// The filters of the topics that go out.
-    filters: Vec<(String, QoS)>,
+    pub filters: Vec<(String, QoS)>,
+    /// The filters that it leaves to the urgent session.
+    pub diverted: Vec<String>,
 }
 
 /// The reason why the session cannot be used.
@@ -52,11 +55,16 @@ pub enum LocalError {
 
 impl LocalSession {
     /// Describes the session of the bridge `name` on the node `node`.
-    pub fn new(broker: Arc<Broker>, name: &str, node: &str, filters: Vec<(String, QoS)>) -> LocalSession {
-        LocalSession { broker, id: format!("{BRIDGE_CLIENTS}{name}/{node}"), filters }
+    pub fn new(broker: Arc<Broker>, name: &str, node: &str, lane: Lane) -> LocalSession {
+        LocalSession {
+            broker,
+            id: lane.session(&format!("{BRIDGE_CLIENTS}{name}/{node}")),
+            filters: Vec::new(),
+            diverted: Vec::new(),
+        }
     }
 
-    /// Gives the session the configured subscriptions, and no others. From here on it keeps messages for the other
+    /// Gives the session the configured subscriptions. From here on it keeps messages for the other
     /// broker, whether or not that can be reached. Returns whether the session is one of an earlier start, and the
     /// number of its messages that were dropped because their topics no longer go out.
     pub async fn prepare(&self, goes_out: impl Fn(Topic<'_>) -> bool) -> Result<(bool, usize), LocalError> {
@@ -67,7 +75,51 @@ impl LocalSession {
             let frame = stream.ask(&[]).await?;
             unanswered -= usize::from(matches!(codec::decode(&frame, LOCAL_VERSION), Ok(Packet::SubAck(_))));
         }
-        let filters: Vec<&str> = self.filters.iter().map(|(filter, _)| filter.as_str()).collect();
+        if Lane::of_session(&self.id).0 == Lane::Ordinary {
+            self.unsubscribe_others();
+        }
+        Ok((was_present, self.broker.sessions.keep_queued(&self.id, goes_out)))
+    }
+
+    /// Leaves the urgent topics to the urgent session, and takes the former ones back. Both sessions are prepared. Returns
+    /// `false` if it has to be called again, because other nodes still replay messages.
+    pub fn divide_with(&self, urgent: Option<&LocalSession>) -> bool {
+        let Broker { sessions, subscriptions, .. } = &*self.broker;
+        let Some(client) = sessions.find(&self.id) else { return false };
+        // This node may have refused the urgent session, or some of its subscriptions.
+        let is_taken =
+            |filter: &&String| urgent.is_some_and(|it| subscriptions.is_subscribed(&it.id, filter));
+        let has_diverted = subscriptions
+            .divert(&client, &self.diverted.iter().filter(is_taken).cloned().collect::<Vec<_>>());
+        if urgent.is_some_and(LocalSession::awaits_replay) {
+            return false;
+        }
+        urgent.inspect(|urgent| urgent.unsubscribe_others());
+        has_diverted
+    }
+
+    /// Returns whether any node has the session.
+    pub fn exists(&self) -> bool {
+        self.broker.sessions.exists(&self.id)
+    }
+
+    /// Returns whether the session has neither subscriptions nor messages.
+    pub fn is_unused(&self) -> bool {
+        self.broker.sessions.filters_of(&self.id).is_empty() && self.backlog() == 0
+    }
+
+    /// Ends the session.
+    pub fn end(&self) {
+        self.broker.endings.kick(&self.id, Kick::Session);
+    }
+
+    fn awaits_replay(&self) -> bool {
+        self.broker.sessions.find(&self.id).is_some_and(|client| client.lock().session.positions().is_some())
+    }
+
+    fn unsubscribe_others(&self) {
+        let filters: Vec<&str> =
+            self.filters.iter().map(|(filter, _)| filter).chain(&self.diverted).map(String::as_str).collect();
         for filter in self.broker.subscriptions.keep_subscriptions(&self.id, &filters, clock::now()) {
             tracing::info!(
                 client = self.id,
@@ -75,7 +127,6 @@ impl LocalSession {
                 "the bridge unsubscribes from a topic that is no longer configured"
             );
         }
-        Ok((was_present, self.broker.sessions.keep_queued(&self.id, goes_out)))
     }
 
     /// Opens a connection, up to CONNACK. Returns it, and whether the session was present.
@@ -142,12 +193,7 @@ impl LocalSession {
         }
         // After a move, other nodes may still have acknowledged messages for it. They need its subscriptions.
         let deadline = clock::now() + REPLAY_MAX;
-        while self
-            .broker
-            .sessions
-            .find(&self.id)
-            .is_some_and(|client| client.lock().session.positions().is_some())
-        {
+        while self.awaits_replay() {
             if clock::now() >= deadline {
                 return Err(LocalError::Incomplete);
             }
@@ -155,7 +201,7 @@ impl LocalSession {
         }
         self.broker.subscriptions.keep_subscriptions(&self.id, &[], clock::now());
         match self.backlog() {
-            0 => drop(self.broker.endings.kick(&self.id, Kick::Session)),
+            0 => self.end(),
             messages => tracing::warn!(
                 bridge = name,
                 client = self.id,
@@ -201,16 +247,19 @@ pub async fn close(mut stream: PacketStream) {
     let _ = tokio::time::timeout(CLOSE_MAX, closed).await;
 }
 
-/// Retires the sessions of this node's bridges whose names are not in `kept`, and adds their names.
+/// Retires the sessions of this node's bridges whose names are not in `kept`, and adds their names. The name for an urgent
+/// session ends like its client identifier.
 pub async fn retire_others(broker: &Arc<Broker>, node: &str, kept: &mut HashSet<String>) {
     for id in broker.sessions.bridge_sessions() {
-        let Some((name, of)) = id.strip_prefix(BRIDGE_CLIENTS).and_then(|rest| rest.split_once('/')) else {
+        let (lane, ordinary) = Lane::of_session(&id);
+        let Some((name, of)) = ordinary.strip_prefix(BRIDGE_CLIENTS).and_then(|rest| rest.split_once('/'))
+        else {
             continue;
         };
-        if of != node || !kept.insert(name.to_owned()) {
+        if of != node || !kept.insert(lane.session(name)) {
             continue;
         }
-        if let Err(error) = LocalSession::new(broker.clone(), name, node, Vec::new()).retire(name).await {
+        if let Err(error) = LocalSession::new(broker.clone(), name, node, lane).retire(name).await {
             tracing::warn!(client = id, %error, "a bridge that is no longer configured stays subscribed: remove it with `rumormq kick`");
         }
     }

@@ -11,11 +11,14 @@ use tokio::task::JoinHandle;
 use super::config::{BridgeConfig, BridgeTopic};
 use super::exchange::Lasting;
 use super::retained::RetainedEntry;
+use crate::access::lane::{Lane, LaneTopics};
 use crate::machine::{clock, spawn_blocking};
 use crate::store::DataDir;
 
 const PREFIX: &str = "bridge-";
 const SUFFIX: &str = ".json";
+/// The end of the name in the file of the urgent lane. No name of a bridge has a `+`.
+const URGENT: &str = "+urgent";
 /// The shortest time between two writes, and the further time for each retained topic.
 const INTERVAL: (Duration, Duration) = (Duration::from_secs(1), Duration::from_micros(100));
 
@@ -47,7 +50,12 @@ pub struct Memory {
 
 impl Memory {
     /// Reads the file of a bridge. Returns its writer, and the content that still holds.
-    pub async fn open(dir: Arc<DataDir>, config: &BridgeConfig, client_id: &str) -> (Memory, Saved) {
+    pub async fn open(
+        dir: Arc<DataDir>,
+        config: &BridgeConfig,
+        topics: &LaneTopics,
+        client_id: &str,
+    ) -> (Memory, Saved) {
         let describe = |topic: &BridgeTopic| {
             let (into, out) = (if topic.into { "<" } else { "" }, if topic.out { ">" } else { "" });
             format!("{} {into}-{out} {}", topic.local(), topic.remote())
@@ -55,10 +63,16 @@ impl Memory {
         let head = Saved {
             address: config.address.clone(),
             client_id: client_id.to_owned(),
-            topics: config.topics.iter().map(describe).collect(),
+            topics: config
+                .topics
+                .iter()
+                .map(describe)
+                .chain(topics.urgent.iter().map(|it| format!("urgent {it}")))
+                .collect(),
             ..Saved::default()
         };
-        let name = format!("{PREFIX}{}{SUFFIX}", config.name);
+        let lane = if topics.lane == Lane::Urgent { URGENT } else { "" };
+        let name = format!("{PREFIX}{}{lane}{SUFFIX}", config.name);
         let reading = spawn_blocking({
             let (dir, name) = (dir.clone(), name.clone());
             move || read(&dir, &name)
@@ -123,6 +137,7 @@ impl Memory {
 pub fn forget_others(dir: &DataDir, configured: &[String]) {
     for file in dir.files().names().unwrap_or_default() {
         let bridge = file.strip_prefix(PREFIX).and_then(|rest| rest.strip_suffix(SUFFIX));
+        let bridge = bridge.map(|bridge| bridge.trim_end_matches(URGENT));
         let Some(bridge) = bridge.filter(|bridge| !configured.iter().any(|name| name == bridge)) else {
             continue;
         };

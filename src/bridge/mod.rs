@@ -8,7 +8,8 @@
 //! a target that refuses them for now. If either connection breaks, both are opened again, and both sides send their
 //! unacknowledged messages again.
 //!
-//! `run` is the task of a bridge. `exchange` joins the pure parts that it feeds, and has their picture.
+//! `run` is the task of a bridge, which has all this twice if some topics are urgent.
+//! `exchange` joins the pure parts that it feeds, and has their picture.
 //!
 //! Each node that has a bridge in its own configuration runs it. `common` runs those of the cluster that it is given. This module knows no routing and no cluster.
 
@@ -41,9 +42,11 @@ use tokio::sync::{mpsc, watch};
 use tokio::task::JoinHandle;
 
 pub use common::CommonBridges;
-pub use config::{BridgeConfig, BridgeTls, BridgeTopic};
+pub(crate) use config::BridgeTable;
+pub use config::{BridgeConfig, BridgeTls, BridgeTopic, UrgentFilters};
 pub use remote::RemoteError;
 
+use crate::access::lane::Lane;
 use crate::backlog::{Exit, LossReason, Publishes, Receiver};
 use crate::broker::{BRIDGE_CLIENTS, Broker};
 use crate::edge::Uplink;
@@ -99,13 +102,14 @@ impl Bridges {
     pub fn new(
         broker: &Arc<Broker>,
         configs: &[BridgeConfig],
+        urgent: &UrgentFilters,
         name: &str,
         cluster: &str,
     ) -> Result<(Bridges, CommonBridges, BridgeStates), RemoteError> {
         let metrics = Metrics::new(&broker.context.metrics.registry);
         let (name, cluster) = (name.to_owned(), cluster.to_owned());
         let node = Node { broker: broker.clone(), name, cluster, is_common: false, metrics };
-        let prepare = |config: &BridgeConfig| run::Bridge::new(config.clone(), node.clone());
+        let prepare = |config: &BridgeConfig| run::Bridge::new(config.clone(), urgent, node.clone());
         let (mut bridges, common) = (Bridges::default(), CommonBridges::new(&node));
         bridges.prepared = configs.iter().map(prepare).collect::<Result<_, _>>()?;
         bridges.node = Some(node.clone());
@@ -140,7 +144,8 @@ impl Bridges {
         }
         let (dir, mut stopping) = (self.dir.take(), self.stopping.subscribe());
         self.running.push(tokio::spawn(async move {
-            let mut kept: HashSet<String> = names.iter().cloned().collect();
+            let mut kept: HashSet<String> =
+                names.iter().flat_map(|name| Lane::BOTH.map(|lane| lane.session(name))).collect();
             local::retire_others(&broker, &node, &mut kept).await;
             if let Some(dir) = dir {
                 let _ = spawn_blocking(move || memory::forget_others(&dir, &names)).await;
@@ -194,10 +199,12 @@ impl BridgeStates {
     /// Returns the bridges that have tried to connect, and whether each is connected and has no message older than `late`.
     pub fn working(&self, late: Duration) -> BTreeMap<String, bool> {
         let is_late = |bridge: &str, owner: &str| {
-            let session = self.0.broker.sessions.find(&format!("{BRIDGE_CLIENTS}{bridge}/{owner}"));
-            session
-                .and_then(|it| it.lock().session.oldest()?.taken_at)
-                .is_some_and(|at| clock::since(at) > late)
+            let id = format!("{BRIDGE_CLIENTS}{bridge}/{owner}");
+            Lane::BOTH
+                .into_iter()
+                .filter_map(|lane| self.0.broker.sessions.find(&lane.session(&id)))
+                .filter_map(|it| it.lock().session.oldest()?.taken_at)
+                .any(|at| clock::since(at) > late)
         };
         let state = |gauge: &prometheus::proto::Metric| {
             let bridge = gauge.get_label().first()?.value();

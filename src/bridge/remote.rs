@@ -49,6 +49,7 @@ pub enum RemoteError {
 }
 
 /// The address of the other broker, and the configuration of TLS.
+#[derive(Clone)]
 pub struct Remote {
     address: String,
     /// It chooses the first of the addresses of a name.
@@ -68,9 +69,12 @@ impl Remote {
         self.turn += 1;
     }
 
-    /// Opens a connection.
-    pub async fn connect(&self) -> io::Result<Box<dyn Stream>> {
+    /// Opens a connection. One that `shares_line` with another lane keeps the queues on its way short.
+    pub async fn connect(&self, shares_line: bool) -> io::Result<Box<dyn Stream>> {
         let stream = socket::connect_in_turn(&self.address, self.turn).await?;
+        if shares_line {
+            stream.control().tune_for_line();
+        }
         match &self.tls {
             None => Ok(Box::new(stream)),
             Some((connector, name)) => match connector.connect(name.clone(), stream).await {

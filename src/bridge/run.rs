@@ -1,19 +1,20 @@
-//! The task of a bridge. It opens both connections, relays packets between them, and starts again when one breaks.
+//! One lane of a bridge. It opens both connections, and relays packets between them. `lanes` runs the lanes of a bridge.
 
 mod hub;
+mod lanes;
 
-use std::convert::Infallible;
 use std::io;
 use std::num::NonZeroU32;
 use std::sync::Arc;
 use std::time::Duration;
 
-use tokio::sync::{mpsc, watch};
+use tokio::sync::watch;
 use tracing::Instrument;
 
 use self::hub::Batcher;
+pub use self::lanes::Bridge;
+use self::lanes::{LaneShare, LaneStates};
 use super::Node;
-use super::backoff::Backoff;
 use super::config::BridgeConfig;
 use super::exchange::{BridgeExchange, Lasting};
 use super::gate::{Gate, GateWindow};
@@ -28,6 +29,7 @@ use super::subscriptions::{Options, Subscriptions};
 use super::suspects::{Cause, Suspects};
 use super::topics::BridgedTopics;
 use super::watchdog::Watchdog;
+use crate::access::lane::{Lane, LaneTopics};
 use crate::broker::{BRIDGE_MARK, Capabilities, KEEP_ORDER};
 use crate::codec::encoded;
 use crate::codec::packet::{
@@ -44,8 +46,6 @@ use crate::text_file;
 const CONNECT_MAX: Duration = Duration::from_secs(10);
 /// Longest time for the other broker to answer whether it is a RumorMQ.
 const QUESTION_MAX: Duration = Duration::from_secs(3);
-/// The longest pause between two connections.
-const RETRY_MAX: Duration = Duration::from_secs(30);
 /// Most bytes that wait for one side. Above it the other side is not read.
 const BACKLOG_MAX: usize = 256 << 10;
 /// Most bytes of messages that this node has not accepted yet. Above it the other broker is not read.
@@ -53,9 +53,11 @@ const UNACCEPTED_MAX: usize = 32 << 20;
 /// How long the other broker keeps the session of the bridge, in seconds.
 const SESSION_SECS: u32 = 7 * 24 * 3600;
 
-/// A bridge of this node.
-pub struct Bridge {
+/// One lane of a bridge. It passes on messages of all bridged topics, because they may have waited since before a change.
+struct BridgeLane {
     config: BridgeConfig,
+    /// The topics for which it gets new messages.
+    topics: LaneTopics,
     node: Node,
     remote: Remote,
     password: Option<Vec<u8>>,
@@ -64,19 +66,16 @@ pub struct Bridge {
     local: LocalSession,
     /// The mark of messages if both clusters have the same name.
     own_mark: String,
-    /// The filters at the other broker.
-    inward: Vec<(String, QoS)>,
     /// Whether the other broker accepts the bridge bit, as far as is known.
     bridge_bit: bool,
     /// Whether the session on this node is new, and has not been used with the other broker.
     is_new: bool,
     /// Whether the other broker had too much when the last connection ended.
     was_overloaded: bool,
-    backoff: Backoff,
+    /// Whether the next connection should follow soon, because it tests a suspect.
+    retries_soon: bool,
     lasting: Lasting,
     memory: Option<Memory>,
-    /// Set if the other broker is the hub of this edge.
-    uplink: Option<Uplink>,
     watchdog: Watchdog,
     /// Whether the last attempt has reached the hub.
     was_connected: bool,
@@ -104,6 +103,12 @@ enum RunError {
          cannot be told from new ones"
     )]
     SameCluster(String),
+    #[error("the hub has changed the grant of this edge")]
+    OtherGrant,
+    #[error("the hub has a session with urgent messages for this edge")]
+    UrgentSession,
+    #[error("the connection of the other lane has ended")]
+    OtherLane,
     #[error(transparent)]
     Local(#[from] LocalError),
     #[error("the connection to the other broker is lost: {0}")]
@@ -145,63 +150,65 @@ pub(super) fn password(config: &BridgeConfig) -> Result<Option<Vec<u8>>, RemoteE
     Ok(Some(password))
 }
 
-impl Bridge {
-    /// Creates a bridge that is not connected yet.
-    pub fn new(config: BridgeConfig, node: Node) -> Result<Bridge, RemoteError> {
+impl BridgeLane {
+    /// Creates the ordinary lane of a bridge. It reads files.
+    fn ordinary(config: BridgeConfig, node: Node) -> Result<BridgeLane, RemoteError> {
+        let (remote, password) = (Remote::new(&config)?, password(&config)?);
+        Ok(BridgeLane::new(Lane::Ordinary, config, node, remote, password))
+    }
+
+    /// Creates the urgent lane beside this one.
+    fn urgent(&self) -> BridgeLane {
+        let (config, node) = (self.config.clone(), self.node.clone());
+        let lane = BridgeLane::new(Lane::Urgent, config, node, self.remote.clone(), self.password.clone());
+        BridgeLane {
+            client_id: format!("{}-urgent", self.client_id),
+            own_mark: self.own_mark.clone(),
+            ..lane
+        }
+    }
+
+    fn new(
+        lane: Lane,
+        config: BridgeConfig,
+        node: Node,
+        remote: Remote,
+        password: Option<Vec<u8>>,
+    ) -> BridgeLane {
         let plain = |name: &str| name.replace(|c: char| !c.is_ascii_alphanumeric() && !"-.".contains(c), "-");
         let default_id = || format!("bridge-{}-{}", config.name, plain(&node.name));
-        let inward = config.topics.iter().filter(|topic| topic.into);
-        Ok(Bridge {
-            remote: Remote::new(&config)?,
-            password: password(&config)?,
+        BridgeLane {
+            topics: LaneTopics { lane, urgent: Vec::new() },
+            remote,
+            password,
             client_id: config.client_id.clone().unwrap_or_else(default_id),
-            local: LocalSession::new(node.broker.clone(), &config.name, &node.name, outward_filters(&config)),
+            local: LocalSession::new(node.broker.clone(), &config.name, &node.name, lane),
             own_mark: format!("{}/{:016x}", node.cluster, random()),
-            inward: inward.map(|topic| (topic.remote(), topic.qos)).collect(),
             bridge_bit: config.version == ProtocolVersion::V311,
             is_new: true,
             was_overloaded: false,
-            backoff: Backoff::new(RETRY_MAX, random()),
+            retries_soon: false,
             lasting: Lasting {
                 subscriptions: Subscriptions::new(Vec::new(), Default::default()),
                 ledger: Ledger::default(),
                 suspects: Suspects::default(),
             },
             memory: None,
-            uplink: None,
             watchdog: Watchdog::default(),
             was_connected: false,
             config,
             node,
-        })
+        }
     }
 
-    /// Returns the name of the bridge.
-    pub fn name(&self) -> &str {
-        &self.config.name
-    }
-
-    /// Runs the bridge until `stopping` changes. `preparing` is dropped when its session keeps messages.
-    pub async fn run(
-        mut self,
-        dir: Option<Arc<DataDir>>,
-        preparing: mpsc::Sender<()>,
-        mut stopping: watch::Receiver<bool>,
-    ) {
-        // The module `edge` compares the retained messages of an edge, and needs no file for that.
-        self.prepare(dir.filter(|_| self.uplink.is_none())).await;
-        drop(preparing);
-        tokio::select! {
-            () = self.keep_connected() => {}
-            _ = stopping.changed() => {}
-        }
-        if let Some(memory) = &mut self.memory {
-            memory.flush(&mut self.lasting).await;
-        }
+    /// Returns the session of a lane of this bridge on this node.
+    fn session(&self, lane: Lane) -> LocalSession {
+        LocalSession::new(self.node.broker.clone(), &self.config.name, &self.node.name, lane)
     }
 
     /// Takes over what an earlier start has left, as far as it agrees with the configuration.
-    async fn prepare(&mut self, dir: Option<Arc<DataDir>>) {
+    async fn prepare(&mut self, own: &LaneShare, other: &LaneShare, dir: Option<Arc<DataDir>>) {
+        self.local.filters.clone_from(&own.outward);
         let (name, outward) = (&self.config.name, BridgedTopics::outward(&self.config.topics));
         let prepared = self.local.prepare(|topic| outward.qos(topic).is_some()).await;
         let (was_present, dropped) = prepared.unwrap_or_else(|error| {
@@ -222,82 +229,77 @@ impl Bridge {
         }
         let mut saved = Saved::default();
         if let Some(dir) = dir {
-            let (memory, content) = Memory::open(dir, &self.config, &self.client_id).await;
+            let (memory, content) = Memory::open(dir, &self.config, &self.topics, &self.client_id).await;
             (self.memory, saved) = (Some(memory), content);
         }
         // A node that has lost the session may have lost its retained messages, too. That must not clear them there.
         self.lasting.ledger = Ledger::with(if was_present { saved.retained } else { Default::default() });
         self.lasting.ledger.has_changed = !was_present;
-        self.lasting.subscriptions = Subscriptions::new(self.inward.clone(), saved.filters);
+        // A bridge without a file does not know which lane has had a filter before.
+        saved.filters.extend(other.inward.iter().map(|(filter, _)| filter.clone()));
+        self.lasting.subscriptions = Subscriptions::new(own.inward.clone(), saved.filters);
+        self.flush().await;
+    }
+
+    async fn flush(&mut self) {
         if let Some(memory) = &mut self.memory {
             memory.flush(&mut self.lasting).await;
         }
     }
 
-    async fn keep_connected(&mut self) {
-        let name = self.config.name.clone();
-        // A connection would take the session back from the node that runs the bridge now.
-        while !self.node.is_common || self.local.is_here() {
-            let began = clock::now();
-            let Err(error) = self.connect_and_relay().await;
-            self.node.metrics.up.with_label_values(&[&name]).set(0);
-            if matches!(error, RunError::NoBridgeBit) {
-                self.bridge_bit = false;
-                continue;
+    /// Opens the connection to the other broker, which is a hub if there is an `uplink`.
+    async fn connect(
+        &mut self,
+        uplink: Option<&mut Uplink>,
+        states: LaneStates,
+    ) -> Result<(PacketStream, Accepted), RunError> {
+        if let Some(uplink) = uplink {
+            return self.connect_hub(uplink, states).await;
+        }
+        loop {
+            match tokio::time::timeout(CONNECT_MAX, self.connect_remote()).await {
+                Ok(Err(RunError::NoBridgeBit)) => self.bridge_bit = false,
+                opened => return opened.unwrap_or(Err(RunError::Silent)),
             }
-            if matches!(error, RunError::Silent) {
-                self.remote.leave_address();
-                self.uplink.iter_mut().for_each(Uplink::leave_address);
-            }
-            if clock::since(began) > RETRY_MAX {
-                self.backoff.reset();
-            }
-            let pause = self.backoff.pause();
-            match &self.uplink {
-                None => {
-                    tracing::warn!(bridge = name, retry_in = ?pause, "{error}; the bridge tries again: check [[bridge]] and the other broker")
-                }
-                Some(_) => {
-                    tracing::warn!(hub = self.config.address, retry_in = ?pause, "{error}; the edge tries again: check its line, and `rumormq edges` at the hub")
-                }
-            }
-            if let Some(memory) = &mut self.memory {
-                memory.flush(&mut self.lasting).await;
-            }
-            tokio::time::sleep(pause).await;
         }
     }
 
-    async fn connect_and_relay(&mut self) -> Result<Infallible, RunError> {
-        let (mut remote, accepted) = match self.uplink {
-            Some(_) => self.connect_hub().await?,
-            None => tokio::time::timeout(CONNECT_MAX, self.connect_remote())
-                .await
-                .unwrap_or(Err(RunError::Silent))?,
-        };
+    /// Uses a connection until it ends, or until the lane is no longer needed. It sends the reports of an `uplink`.
+    async fn serve(
+        &mut self,
+        (mut remote, accepted): (PacketStream, Accepted),
+        uplink: Option<&mut Uplink>,
+        states: &watch::Sender<LaneStates>,
+    ) -> Result<(), RunError> {
+        self.lasting.subscriptions.keeps_former = !states.borrow().may_unsubscribe(self.topics.lane);
         self.is_new = false;
         let (mut local, _) = self.local.connect(accepted.receive_maximum).await?;
         self.local.subscribe(&mut local, accepted.peer.maximum_qos);
         let keep_alive = accepted.keep_alive;
         let mut exchange = self.begin_exchange(accepted).await;
-        self.node.metrics.up.with_label_values(&[&self.config.name]).set(1);
-        tracing::info!(bridge = self.config.name, address = self.config.address, "bridge connected");
+        // The ordinary lane connects last.
+        if self.topics.lane == Lane::Ordinary {
+            self.node.metrics.up.with_label_values(&[&self.config.name]).set(1);
+            tracing::info!(bridge = self.config.name, address = self.config.address, "bridge connected");
+        }
         // The pure parts do not know the bridge's name, which their lines in the log need.
         let span = tracing::error_span!("bridge", name = self.config.name);
-        let Err(error) =
-            self.relay(&mut exchange, &mut remote, &mut local, keep_alive).instrument(span).await;
+        let result = self
+            .relay(&mut exchange, &mut remote, &mut local, keep_alive, uplink, states)
+            .instrument(span)
+            .await;
         drop(remote);
-        let ended = clock::now();
+        let (ended, cause) = (clock::now(), result.as_ref().err().map_or(Cause::Other, RunError::cause));
         self.node.count(&self.config.name, exchange.relay.counts);
-        self.was_overloaded = error.cause().is_overload() || exchange.outward.is_throttled(ended);
+        self.was_overloaded = cause.is_overload() || exchange.outward.is_throttled(ended);
         local.output.extend_from_slice(&exchange.take_for_local(ended));
         local::close(local).await;
-        if self.uplink.is_some() {
+        if exchange.relay.peer().is_hub {
             self.lasting.ledger = Ledger::default();
-        } else if exchange.handle_break(error.cause(), &mut self.lasting, &self.local, ended) {
-            self.backoff.reset();
+        } else {
+            self.retries_soon = exchange.handle_break(cause, &mut self.lasting, &self.local, ended);
         }
-        Err(error)
+        result
     }
 
     async fn begin_exchange(&mut self, accepted: Accepted) -> BridgeExchange {
@@ -324,7 +326,8 @@ impl Bridge {
         let if_retained = |topics: &BridgedTopics, retains: bool| {
             if retains && !peer.is_hub { topics.clone() } else { BridgedTopics::default() }
         };
-        let ways = (if_retained(&outward, retain && peer.retain), if_retained(&inward, retain));
+        let own = (outward.of_lane(&self.topics), inward.of_lane(&self.topics));
+        let ways = (if_retained(&own.0, retain && peer.retain), if_retained(&own.1, retain));
         let catch_up = CatchUp::new(&mut self.lasting.ledger, ways, topics, session_present, clock::now());
 
         let mut to_remote = SendWindow::new(peer.window, random(), clock::now());
@@ -346,6 +349,7 @@ impl Bridge {
             (to_remote, to_local),
             gate,
             catch_up,
+            own,
             identifier,
             backlog,
         )
@@ -355,13 +359,14 @@ impl Bridge {
     async fn connect_remote(&self) -> Result<(PacketStream, Accepted), RunError> {
         let limits = self.node.broker.context.limits();
         let version = self.version().await.map_err(RunError::Unreachable)?;
-        let stream = self.remote.connect().await.map_err(RunError::Unreachable)?;
+        let stream =
+            self.remote.connect(!self.topics.urgent.is_empty()).await.map_err(RunError::Unreachable)?;
         let mut remote = PacketStream::new(stream, limits.max_packet_size);
         let connect = Connect {
             version,
             // The other broker may have packet identifiers of a session that is gone, and would take new messages for
             // repetitions. But messages that wait there for the bridge must not be lost.
-            clean_start: self.is_new && self.inward.is_empty(),
+            clean_start: self.is_new && !self.config.topics.iter().any(|topic| topic.into),
             keep_alive_secs: u16::try_from(self.config.keep_alive.as_secs()).unwrap_or(u16::MAX),
             client_id: &self.client_id,
             will: None,
@@ -411,7 +416,7 @@ impl Bridge {
         }
         let question = async {
             let max_packet_size = self.node.broker.context.limits().max_packet_size;
-            let remote = PacketStream::new(self.remote.connect().await?, max_packet_size);
+            let remote = PacketStream::new(self.remote.connect(false).await?, max_packet_size);
             // A broker without 5.0 may close the connection.
             io::Result::Ok(self.is_rumormq(remote).await.unwrap_or(false))
         };
@@ -444,27 +449,33 @@ impl Bridge {
         Ok(is_rumormq)
     }
 
-    /// Passes packets on until a connection breaks.
+    /// Passes packets on until a connection breaks, or until the lane is no longer needed.
     async fn relay(
         &mut self,
         exchange: &mut BridgeExchange,
         remote: &mut PacketStream,
         local: &mut PacketStream,
         keep_alive: Duration,
-    ) -> Result<Infallible, RunError> {
+        mut uplink: Option<&mut Uplink>,
+        states: &watch::Sender<LaneStates>,
+    ) -> Result<(), RunError> {
+        let (mut changes, mut was_unused) = (states.subscribe(), false);
         let mut heard = clock::now();
         let mut pings = tokio::time::interval(keep_alive);
         pings.tick().await;
-        let mut batcher = self.uplink.as_ref().map(|_| Batcher::new(heard));
+        let mut batcher = exchange.relay.peer().is_hub.then(|| Batcher::new(heard));
         let waiting_max = if batcher.is_some() { hub::WAITING_MAX } else { BACKLOG_MAX };
-        if let Some(uplink) = &mut self.uplink {
-            remote.output.extend_from_slice(&uplink.report(self.local.backlog(), true));
+        if let Some(uplink) = &mut uplink {
+            remote.output.extend_from_slice(&uplink.report(self.waiting(), true));
+        }
+        if batcher.is_some() {
             // Its answer shows the round trip.
             exchange.gate.ping();
         }
         // Messages that have waited there may have come together with CONNACK.
         self.read_remote(exchange, remote)?;
         loop {
+            self.keep_in_step(states)?;
             while let Some(frame) = local.next_frame().map_err(LocalError::Lost)? {
                 exchange.handle_local(&frame, &mut self.lasting, &self.local, clock::now())?;
             }
@@ -486,6 +497,7 @@ impl Bridge {
                 remote.output.extend_from_slice(&std::mem::take(&mut exchange.gate.to_remote));
             }
             local.output.extend_from_slice(&exchange.take_for_local(clock::now()));
+            was_unused &= exchange.relay.counts == RelayCounts::default();
             self.node.count(&self.config.name, std::mem::take(&mut exchange.relay.counts));
             let read_remote = local.output.len() < BACKLOG_MAX && exchange.inward.bytes() < UNACCEPTED_MAX;
             let read_local = remote.output.len() + exchange.gate.waiting_bytes() < waiting_max;
@@ -500,14 +512,23 @@ impl Bridge {
                 },
                 progress = local.progress(read_local) => drop(progress.map_err(LocalError::Lost)?),
                 () = tokio::time::sleep_until(due.unwrap_or(heard).into()), if due.is_some() => {}
+                _ = changes.changed() => {}
                 _ = pings.tick() => {
                     if read_remote && clock::since(heard) > keep_alive * 3 / 2 {
                         return Err(RunError::Silent);
                     }
+                    let is_unused = self.is_unused(exchange);
+                    if std::mem::replace(&mut was_unused, is_unused) && is_unused {
+                        return Ok(());
+                    }
+                    if batcher.is_some() && !self.lasting.subscriptions.keeps_former {
+                        // A hub refuses this while other nodes replay messages for the session.
+                        self.lasting.subscriptions.unsubscribe_former();
+                    }
                     exchange.gate.ping();
                     self.watchdog.handle_tick();
-                    if let Some(uplink) = &mut self.uplink {
-                        exchange.gate.to_remote.extend(uplink.report(self.local.backlog(), false));
+                    if let Some(uplink) = &mut uplink {
+                        exchange.gate.to_remote.extend(uplink.report(self.waiting(), false));
                     }
                 }
             }
@@ -519,6 +540,32 @@ impl Bridge {
                 self.watchdog.handle_progress(heard);
             }
         }
+    }
+
+    /// Tells the other lane when this one has subscribed, and follows that one.
+    fn keep_in_step(&mut self, states: &watch::Sender<LaneStates>) -> Result<(), RunError> {
+        let (lane, subscriptions) = (self.topics.lane, &mut self.lasting.subscriptions);
+        states.send_if_modified(|states| states.note_granted(lane, subscriptions.are_granted()));
+        let states = *states.borrow();
+        if states.may_unsubscribe(lane) && std::mem::take(&mut subscriptions.keeps_former) {
+            subscriptions.unsubscribe_former();
+        }
+        if states.has_ended { Err(RunError::OtherLane) } else { Ok(()) }
+    }
+
+    /// Returns whether this is an urgent lane without topics, in which no message is known to wait on either side.
+    fn is_unused(&self, exchange: &BridgeExchange) -> bool {
+        self.topics.lane == Lane::Urgent
+            && self.topics.urgent.is_empty()
+            && self.lasting.subscriptions.known.is_empty()
+            && exchange.gate.is_ping_answered()
+            && exchange.inward.bytes() == 0
+            && self.local.is_unused()
+    }
+
+    /// Returns the number of messages that wait on this node in both lanes.
+    fn waiting(&self) -> usize {
+        Lane::BOTH.into_iter().map(|lane| self.session(lane).backlog()).sum()
     }
 
     /// Handles the packets that have come from the other broker. A message that cannot be read is skipped, because it
@@ -554,11 +601,6 @@ impl Bridge {
             }
         }
     }
-}
-
-/// Returns the filters on this node of the topics that go out.
-fn outward_filters(config: &BridgeConfig) -> Vec<(String, QoS)> {
-    config.topics.iter().filter(|topic| topic.out).map(|topic| (topic.local(), topic.qos)).collect()
 }
 
 fn random() -> u64 {

@@ -30,6 +30,9 @@ pub struct Subscriptions {
     configured: Vec<(String, QoS)>,
     /// The filters that the session may have.
     pub known: BTreeSet<String>,
+    /// Whether a new connection keeps the former filters, because the other lane may not have taken them over.
+    pub keeps_former: bool,
+    has_refusal: bool,
     /// Topics of messages that no configured filter matches.
     unmatched: BTreeSet<String>,
     /// The filters that were unsubscribed from since `guessed_since`.
@@ -73,6 +76,8 @@ impl Subscriptions {
         Subscriptions {
             configured,
             known,
+            keeps_former: false,
+            has_refusal: false,
             unmatched: BTreeSet::new(),
             guessed: HashSet::new(),
             guessed_since: None,
@@ -91,20 +96,33 @@ impl Subscriptions {
     /// Handles a new connection. It subscribes before it unsubscribes, so that a filter which replaces another leaves
     /// no gap.
     pub fn handle_connected(&mut self, options: Options, session_present: bool) {
-        (self.options, self.last_id) = (options, 0);
+        (self.options, self.last_id, self.has_refusal) = (options, 0, false);
         self.pending.clear();
         self.to_remote.clear();
         for (filter, qos) in self.configured.clone() {
             self.subscribe(&filter, qos, RequestPurpose::Configured);
         }
-        let removed: Vec<_> =
-            self.known.iter().filter(|filter| !self.is_configured(filter)).cloned().collect();
-        for filter in removed {
-            match session_present {
-                true => self.unsubscribe(&filter),
-                false => drop(self.known.remove(&filter)),
-            }
+        if !session_present {
+            self.known = self.configured.iter().map(|(filter, _)| filter.clone()).collect();
         }
+        if !self.keeps_former {
+            self.unsubscribe_former();
+        }
+    }
+
+    /// Unsubscribes from the filters that are no longer configured.
+    pub fn unsubscribe_former(&mut self) {
+        let former: Vec<_> =
+            self.known.iter().filter(|filter| !self.is_configured(filter)).cloned().collect();
+        former.iter().for_each(|filter| self.unsubscribe(filter));
+    }
+
+    /// Returns whether the other broker has granted all configured filters, or `None` until it has answered.
+    pub fn are_granted(&self) -> Option<bool> {
+        self.pending
+            .values()
+            .all(|request| *request != RequestPurpose::Configured)
+            .then_some(!self.has_refusal)
     }
 
     /// Handles a message that no configured filter matches.
@@ -123,6 +141,7 @@ impl Subscriptions {
         reason: Option<ReasonCode>,
     ) -> Option<RequestPurpose> {
         let request = self.pending.remove(&id)?;
+        self.has_refusal |= request == RequestPurpose::Configured && reason.is_none_or(ReasonCode::is_error);
         if request == RequestPurpose::Probe {
             // The answer to the removal of an earlier probe may have come after this one was sent.
             self.known.insert(filter.to_owned());

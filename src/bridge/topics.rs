@@ -1,12 +1,18 @@
 //! Translates topics between the two sides of a bridge.
 
 use super::config::BridgeTopic;
+use crate::access::lane::LaneTopics;
 use crate::codec::packet::QoS;
 use crate::topic::{Topic, TopicFilter};
 
 /// The topics in one direction.
 #[derive(Clone, Default)]
-pub struct BridgedTopics(Vec<Rule>);
+pub struct BridgedTopics {
+    rules: Vec<Rule>,
+    is_outward: bool,
+    /// Topics of the other lane get no name.
+    lane: LaneTopics,
+}
 
 #[derive(Clone)]
 struct Rule {
@@ -25,7 +31,8 @@ impl BridgedTopics {
             from_prefix: topic.local_prefix.clone(),
             to_prefix: topic.remote_prefix.clone(),
         };
-        BridgedTopics(topics.iter().filter(|topic| topic.out).map(rule).collect())
+        let rules = topics.iter().filter(|topic| topic.out).map(rule).collect();
+        BridgedTopics { rules, is_outward: true, lane: LaneTopics::default() }
     }
 
     /// Returns the topics that come from the other side to this one.
@@ -36,19 +43,29 @@ impl BridgedTopics {
             from_prefix: topic.remote_prefix.clone(),
             to_prefix: topic.local_prefix.clone(),
         };
-        BridgedTopics(topics.iter().filter(|topic| topic.into).map(rule).collect())
+        let rules = topics.iter().filter(|topic| topic.into).map(rule).collect();
+        BridgedTopics { rules, is_outward: false, lane: LaneTopics::default() }
+    }
+
+    /// Returns those of the topics that take one lane.
+    pub fn of_lane(&self, lane: &LaneTopics) -> BridgedTopics {
+        BridgedTopics { lane: lane.clone(), ..self.clone() }
     }
 
     /// Returns the name of the topic on the target side, by the first rule that matches.
     pub fn rename(&self, topic: Topic<'_>) -> Option<String> {
-        self.0
+        self.rules
             .iter()
             .find_map(|rule| Some(format!("{}{}", rule.to_prefix, rule.rest(&rule.from_prefix, topic)?)))
+            .filter(|name| match self.is_outward {
+                true => self.lane.has(topic),
+                false => Topic::new(name).is_ok_and(|name| self.lane.has(name)),
+            })
     }
 
     /// Returns the topic that gets this name on the target side.
     pub fn source(&self, target: Topic<'_>) -> Option<String> {
-        self.0.iter().find_map(|rule| {
+        self.rules.iter().find_map(|rule| {
             let source = format!("{}{}", rule.from_prefix, rule.rest(&rule.to_prefix, target)?);
             (self.rename(Topic::new(&source).ok()?)? == target.as_str()).then_some(source)
         })
@@ -56,7 +73,11 @@ impl BridgedTopics {
 
     /// Returns the highest QoS of the rules that match a topic.
     pub fn qos(&self, topic: Topic<'_>) -> Option<QoS> {
-        self.0.iter().filter(|rule| rule.rest(&rule.from_prefix, topic).is_some()).map(|rule| rule.qos).max()
+        self.rules
+            .iter()
+            .filter(|rule| rule.rest(&rule.from_prefix, topic).is_some())
+            .map(|rule| rule.qos)
+            .max()
     }
 }
 

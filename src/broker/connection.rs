@@ -98,14 +98,15 @@ impl ClientConnection {
     /// Creates the state of a connection that was just accepted, with the rules for its client.
     pub fn of(broker: &Broker, connected: Connected) -> ClientConnection {
         let reauthentication = connected.method.map(|method| Box::new(ReAuthentication::new(method)));
-        let Connected { client, epoch, limits, is_bridge, keeps_order, edge, .. } = connected;
+        let Connected { client, epoch, limits, is_bridge, keeps_order, edge, has_urgent_lane, .. } =
+            connected;
         let authorizer = Authorizer::new(&broker.permissions, &client);
         ClientConnection {
             authorizer,
             reauthentication,
             is_bridge,
             keeps_order,
-            edge: broker.edges.open(&client, epoch, edge),
+            edge: broker.edges.open(&client, epoch, edge, has_urgent_lane),
             ..ClientConnection::new(client, epoch, limits)
         }
     }
@@ -114,10 +115,17 @@ impl ClientConnection {
     /// queued.
     pub fn handle_opened(&self, broker: &Arc<Broker>, batch: &mut Batch) {
         broker.subscriptions.auto_subscribe(&self.client, self.epoch, batch);
-        if let Some(name) = self.edge.as_ref().and_then(|guard| guard.edge()) {
+        if let Some(link) = self.edge.as_ref().map(|guard| guard.link())
+            && let Some(rights) = &link.rights
+        {
             // The grant may have changed while the session was on its way.
             broker.subscriptions.apply_rules_to(&self.client, false, batch);
-            broker.publishing.publish_state(&edge_topic(name, "state"), b"1");
+            if let Some(filters) = link.diverted() {
+                // If this has to wait, the module `edge` completes it.
+                broker.subscriptions.divert(&self.client, &filters);
+                broker.subscriptions.end_former_diversions(&self.client);
+                broker.publishing.publish_state(&edge_topic(&rights.name, "state"), b"1");
+            }
         }
     }
 

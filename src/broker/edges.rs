@@ -15,6 +15,7 @@ use super::context::BrokerContext;
 use super::naming::{EDGE_CONTROL, UPLINK_CLIENTS};
 use super::retained::{RetainedMessages, value};
 use crate::access::acl::Refusal;
+use crate::access::lane::Lane;
 use crate::codec::packet::{PropertySet, ReasonCode};
 use crate::log_throttle::LogThrottle;
 use crate::message::ApplicationMessage;
@@ -46,6 +47,8 @@ pub struct EdgeLink {
     pub client: Arc<Client>,
     /// The rights with which the edge was let in. `None` if this node is the edge.
     pub rights: Option<EdgeRights>,
+    /// Whether the edge has said that it uses the urgent lane. Earlier releases have none.
+    pub has_urgent_lane: bool,
     epoch: u64,
     inbox: Mutex<(usize, Vec<Vec<u8>>)>,
     is_full: AtomicBool,
@@ -93,13 +96,20 @@ impl EdgeLinks {
         client: &Arc<Client>,
         epoch: u64,
         rights: Option<Box<EdgeRights>>,
+        has_urgent_lane: bool,
     ) -> Option<Box<EdgeGuard>> {
         if rights.is_none() && !client.id().starts_with(UPLINK_CLIENTS) {
             return None;
         }
         let (client, rights) = (client.clone(), rights.map(|rights| *rights));
-        let link =
-            Arc::new(EdgeLink { client, rights, epoch, inbox: Mutex::default(), is_full: false.into() });
+        let link = Arc::new(EdgeLink {
+            client,
+            rights,
+            has_urgent_lane,
+            epoch,
+            inbox: Mutex::default(),
+            is_full: false.into(),
+        });
         self.opened.lock().push(Arc::downgrade(&link));
         self.changed.notify_one();
         Some(Box::new(EdgeGuard { link, version: None, retained: None, warnings: LogThrottle::default() }))
@@ -147,6 +157,19 @@ impl EdgeLinks {
 }
 
 impl EdgeLink {
+    /// Returns the lane of this connection.
+    pub fn lane(&self) -> Lane {
+        Lane::of_session(self.client.id()).0
+    }
+
+    /// Returns the filters that the session leaves to the urgent one, if this is the hub's end of the ordinary lane and
+    /// no later connection has taken the session.
+    pub fn diverted(&self) -> Option<Vec<String>> {
+        let is_current = self.lane() == Lane::Ordinary && self.client.lock().epoch == self.epoch;
+        let rights = self.rights.as_ref().filter(|_| is_current)?;
+        Some(if self.has_urgent_lane { rights.topics.urgent_downward() } else { Vec::new() })
+    }
+
     /// Takes the payloads that the other end has sent to [`EDGE_CONTROL`].
     pub fn take_inbox(&self) -> Vec<Vec<u8>> {
         std::mem::take(&mut *self.inbox.lock()).1
@@ -164,9 +187,8 @@ impl EdgeLink {
 }
 
 impl EdgeGuard {
-    /// Returns the name of the edge, at the hub.
-    pub fn edge(&self) -> Option<&str> {
-        self.link.rights.as_ref().map(|rights| &*rights.name)
+    pub fn link(&self) -> &EdgeLink {
+        &self.link
     }
 
     /// Returns whether the edge has other rights by now, or none. Then it must connect again before it publishes.

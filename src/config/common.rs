@@ -147,6 +147,11 @@ impl CommonConfig {
         &self.values.bridge
     }
 
+    /// Returns the urgent filters of these bridges.
+    pub fn urgent_filters(&self) -> &crate::bridge::UrgentFilters {
+        &self.values.bridge_urgent
+    }
+
     /// Returns the text of the access rules, if there are any.
     pub fn acl_text(&self) -> Option<Arc<str>> {
         self.acl_text.clone()

@@ -68,8 +68,20 @@ pub(super) const LISTS: &[List] = &[
     List {
         name: "bridge",
         keys: keys_of::<crate::bridge::BridgeConfig>,
-        show: |config| format!("{:?}", config.bridge),
-        read: |config, table| push(&mut config.bridge, table),
+        show: |config| {
+            format!(
+                "{:?}",
+                Vec::from_iter(config.bridge.iter().map(|it| (it, config.bridge_urgent.get(&it.name))))
+            )
+        },
+        read: |config, table| {
+            let table = crate::bridge::BridgeTable::deserialize(ValueDeserializer::from(table))?;
+            if !table.urgent.is_empty() {
+                config.bridge_urgent.insert(table.config.name.clone(), table.urgent);
+            }
+            config.bridge.push(table.config);
+            Ok(())
+        },
         example: &[],
     },
     List {

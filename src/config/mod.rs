@@ -31,6 +31,7 @@ mod token;
 mod validate;
 mod value;
 
+use std::collections::BTreeMap;
 use std::net::{IpAddr, Ipv4Addr, SocketAddr};
 use std::path::PathBuf;
 use std::sync::Arc;
@@ -367,6 +368,8 @@ pub struct Config {
     /// The bridges that this node runs. If another node has the same bridge, both run, and messages that both forward
     /// arrive twice.
     pub bridge: Vec<BridgeConfig>,
+    /// The topics whose messages overtake the backlog of a bridge, by its name: `urgent` of a table `[[bridge]]`.
+    pub bridge_urgent: BTreeMap<String, Vec<TopicFilter>>,
     /// The rules that make rows of this node's publishes and events. Give all nodes the same.
     pub rule: Vec<RuleConfig>,
     /// The sinks to which rules send their rows.
@@ -476,6 +479,7 @@ impl Default for Config {
             limits: Limits::default(),
             extras: Extras::default(),
             bridge: Vec::new(),
+            bridge_urgent: BTreeMap::new(),
             rule: Vec::new(),
             sink: Vec::new(),
             queue: Vec::new(),

@@ -195,6 +195,7 @@ fn every_field_has_a_setting() {
     let names: BTreeSet<&str> = fields
         .filter(|name| !nested.contains(name) && !list::LISTS.iter().any(|list| list.name == *name))
         .filter(|name| *name != "secret_files") // It follows from the settings.
+        .filter(|name| *name != "bridge_urgent") // It is a key of [[bridge]].
         .map(|name| match name {
             "cookies" => "cookie_file",
             "edge_token" => "edge_token_file",

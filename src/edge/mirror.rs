@@ -12,6 +12,7 @@ use std::time::{Duration, Instant};
 
 use super::Control;
 use crate::access::edge::{EdgeTopics, name_on_edge};
+use crate::access::lane::{Lane, LaneTopics};
 use crate::topic::{Topic, TopicFilter};
 
 /// The time from a connect to the first round, in which backlogs show, and the time between two rounds.
@@ -44,9 +45,9 @@ pub(super) enum MirrorOutput {
 
 /// The comparisons of one connection.
 pub(super) struct Mirror {
-    /// The filters of which this end is the source and the target, each with its prefix here.
-    sent: Vec<(String, TopicFilter)>,
-    received: Vec<(String, TopicFilter)>,
+    /// The filters of which this end is the source and the target.
+    sent: Vec<MirroredFilter>,
+    received: Vec<MirroredFilter>,
     round: Option<Round>,
     next_round: Instant,
     last_round: u32,
@@ -56,6 +57,14 @@ pub(super) struct Mirror {
     /// The digests of both ends at the last answer. If they are the same again, another answer would not help.
     answered: Vec<(Digest, Digest)>,
     pub output: VecDeque<MirrorOutput>,
+}
+
+/// The topics of one filter that take the connection's lane.
+struct MirroredFilter {
+    /// The levels before them at this end.
+    prefix: String,
+    filter: TopicFilter,
+    lane: LaneTopics,
 }
 
 /// A round of this end that waits for an answer. There is none if no digest differs.
@@ -69,9 +78,11 @@ struct Round {
 
 impl Mirror {
     /// Creates the mirror of the hub's end or of the edge's. `seed` tells its rounds from those of other connections.
-    pub fn new(topics: &EdgeTopics, is_hub: bool, seed: u32, now: Instant) -> Mirror {
+    pub fn new(topics: &EdgeTopics, lane: Lane, is_hub: bool, seed: u32, now: Instant) -> Mirror {
         let own = |(prefix, filter): (&str, &TopicFilter)| {
-            (if is_hub { prefix } else { "" }.to_owned(), filter.clone())
+            let urgent = topics.urgent.iter().filter(|urgent| urgent.overlaps(filter)).cloned().collect();
+            let prefix = if is_hub { prefix } else { "" }.to_owned();
+            MirroredFilter { prefix, filter: filter.clone(), lane: LaneTopics { lane, urgent } }
         };
         let (up, down) = (topics.upward().map(own).collect(), topics.downward().map(own).collect());
         let (sent, received) = if is_hub { (down, up) } else { (up, down) };
@@ -120,7 +131,7 @@ impl Mirror {
             let (last_change, inventory) = (store.last_change(), BTreeMap::new());
             self.round = Some(Round { last_change, inventory, bytes: 0, is_ended: None });
             let digests =
-                self.sent.iter().map(|way| (way.1.to_string(), digest_of_all(way, store))).collect();
+                self.sent.iter().map(|way| (way.filter.to_string(), digest_of_all(way, store))).collect();
             self.output
                 .push_back(MirrorOutput::Control(Control::Digests { round: self.last_round, digests }));
         }
@@ -143,7 +154,8 @@ impl Mirror {
     fn answer(&mut self, round: u32, digests: &[(String, Digest)], store: &dyn Store, is_full: bool) {
         let (mut filters, mut inventory, mut pairs) = (Vec::new(), BTreeMap::new(), Vec::new());
         for way in &self.received {
-            let Some((filter, theirs)) = digests.iter().find(|(filter, _)| filter == way.1.as_str()) else {
+            let Some((filter, theirs)) = digests.iter().find(|(filter, _)| filter == way.filter.as_str())
+            else {
                 continue;
             };
             let own = digest_of_all(way, store);
@@ -178,32 +190,36 @@ impl Mirror {
         let Some((filters, is_full)) = is_ended else { return };
         let mut topics = BTreeSet::new();
         // The other end is not trusted: only topics of the filters of this end are sent.
-        for way in self.sent.iter().filter(|way| filters.iter().any(|filter| filter == way.1.as_str())) {
-            let is_of_way = |topic: &&String| Topic::new(topic).is_ok_and(|topic| way.1.matches(topic));
+        for way in self.sent.iter().filter(|way| filters.iter().any(|filter| filter == way.filter.as_str())) {
+            let is_of_way = |topic: &&String| way.has(topic);
             let mut cleared: BTreeSet<&str> =
                 inventory.keys().filter(is_of_way).map(String::as_str).collect();
             for_each(way, store, &mut |topic, digest, change| {
                 cleared.remove(topic);
                 if inventory.get(topic).map_or(!is_full, |theirs| *theirs != digest) && change <= last_change
                 {
-                    topics.insert(format!("{}{topic}", way.0));
+                    topics.insert(format!("{}{topic}", way.prefix));
                 }
             });
-            topics.extend(cleared.into_iter().map(|topic| format!("{}{topic}", way.0)));
+            topics.extend(cleared.into_iter().map(|topic| format!("{}{topic}", way.prefix)));
         }
         self.output.extend(topics.into_iter().map(MirrorOutput::Value));
     }
 }
 
+impl MirroredFilter {
+    /// Returns whether it has the topic with this name on the edge.
+    fn has(&self, name: &str) -> bool {
+        Topic::new(name).is_ok_and(|topic| self.filter.matches(topic) && self.lane.has(topic))
+    }
+}
+
 /// Calls `visit` with the name on the edge, the digest and the number of the change of each message of a filter.
-fn for_each(
-    (prefix, filter): &(String, TopicFilter),
-    store: &dyn Store,
-    visit: &mut dyn FnMut(&str, Digest, u64),
-) {
+fn for_each(way: &MirroredFilter, store: &dyn Store, visit: &mut dyn FnMut(&str, Digest, u64)) {
+    let MirroredFilter { prefix, filter, .. } = way;
     let Ok(whole) = TopicFilter::parse(&format!("{prefix}{filter}")) else { return };
     store.for_each(&whole, &mut |topic, payload, change| {
-        let Some(name) = name_on_edge((prefix, filter), topic) else { return };
+        let Some(name) = name_on_edge((prefix, filter), topic).filter(|name| way.has(name)) else { return };
         let mut hash = ring::digest::Context::new(&ring::digest::SHA256);
         [name.as_bytes(), &[0], payload].into_iter().for_each(|part| hash.update(part));
         visit(name, *hash.finish().as_ref().first_chunk().expect("it has 32 bytes"), change);
@@ -211,7 +227,7 @@ fn for_each(
 }
 
 /// Returns a digest of all messages of a filter, whatever their order is.
-fn digest_of_all(way: &(String, TopicFilter), store: &dyn Store) -> Digest {
+fn digest_of_all(way: &MirroredFilter, store: &dyn Store) -> Digest {
     let mut sum = 0u64;
     for_each(way, store, &mut |_, digest, _| sum = sum.wrapping_add(u64::from_le_bytes(digest)));
     sum.to_le_bytes()
@@ -235,12 +251,14 @@ impl Store for BTreeMap<String, String> {
 pub(super) fn fuzz(mut data: &[u8]) {
     let [up, down, common] =
         ["u/#", "d/#", "c/+"].map(|filter| vec![TopicFilter::parse(filter).expect("a filter")]);
-    let (topics, now) =
-        (EdgeTopics { prefix: "e/1/".to_owned(), up, down, common }, crate::machine::clock::now());
+    let (topics, now) = (
+        EdgeTopics { prefix: "e/1/".to_owned(), up, down, common, urgent: Vec::new() },
+        crate::machine::clock::now(),
+    );
     let store = BTreeMap::from(
         ["e/1/u", "e/1/d/a", "e/2/d/a", "c/a"].map(|topic| (topic.to_owned(), "x".to_owned())),
     );
-    let mut mirror = Mirror::new(&topics, true, 0, now);
+    let mut mirror = Mirror::new(&topics, Lane::Ordinary, true, 0, now);
     loop {
         mirror.poll(&store, || false, now + ROUND_AFTER.0);
         for output in mirror.output.drain(..) {

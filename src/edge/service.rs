@@ -9,7 +9,8 @@ use tokio::sync::watch;
 
 use super::mirror::{Mirror, MirrorOutput, Store};
 use super::{Control, Report};
-use crate::access::edge::{EDGE_CLIENTS, EdgeTopics};
+use crate::access::edge::{EdgeTopics, edge_session};
+use crate::access::lane::Lane;
 use crate::broker::{Broker, EDGE_CONTROL, EdgeLink, EdgeRights, Kick, RetainedMessages, edge_topic};
 use crate::codec::packet::QoS;
 use crate::machine::{clock, spawn_blocking};
@@ -30,7 +31,7 @@ struct Service {
     links: Vec<Served>,
     /// The version of the edges at which the rights of all links were checked.
     version: u64,
-    /// The topics to which the session of each edge on this node is subscribed.
+    /// The topics to which each session of an edge on this node is held.
     subscribed: BTreeMap<String, EdgeTopics>,
     next_review: Option<Instant>,
 }
@@ -39,6 +40,8 @@ struct Served {
     link: Weak<EdgeLink>,
     mirror: Mirror,
     next_report: Instant,
+    /// Whether the session leaves all that it should to the urgent one.
+    has_diverted: bool,
 }
 
 /// The payload of the retained message with the last report of an edge.
@@ -70,7 +73,8 @@ pub async fn serve(broker: Arc<Broker>, own: Option<watch::Receiver<EdgeTopics>>
 /// Ends the connections and the sessions that revoked edges have on this node.
 pub fn end_revoked(broker: &Broker) {
     for name in broker.permissions.revoked_edges() {
-        if broker.endings.kick(&format!("{EDGE_CLIENTS}{name}"), Kick::Session) {
+        broker.endings.kick(&edge_session(&name, Lane::Urgent), Kick::Session);
+        if broker.endings.kick(&edge_session(&name, Lane::Ordinary), Kick::Session) {
             for topic in ["state", "report"].map(|subject| edge_topic(&name, subject)) {
                 Topic::new(&topic)
                     .into_iter()
@@ -87,7 +91,9 @@ pub fn apply_grants(broker: &Broker) {
         .edges()
         .into_iter()
         .filter(|edge| broker.permissions.edge_rights(&edge.name).is_some());
-    let sessions = edges.filter_map(|edge| broker.sessions.find(&format!("{EDGE_CLIENTS}{}", edge.name)));
+    let sessions = edges
+        .flat_map(|edge| Lane::BOTH.map(|lane| broker.sessions.find(&edge_session(&edge.name, lane))))
+        .flatten();
     sessions
         .filter(|client| client.summary().is_some())
         .for_each(|client| broker.subscriptions.apply_grant(&client));
@@ -112,12 +118,26 @@ impl Service {
         let (version, known) = (broker.permissions.edges_version(), self.links.len());
         for link in broker.edges.take_opened().iter().filter_map(Weak::upgrade) {
             let own = || self.own.as_ref().map(|own| own.borrow().clone());
-            let Some(topics) = link.rights.as_ref().map(|rights| rights.topics.clone()).or_else(own) else {
+            let Some(mut topics) = link.rights.as_ref().map(|rights| rights.topics.clone()).or_else(own)
+            else {
                 continue;
             };
-            let mirror =
-                Mirror::new(&topics, link.rights.is_some(), getrandom::u32().unwrap_or_default(), now);
-            self.links.push(Served { link: Arc::downgrade(&link), mirror, next_report: now });
+            if link.rights.is_some() && link.lane() == Lane::Ordinary && !link.has_urgent_lane {
+                topics.urgent.clear();
+            }
+            let mirror = Mirror::new(
+                &topics,
+                link.lane(),
+                link.rights.is_some(),
+                getrandom::u32().unwrap_or_default(),
+                now,
+            );
+            self.links.push(Served {
+                link: Arc::downgrade(&link),
+                mirror,
+                next_report: now,
+                has_diverted: false,
+            });
         }
         let has_changed = std::mem::replace(&mut self.version, version) != version;
         for link in
@@ -144,23 +164,32 @@ impl Service {
         let (broker, mut former) = (&self.broker, std::mem::take(&mut self.subscribed));
         end_revoked(broker);
         let edges = broker.permissions.edges();
-        for edge in &edges {
-            let Some(client) = broker.sessions.find(&format!("{EDGE_CLIENTS}{}", edge.name)) else {
+        for (edge, lane) in edges.iter().flat_map(|edge| Lane::BOTH.map(|lane| (edge, lane))) {
+            let id = edge_session(&edge.name, lane);
+            let Some(client) = broker.sessions.find(&id) else {
                 continue;
             };
-            let Some(EdgeRights { name, grant, topics, .. }) = broker.permissions.edge_rights(&edge.name)
-            else {
+            let Some(EdgeRights { grant, topics, .. }) = broker.permissions.edge_rights(&edge.name) else {
                 continue;
             };
+            let is_unused = || {
+                client
+                    .summary()
+                    .is_some_and(|it| !it.connected && it.subscriptions + it.inflight + it.queued == 0)
+            };
+            if lane == Lane::Urgent && topics.urgent.is_empty() && is_unused() {
+                broker.endings.kick(&id, Kick::Session);
+                continue;
+            }
             broker.budgets.limit_backlog(&client, grant.max_backlog_bytes);
-            if former.remove(&name).as_ref() != Some(&topics) {
+            if former.remove(&id).as_ref() != Some(&topics) {
                 // A session that is moving is reviewed where it arrives.
                 if client.summary().is_none() {
                     continue;
                 }
                 broker.subscriptions.apply_grant(&client);
             }
-            self.subscribed.insert(name, topics);
+            self.subscribed.insert(id, topics);
         }
         // The session of a revoked edge may still come from a copy.
         !edges.is_empty() || !broker.permissions.revoked_edges().is_empty()
@@ -170,6 +199,8 @@ impl Service {
 impl Served {
     fn poll(&mut self, broker: &Broker, link: &EdgeLink) {
         let now = clock::now();
+        self.has_diverted = self.has_diverted
+            || link.diverted().is_none_or(|filters| broker.subscriptions.divert(&link.client, &filters));
         for control in link.take_inbox().iter().filter_map(|payload| postcard::from_bytes(payload).ok()) {
             match (control, &link.rights) {
                 (Control::Report(report), Some(rights)) if now >= self.next_report => {

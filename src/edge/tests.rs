@@ -4,13 +4,14 @@ use std::time::{Duration, Instant};
 use super::mirror::{Mirror, MirrorOutput};
 use super::{Control, EdgeToken, HubAddress};
 use crate::access::edge::EdgeTopics;
+use crate::access::lane::Lane;
 use crate::topic::TopicFilter;
 
 type Values = BTreeMap<String, String>;
 
 fn topics() -> EdgeTopics {
     let [up, down, common] = ["u/#", "d/#", "c/#"].map(|filter| vec![TopicFilter::parse(filter).unwrap()]);
-    EdgeTopics { prefix: "e/1/".to_owned(), up, down, common }
+    EdgeTopics { prefix: "e/1/".to_owned(), up, down, common, urgent: Vec::new() }
 }
 
 fn values(pairs: &[(&str, &str)]) -> Values {
@@ -21,7 +22,7 @@ fn values(pairs: &[(&str, &str)]) -> Values {
 /// topics that the hub and the edge send.
 fn compare(stores: [&Values; 2], is_lost: impl Fn(&Control) -> bool) -> (usize, [Vec<String>; 2]) {
     let (now, mut count, mut sent) = (Instant::now(), 0, [Vec::new(), Vec::new()]);
-    let mut ends = [true, false].map(|is_hub| Mirror::new(&topics(), is_hub, 7, now));
+    let mut ends = [true, false].map(|is_hub| Mirror::new(&topics(), Lane::Ordinary, is_hub, 7, now));
     for end in [0, 1].repeat(4) {
         ends[end].poll(stores[end], || false, now + Duration::from_secs(1));
         for output in std::mem::take(&mut ends[end].output) {

@@ -12,8 +12,9 @@ use tokio::sync::watch;
 use super::dialer::Dialer;
 use super::token::{EdgeToken, new_secret};
 use super::{Control, Report};
-use crate::access::edge::{EDGE_CLIENTS, EdgeTopics};
-use crate::broker::{COMPRESSION, EDGE_CONTROL, EDGE_GRANT, KEEP_ORDER, Limits};
+use crate::access::edge::{EdgeTopics, edge_session};
+use crate::access::lane::Lane;
+use crate::broker::{COMPRESSION, EDGE_CONTROL, EDGE_GRANT, EDGE_URGENT, KEEP_ORDER, Limits};
 use crate::codec::encoded;
 use crate::codec::packet::{
     ConnAck, Connect, Packet, Properties, PropertySet, ProtocolVersion, Publish, QoS,
@@ -96,6 +97,11 @@ impl Uplink {
         self.dialer.address().clone().into()
     }
 
+    /// Has the next attempt take the same address.
+    pub fn keep_address(&mut self) {
+        self.dialer.keep_address();
+    }
+
     /// Has the next attempt take another address, because the node at this one does not answer.
     pub fn leave_address(&mut self) {
         self.dialer.leave_address();
@@ -106,9 +112,17 @@ impl Uplink {
         self.dialer.repeats_address()
     }
 
-    /// Connects to an address of the hub. Returns the connection, and the answer to CONNECT.
-    pub async fn connect(&mut self, limits: &Limits) -> io::Result<(PacketStream, Bytes)> {
-        let id = format!("{EDGE_CLIENTS}{}", self.token.name);
+    /// Connects to an address of the hub. Returns the connection, and the answer to CONNECT. `diverts` says that the urgent
+    /// session there has the subscriptions of the last grant.
+    pub async fn connect(
+        &mut self,
+        lane: Lane,
+        diverts: bool,
+        limits: &Limits,
+    ) -> io::Result<(PacketStream, Bytes)> {
+        let id = edge_session(&self.token.name, lane);
+        let checksum = self.saved.topics.urgent_checksum();
+        let urgent = diverts.then_some((EDGE_URGENT, &*checksum));
         let password = format!("{}.{}", self.saved.secret, self.token.secret);
         let connect = Connect {
             version: ProtocolVersion::V500,
@@ -120,7 +134,7 @@ impl Uplink {
             password: Some(password.as_bytes()),
             properties: PropertySet {
                 receive_maximum: Some(limits.session.receive_maximum),
-                user_properties: vec![KEEP_ORDER, COMPRESSION],
+                user_properties: [KEEP_ORDER, COMPRESSION].into_iter().chain(urgent).collect(),
                 ..PropertySet::EMPTY
             }
             .into(),

@@ -289,8 +289,13 @@ impl Node {
         );
         let saver = Some(saver.await?);
         broker.budgets.announce_downtime(downtime);
-        let (bridges, common_bridges, bridge_states) =
-            Bridges::new(&broker, &config.bridge, name.as_str(), &config.cluster_name)?;
+        let (bridges, common_bridges, bridge_states) = Bridges::new(
+            &broker,
+            &config.bridge,
+            &config.bridge_urgent,
+            name.as_str(),
+            &config.cluster_name,
+        )?;
         let mut bridges = bridges.with_data_dir(dir.as_ref().map(|(dir, _)| dir.clone()));
         let mut own_topics = None;
         if let Some((dir, _)) = dir.clone() {

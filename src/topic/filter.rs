@@ -124,6 +124,20 @@ impl TopicFilter {
         }
     }
 
+    /// Returns the filter of the topics that both filters match, if there are any.
+    pub(crate) fn intersection(&self, other: &TopicFilter) -> Option<TopicFilter> {
+        self.overlaps(other).then_some(())?;
+        let (mut own, mut others, mut levels) = (self.0.split('/'), other.0.split('/'), Vec::new());
+        while let Some(pair) = own.next().zip(others.next()) {
+            match pair {
+                ("#", level) => levels.extend([level].into_iter().chain(&mut others)),
+                (level, "#") => levels.extend([level].into_iter().chain(&mut own)),
+                ("+", level) | (level, _) => levels.push(level),
+            }
+        }
+        TopicFilter::parse(&levels.join("/")).ok()
+    }
+
     /// Returns whether the filter matches `topic`.
     pub fn matches(&self, topic: Topic<'_>) -> bool {
         if topic.is_system() && self.0.starts_with(['+', '#']) {

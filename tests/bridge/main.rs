@@ -21,6 +21,7 @@ mod replacement;
 mod retained;
 mod scenarios;
 mod site;
+mod urgent;
 #[path = "../support"]
 #[allow(dead_code, reason = "other targets use it, too")]
 mod support {

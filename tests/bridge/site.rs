@@ -97,7 +97,13 @@ impl Site {
     }
 
     pub fn start_with(&mut self, topics: Topics<'_>) {
-        std::fs::write(self.file.path(), table(self.line.address, self.version, topics)).expect("a file");
+        self.start_with_keys(topics, "");
+    }
+
+    /// Like [`Site::start_with`], with further lines in the bridge's table.
+    pub fn start_with_keys(&mut self, topics: Topics<'_>, keys: &str) {
+        std::fs::write(self.file.path(), table(self.line.address, self.version, topics) + "\n" + keys)
+            .expect("a file");
         self.node.restart();
     }
 

@@ -14,7 +14,8 @@ fn bridge(node: &Node, cluster: &str, address: SocketAddr, rest: &str) -> Bridge
     let text = format!("name = \"b\"\naddress = \"{address}\"\n{rest}");
     let config: BridgeConfig = toml::from_str(&text).expect("a bridge");
     let _guard = runtime().enter();
-    let (mut bridges, ..) = Bridges::new(&node.broker, &[config], "n@h", cluster).expect("no files");
+    let (mut bridges, ..) =
+        Bridges::new(&node.broker, &[config], &Default::default(), "n@h", cluster).expect("no files");
     bridges.start();
     bridges
 }

@@ -18,6 +18,7 @@ use serde_json::json;
 use crate::bans::{ban, banned, is_refused};
 use crate::clients::{connect, message, numbers, publish_numbers, subscriber, time_of_puback};
 use crate::leave::{http, rumormq};
+pub use crate::processes::released;
 use crate::processes::{Launch, PATIENCE, Process, await_converged, awaits};
 use crate::retained::found;
 use crate::support::client::{Client, Q0, Q1, Q2, ack, lasting, options, publish};
@@ -25,22 +26,6 @@ use crate::takeover::open;
 use crate::users;
 
 const COOKIE: &str = "a secret for tests only";
-
-/// Returns the command of the released version. If it was not built, prints that and returns `None`, and the test has
-/// to end.
-pub fn released() -> Option<String> {
-    let command = std::env::var("RUMORMQ_RELEASED").ok();
-    if command.as_deref() == Some("") {
-        eprintln!("SKIPPED: the history does not go back to the released version");
-        return None;
-    }
-    if command.is_none() {
-        let required = std::env::var("RUMORMQ_REQUIRE_CLIENTS").is_ok_and(|value| value == "1");
-        assert!(!required, "RUMORMQ_RELEASED is required: tests/cluster/released builds it");
-        eprintln!("SKIPPED: no RUMORMQ_RELEASED");
-    }
-    command
-}
 
 fn launch(name: &str) -> Launch {
     Launch::new(name).cookie(COOKIE)

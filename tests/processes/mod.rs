@@ -110,3 +110,19 @@ pub fn free_address() -> SocketAddr {
     KEPT.lock().unwrap_or_else(PoisonError::into_inner).push(port);
     address
 }
+
+/// Returns the command of the released version. If it was not built, prints that and returns `None`, and the test has
+/// to end.
+pub fn released() -> Option<String> {
+    let command = std::env::var("RUMORMQ_RELEASED").ok();
+    if command.as_deref() == Some("") {
+        eprintln!("SKIPPED: the history does not go back to the released version");
+        return None;
+    }
+    if command.is_none() {
+        let required = std::env::var("RUMORMQ_REQUIRE_CLIENTS").is_ok_and(|value| value == "1");
+        assert!(!required, "RUMORMQ_RELEASED is required: tests/cluster/released builds it");
+        eprintln!("SKIPPED: no RUMORMQ_RELEASED");
+    }
+    command
+}

@@ -46,10 +46,12 @@ enum State {
     CutAndKilled,
 }
 
-/// Gives a node of the hub the grant and the queue.
+/// Gives a node of the hub the grants and the queue.
 pub fn configure_hub(config: &mut Config) {
     let grant = "name = 'g'\nprefix = 'edges/${edge}/'\nup = ['up']\ndown = ['down']";
     config.grant.push(toml::from_str(grant).expect("a grant"));
+    let urgent = grant.replace("'g'", "'urgent'") + "\nurgent = ['#']";
+    config.grant.push(toml::from_str(&urgent).expect("a grant"));
     config.queue.push(toml::from_str(&format!("name = 'q'\nfilter = '{FROM_BOXES}'")).expect("a queue"));
 }
 
@@ -67,7 +69,8 @@ impl Boxes {
         }
         for (host, name) in devices.iter().copied().map(box_of) {
             let addresses = vec![format!("mqtt://{}", address_of(BALANCER, MQTT_PORT))];
-            let request = EdgeRequest { name, grant: "g".to_owned(), addresses, ..EdgeRequest::default() };
+            let grant = if (host as u64 + seed).is_multiple_of(2) { "urgent" } else { "g" }.to_owned();
+            let request = EdgeRequest { name, grant, addresses, ..EdgeRequest::default() };
             let token = nodes.ask(1, |view| view.inspection().expect("a whole node").add_edge(&request));
             let token = EdgeToken::parse(&token.expect("it answers").expect("it is added")).expect("a token");
             if host % 2 == 0 {

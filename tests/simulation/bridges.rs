@@ -24,7 +24,7 @@ fn keep_apart(config: &mut Config) {
     config.join.truncate(if config.node == Some(name_of(1)) { 0 } else { 1 });
 }
 
-fn apply(script: &mut Script, node: HostId, text: &str) {
+pub fn apply(script: &mut Script, node: HostId, text: &str) {
     let applying = script.nodes.ask(node, |view| {
         tokio::spawn(view.inspection().expect("a whole node").revise(text.to_owned(), "test".to_owned()))
     });

@@ -2,13 +2,15 @@
 
 use rumormq::admin::view::{EdgeRequest, EdgeState, EdgeView};
 use rumormq::config::EdgeToken;
+use rumormq::machine::socket::{self, SocketListener};
 
-use crate::boxes::{QUEUE, configure_hub};
+use crate::boxes::{BALANCER, QUEUE, configure_hub};
+use crate::bridges::apply;
 use crate::isolation::isolated;
 use crate::nodes::{MQTT_PORT, name_of};
 use crate::random::Random;
 use crate::rules::lasting;
-use crate::script::{SOON, Script};
+use crate::script::{Client, SOON, Script};
 use crate::world::{HostId, Line, Millis, address_of};
 
 const BOX: HostId = 50;
@@ -174,5 +176,136 @@ fn a_box_keeps_its_connection_on_a_thin_line() {
         }
         script.awaits("all arrive", 120_000, |_| service.messages() + till.messages() >= 102);
         assert_eq!(edge(script, 1).since_ms, since);
+    });
+}
+
+const GRANT: &str = "[[grant]]\nname = 'g'\nprefix = 'e/${edge}/'\nup = ['up/#']\ndown = ['down/#']\n";
+const URGENT: &str = "urgent = ['+/alarm']";
+
+/// A client at the hub and one on the box. Each gets what the other publishes.
+struct Pair([Client; 2]);
+
+impl Pair {
+    /// Starts a box at the first node, with these further lines in its grant.
+    fn start(script: &mut Script, node: HostId, rest: &str) -> Pair {
+        apply(script, 1, &format!("{GRANT}{rest}"));
+        let token = add(script, &[1]);
+        start_box(script, &token);
+        Pair([script.subscriber(node, "service", "e/e/up/#"), script.subscriber(BOX, "till", "down/#")])
+    }
+
+    fn retain(&self, script: &mut Script, level: &str, payload: &str) {
+        script.publish(&self.0[0], &format!("e/e/down/{level}"), payload, true);
+        script.publish(&self.0[1], &format!("up/{level}"), payload, true);
+    }
+
+    /// Publishes numbered messages of 5 kB.
+    fn flood(&self, script: &mut Script, level: &str, count: usize) {
+        let random = &mut Random::of(1, 0);
+        (0..count)
+            .for_each(|number| self.retain(script, level, &format!("{number} {}", noise(random, 5000))));
+    }
+
+    /// Returns the first words of the payloads that each client has got.
+    fn got(&self, script: &mut Script) -> [Vec<String>; 2] {
+        let word = |payload: &String| payload.split(' ').next().expect("a word").to_owned();
+        self.0.each_ref().map(|client| script.payloads(client).iter().map(word).collect())
+    }
+
+    /// Cuts the line, and waits until both ends know it.
+    fn cut(script: &mut Script) {
+        script.separate(&[1], &[BOX], true);
+        script.nodes.world.run(80_000);
+        set_line(script, Line { delay: 20, loss: 0.0, rate: 125 });
+    }
+}
+
+#[test]
+fn urgent_messages_overtake_a_backlog_in_both_directions_once_and_in_order() {
+    isolated(|seed| {
+        let script = &mut Script::new(seed, 2, |_| {});
+        let pair = Pair::start(script, 2, URGENT);
+        script.nodes.world.run(SOON);
+        Pair::cut(script);
+        pair.flood(script, "reading", 300);
+        pair.retain(script, "alarm", "waited");
+        assert_eq!(edge(script, 2).waiting_down, 301);
+        script.separate(&[1], &[BOX], false);
+        script.awaits("the backlog moves", 90_000, |_| pair.0.iter().all(|it| it.messages() > 50));
+        pair.retain(script, "alarm", "live");
+        script.nodes.world.run(30_000);
+        for mut got in pair.got(script) {
+            assert_eq!(got.remove(0), "waited");
+            // The simulated line queues 256 KiB, which are about 60 of these messages.
+            got.remove(got[..150].iter().position(|it| it == "live").expect("it overtakes"));
+            assert_eq!(got, (0..300).map(|number| number.to_string()).collect::<Vec<_>>());
+        }
+    });
+}
+
+#[test]
+fn a_flood_of_urgent_messages_leaves_the_others_a_share_of_the_line() {
+    isolated(|seed| {
+        let script = &mut Script::new(seed, 1, |_| {});
+        let pair = Pair::start(script, 1, URGENT);
+        Pair::cut(script);
+        pair.flood(script, "alarm", 800);
+        pair.retain(script, "reading", "ordinary");
+        script.separate(&[1], &[BOX], false);
+        script.awaits("most have come", 120_000, |_| pair.0.iter().all(|it| it.messages() > 500));
+        for got in pair.got(script) {
+            assert!(got[..500].iter().any(|it| it == "ordinary"));
+        }
+    });
+}
+
+#[test]
+fn a_change_of_urgent_behind_a_backlog_loses_nothing_and_keeps_the_last_retained_value() {
+    isolated(|seed| {
+        let script = &mut Script::new(seed, 1, |_| {});
+        let pair = Pair::start(script, 1, "");
+        for (rest, lanes) in [(URGENT, 2), ("", 1)] {
+            Pair::cut(script);
+            pair.flood(script, "alarm", 400);
+            apply(script, 1, &format!("{GRANT}{rest}"));
+            script.separate(&[1], &[BOX], false);
+            script.awaits("the backlog moves", 90_000, |_| pair.0.iter().all(|it| it.messages() > 250));
+            pair.retain(script, "alarm", "last");
+            script.nodes.world.run(130_000);
+            for got in pair.got(script) {
+                assert!(
+                    (0..400).map(|it| it.to_string()).chain(["last".to_owned()]).all(|it| got.contains(&it))
+                );
+            }
+            pair.retain(script, "reading", "once");
+            assert_eq!(pair.got(script), [["once"]; 2]);
+            for (node, topic) in [(1, "e/e/up/alarm"), (BOX, "down/alarm")] {
+                let late = script.subscriber(node, "late", topic);
+                assert!(script.payloads(&late) == ["last"], "{topic}");
+            }
+            pair.retain(script, "alarm", "once");
+            assert_eq!(pair.got(script), [["once"]; 2]);
+            // The others are those of the service and of the late client.
+            assert_eq!(script.nodes.metric(1, "sessions"), Some(f64::from(lanes + 2)));
+        }
+    });
+}
+
+#[test]
+fn both_lanes_connect_through_a_load_balancer_that_loses_every_second_connection() {
+    isolated(|seed| {
+        let script = &mut Script::new(seed, 1, |_| {});
+        script.nodes.world.start(BALANCER, async {
+            let listener = SocketListener::bind(address_of(BALANCER, MQTT_PORT)).expect("the port is free");
+            while let Ok((mut near, _)) = listener.accept().await {
+                let mut far = socket::connect(address_of(1, MQTT_PORT)).await.expect("the hub runs");
+                tokio::spawn(async move { tokio::io::copy_bidirectional(&mut near, &mut far).await });
+                drop(listener.accept().await);
+            }
+        });
+        apply(script, 1, &format!("{GRANT}{URGENT}"));
+        let token = add(script, &[BALANCER]);
+        start_box(script, &token);
+        assert_eq!(script.nodes.metric(1, "sessions"), Some(2.0));
     });
 }

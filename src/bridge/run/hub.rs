@@ -1,18 +1,18 @@
-//! The bridge from an edge to its hub. Its topics are those of the grant, and the hub makes its subscriptions there.
+//! The bridge from an edge to its hub. Its topics are those of the grant, and the hub makes its ordinary subscriptions there.
 //!
 //! It never takes a message for the cause of a hang-up: the hub answers for each, so only the line can be at fault.
 
 use std::time::{Duration, Instant};
 
-use super::{Bridge, RunError, outward_filters};
+use super::lanes::{LanePlan, LaneStates};
+use super::{BridgeLane, RunError};
 use crate::access::edge::EdgeTopics;
-use crate::bridge::Node;
+use crate::access::lane::Lane;
 use crate::bridge::config::{BridgeConfig, BridgeTopic};
 use crate::bridge::gate::Gate;
 use crate::bridge::greeting::Accepted;
-use crate::bridge::local::LocalSession;
-use crate::bridge::remote::RemoteError;
-use crate::broker::EDGE_CONTROL;
+use crate::bridge::retained::Near;
+use crate::broker::{EDGE_CONTROL, EDGE_URGENT};
 use crate::codec;
 use crate::codec::packet::{Packet, ProtocolVersion, QoS, ReasonCode};
 use crate::edge::{KEEP_ALIVE, Uplink};
@@ -38,55 +38,55 @@ pub(super) struct Batcher {
     even_at: Instant,
 }
 
-impl Bridge {
-    /// Creates the bridge of an edge.
-    pub fn to_hub(uplink: Uplink, node: Node) -> Result<Bridge, RemoteError> {
-        let config = BridgeConfig {
-            name: NAME.to_owned(),
-            address: uplink.address(),
-            version: ProtocolVersion::V500,
-            client_id: None,
-            username: None,
-            password_file: None,
-            tls: None,
-            keep_alive: KEEP_ALIVE,
-            topics: Vec::new(),
-        };
-        let topics = uplink.topics().borrow().clone();
-        let mut bridge = Bridge { uplink: Some(uplink), ..Bridge::new(config, node)? };
-        bridge.take_grant(&topics);
-        Ok(bridge)
+/// Returns the configuration of the bridge, without its topics.
+pub(super) fn config(uplink: &Uplink) -> BridgeConfig {
+    BridgeConfig {
+        name: NAME.to_owned(),
+        address: uplink.address(),
+        version: ProtocolVersion::V500,
+        client_id: None,
+        username: None,
+        password_file: None,
+        tls: None,
+        keep_alive: KEEP_ALIVE,
+        topics: Vec::new(),
     }
+}
 
-    fn take_grant(&mut self, topics: &EdgeTopics) {
-        let bridged = |(prefix, filter): (&str, &TopicFilter), out, into| BridgeTopic {
-            filter: filter.clone(),
-            out,
-            into,
-            qos: QoS::AtLeastOnce,
-            local_prefix: String::new(),
-            remote_prefix: prefix.to_owned(),
-        };
-        let (up, down) = (topics.upward(), topics.downward());
-        self.config.topics =
-            up.map(|it| bridged(it, true, false)).chain(down.map(|it| bridged(it, false, true))).collect();
-        let Node { broker, name, .. } = &self.node;
-        self.local = LocalSession::new(broker.clone(), NAME, name, outward_filters(&self.config));
-        // These messages are put into the sessions without a subscription.
-        let control = TopicFilter::parse(EDGE_CONTROL).expect("it is a filter");
-        self.config.topics.push(bridged(("", &control), true, true));
-        broker.topics.claims.replace(topics.up.clone());
-    }
+/// Returns the topics of the lanes by a grant.
+pub(super) fn plan(granted: &EdgeTopics) -> LanePlan {
+    let bridged = |(prefix, filter): (&str, &TopicFilter), out, into| BridgeTopic {
+        filter: filter.clone(),
+        out,
+        into,
+        qos: QoS::AtLeastOnce,
+        local_prefix: String::new(),
+        remote_prefix: prefix.to_owned(),
+    };
+    let up = granted.upward().map(|it| bridged(it, true, false));
+    let mut plan = LanePlan::new(up.collect(), granted.urgent.clone());
+    plan.topics.extend(granted.downward().map(|it| bridged(it, false, true)));
+    plan.urgent.inward = granted.urgent_downward().into_iter().map(|it| (it, QoS::AtLeastOnce)).collect();
+    // These messages are put into the sessions without a subscription.
+    let control = TopicFilter::parse(EDGE_CONTROL).expect("it is a filter");
+    plan.topics.push(bridged(("", &control), true, true));
+    plan
+}
 
-    /// Opens the connection to the hub, up to CONNACK, and takes over the grant in that.
-    pub(super) async fn connect_hub(&mut self) -> Result<(PacketStream, Accepted), RunError> {
-        let (limits, uplink) =
-            (self.node.broker.context.limits(), self.uplink.as_mut().expect("it is an edge"));
+impl BridgeLane {
+    /// Opens the connection to the hub, up to CONNACK, and saves the grant in that.
+    pub(super) async fn connect_hub(
+        &mut self,
+        uplink: &mut Uplink,
+        states: LaneStates,
+    ) -> Result<(PacketStream, Accepted), RunError> {
+        let (limits, lane) = (self.node.broker.context.limits(), self.topics.lane);
+        let diverts = states.urgent_granted == Some(true);
         // The same address may lead to a node that has begun to hang, and the speed of the line is known.
         let is_repeated = std::mem::take(&mut self.was_connected) && uplink.repeats_address();
         let limit = if is_repeated { self.watchdog.patience(0).min(CONNECT_MAX) } else { CONNECT_MAX };
         let began = clock::now();
-        let opened = tokio::time::timeout(limit, uplink.connect(&limits)).await;
+        let opened = tokio::time::timeout(limit, uplink.connect(lane, diverts, &limits)).await;
         self.config.address = uplink.address();
         let (remote, answer) = opened.map_err(|_| RunError::Silent)?.map_err(RunError::Unreachable)?;
         let Ok(Packet::ConnAck(connack)) = codec::decode(&answer, ProtocolVersion::V500) else {
@@ -100,10 +100,23 @@ impl Bridge {
         self.was_connected = true;
         self.watchdog.handle_connected(clock::since(began));
         if uplink.adopt(&connack).await.map_err(RunError::Unreachable)? {
-            let topics = uplink.topics().borrow().clone();
-            tracing::info!(?topics.prefix, "the hub has changed the grant of this edge");
-            self.take_grant(&topics);
-            self.prepare(None).await;
+            return Err(RunError::OtherGrant);
+        }
+        let mut urgent = connack.properties.user_properties.iter().filter(|(name, _)| *name == EDGE_URGENT);
+        let known = &mut self.lasting.subscriptions.known;
+        known.clear();
+        match lane {
+            Lane::Urgent => known.extend(urgent.filter(|it| !it.1.is_empty()).map(|it| it.1.to_owned())),
+            Lane::Ordinary if states.has_urgent => {}
+            Lane::Ordinary if !self.topics.urgent.is_empty() => return Err(RunError::NoEdge),
+            Lane::Ordinary if urgent.next().is_some() => return Err(RunError::UrgentSession),
+            Lane::Ordinary if let messages @ 1.. = self.session(Lane::Urgent).backlog() => {
+                tracing::warn!(
+                    messages,
+                    "urgent messages wait, because the hub has no lane for them: upgrade the hub"
+                );
+            }
+            Lane::Ordinary => {}
         }
         let mut accepted =
             Accepted::of(&connack, ProtocolVersion::V500, KEEP_ALIVE, limits.session.max_inflight);

@@ -114,9 +114,11 @@ impl Permissions {
         if let Some(name) = edge_name(id) {
             // Without its rights an edge cannot connect, and a mistake in the grants must not empty its session.
             let Some(rights) = self.edge_rights(name) else { return Ok(()) };
-            // An edge has only its automatic subscriptions.
-            let is_granted =
-                matches!(operation, Operation::Receive(topic, _) if rights.topics.goes_down(topic));
+            let is_granted = match operation {
+                Operation::Receive(topic, _) => rights.topics.goes_down(topic),
+                Operation::Subscribe(filter, _) => rights.topics.covers_down(filter),
+                Operation::Publish(..) => false,
+            };
             return if is_granted { Ok(()) } else { Err(Refusal::NotGranted) };
         }
         let access = self.access_of(identity);

@@ -31,7 +31,9 @@ pub use close::Ending;
 use contested_ids::ContestedIds;
 use drain::DrainTargets;
 pub use drain::Whereabouts;
-pub use open::{BRIDGE_MARK, COMPRESSION, Connected, EDGE_GRANT, KEEP_ORDER, asks_for_compression};
+pub use open::{
+    BRIDGE_MARK, COMPRESSION, Connected, EDGE_GRANT, EDGE_URGENT, KEEP_ORDER, asks_for_compression,
+};
 pub use overload::Load;
 use overload::Overload;
 pub use pending_connect::PendingConnect;

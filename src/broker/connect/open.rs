@@ -4,7 +4,8 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use super::Connector;
-use crate::access::edge::edge_name;
+use crate::access::edge::{edge_name, edge_session};
+use crate::access::lane::Lane;
 use crate::access::{Denial, Identity};
 use crate::backlog::{EndReason, Exit, LossReason, Receiver};
 use crate::broker::auth::{EdgeRights, Proof, Refused};
@@ -40,6 +41,8 @@ pub struct Connected {
     pub keeps_order: bool,
     /// The rights of the client, if it is an edge.
     pub edge: Option<Box<EdgeRights>>,
+    /// Whether the client is an edge whose [`EDGE_URGENT`] fits its grant.
+    pub has_urgent_lane: bool,
     /// Whether the client is an edge that has asked for [`COMPRESSION`].
     pub is_compressed: bool,
 }
@@ -96,7 +99,10 @@ impl Connector {
             .map(admit)
             .transpose()
             .map_err(|it| self.permissions.deny(it, connect, attachment.peer))?;
-        let granted = edge.as_ref().map(|edge| serde_json::to_string(&edge.topics).expect("texts are JSON"));
+        let granted = edge.as_ref().map(|edge| self.greeting(edge)).unwrap_or_default();
+        let has_urgent_lane = edge.as_ref().is_some_and(|edge| {
+            connect.properties.user_properties.contains(&(EDGE_URGENT, &edge.topics.urgent_checksum()))
+        });
         if let Some(EdgeRights { grant, .. }) = edge.as_deref() {
             let rates = &mut Arc::make_mut(&mut limits).rates;
             (rates.max_message_rate, rates.max_byte_rate) = (grant.max_message_rate, grant.max_byte_rate);
@@ -150,7 +156,7 @@ impl Connector {
                     authentication_method: said.as_ref().and(connect.properties.authentication_method), // [MQTT-4.12.0-5]
                     authentication_data: said.as_deref().filter(|said| !said.is_empty()),
                     response_information: response.as_deref(),
-                    user_properties: granted.iter().map(|granted| (EDGE_GRANT, &**granted)).collect(),
+                    user_properties: granted.iter().map(|(name, value)| (*name, &**value)).collect(),
                     ..PropertySet::EMPTY
                 };
                 capabilities.announce(keep_alive_secs, connect, &mut set);
@@ -205,6 +211,7 @@ impl Connector {
                     is_bridge,
                     keeps_order,
                     edge,
+                    has_urgent_lane,
                     is_compressed,
                 });
             }
@@ -344,6 +351,15 @@ impl Connector {
         Wanted { discard: connect.clean_start, is_transient: self.session_expiry(connect).is_zero() }
     }
 
+    /// Returns the user properties of the CONNACK for an edge.
+    fn greeting(&self, edge: &EdgeRights) -> Vec<(&'static str, String)> {
+        let mut properties = vec![(EDGE_GRANT, serde_json::to_string(&edge.topics).expect("texts are JSON"))];
+        let urgent = edge_session(&edge.name, Lane::Urgent);
+        properties.extend(self.sessions.exists(&urgent).then(|| (EDGE_URGENT, String::new())));
+        properties.extend(self.sessions.filters_of(&urgent).into_iter().map(|filter| (EDGE_URGENT, filter)));
+        properties
+    }
+
     fn session_expiry(&self, connect: &Connect<'_>) -> Duration {
         let asked = match (connect.version, connect.properties.session_expiry_interval_secs) {
             (ProtocolVersion::V500, secs) => Duration::from_secs(secs.unwrap_or(0).into()),
@@ -410,6 +426,10 @@ pub const KEEP_ORDER: (&str, &str) = ("rumormq-keep-order", "1");
 
 /// The user property of CONNACK with the topics of an edge, in JSON.
 pub const EDGE_GRANT: &str = "rumormq-grant";
+
+/// The user property about the urgent session of an edge. In the ordinary CONNECT, it has the checksum of the filters to
+/// which that session is subscribed. In CONNACK, an empty one says that the session exists, and others have its filters.
+pub const EDGE_URGENT: &str = "rumormq-urgent";
 
 /// The user property of CONNECT with which an edge asks for compression, from a CONNACK that accepts it.
 pub const COMPRESSION: (&str, &str) = ("rumormq-compression", "zstd");

@@ -8,6 +8,7 @@ use crate::access::Identity;
 use crate::access::acl::Refusal;
 use crate::access::actions::Actions;
 use crate::access::edge::edge_name;
+use crate::access::lane::Lane;
 use crate::access::rules::Rules;
 use crate::broker::auth::{Operation, Refused};
 use crate::broker::naming::{Names, Rewritten, edge_topic};
@@ -53,6 +54,7 @@ impl Connector {
     /// Returns the will of a CONNECT with its whole topic. That of an edge is the hub's own.
     pub(super) fn will(&self, connect: &Connect<'_>, identity: &Identity) -> Option<Box<PendingWill>> {
         if let Some(topic) = edge_name(connect.client_id).map(|name| edge_topic(name, "state")) {
+            (Lane::of_session(connect.client_id).0 == Lane::Ordinary).then_some(())?;
             let (topic, qos) = (Topic::new(&topic).ok()?, QoS::AtLeastOnce);
             let will = Will { topic, payload: b"0", qos, retain: true, properties: Properties::NONE };
             return Some(Box::new(PendingWill::of(&will)));

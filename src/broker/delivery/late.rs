@@ -2,11 +2,13 @@
 
 use std::sync::Arc;
 
-use super::{Deliverer, Occasion};
+use super::{Deliverer, Occasion, is_diverted};
 use crate::access::edge::edge_name;
+use crate::access::lane::Lane;
 use crate::backlog::{EndReason, Exit, LoadedRun, LossReason, Receiver};
 use crate::broker::client::{Client, ClientGuard, ClientState};
 use crate::broker::context::{Batch, BrokerContext};
+use crate::broker::naming::lane_of;
 use crate::custody::{OwnStream, Pin};
 use crate::machine::clock::Clocks;
 use crate::message::{PublishId, QueuedMessage};
@@ -39,6 +41,10 @@ impl Deliverer {
         let may_read = || self.permissions.check_read(&state.record, client.own_id(), topic).is_ok();
         let matching = matching.filter(|(_, subscription)| !subscription.restricted || may_read());
         let Some(all) = CombinedOptions::of_all(matching.map(|(_, with)| with)) else { return false };
+        // A stale session has only messages that it has not left to the urgent one.
+        if source != MessageSource::StaleSession && is_diverted(client, &all.identifiers) {
+            return false;
+        }
         let delivered = queued.message.with_application(|application| {
             let mut frames = Frames::new(application, batch.now);
             frames.set_message(Some(queued.message.clone()));
@@ -61,8 +67,9 @@ impl Deliverer {
         if loaded.run.is_doubtful() {
             let record = &state.record;
             let is_wanted = |topic: Topic<'_>| {
-                let is_subscribed =
-                    record.subscriptions.keys().any(|it| it.share.is_none() && it.filter.matches(topic));
+                // A message stays in the urgent lane when its topic is no longer urgent.
+                let is_subscribed = lane_of(client.id()) == Some(Lane::Urgent)
+                    || record.subscriptions.keys().any(|it| it.share.is_none() && it.filter.matches(topic));
                 is_subscribed && self.permissions.check_read(record, client.own_id(), topic).is_ok()
                     || automatic.iter().any(|automatic| automatic.filter.matches(topic))
             };

@@ -12,6 +12,7 @@ use crate::backlog::{EndReason, Exit, LossReason, Publishes, Receiver};
 use crate::broker::auth::Permissions;
 use crate::broker::client::{Client, ClientGuard, ClientState, SleeperGuard, Subscriber};
 use crate::broker::context::{Batch, BrokerContext};
+use crate::broker::naming::{DIVERTED, lane_of};
 use crate::broker::record::report_loss;
 use crate::broker::retained::RetainedMessages;
 use crate::broker::routing::Routing;
@@ -110,6 +111,9 @@ impl Deliverer {
         }
         for local in &matches.locals {
             let client = &local.subscriber.0;
+            if !local.identifiers.is_empty() && is_diverted(client, &local.identifiers) {
+                continue;
+            }
             match client.lock_as_it_is() {
                 Ok(state) => _ = self.deliver_copy(client, state, local, Occasion::Live, &mut frames, batch),
                 Err(sleeper) => self.deliver_to_sleeper(sleeper, local, &mut frames, batch),
@@ -227,6 +231,12 @@ impl Deliverer {
             _ => _ = self.deliver_copy(client, guard.wake(), local, Occasion::Live, frames, batch),
         }
     }
+}
+
+/// Returns whether a session leaves a message, which matches subscriptions with these identifiers, to its urgent lane.
+#[inline(never)]
+fn is_diverted(client: &Client, identifiers: &[NonZeroU32]) -> bool {
+    identifiers.contains(&DIVERTED) && lane_of(client.id()).is_some()
 }
 
 /// Looks after the queue of a client that has not got a message at once.

@@ -1,6 +1,9 @@
 //! The topics and client identifiers that the broker reserves.
 
+use std::num::NonZeroU32;
+
 use crate::access::edge::edge_name;
+use crate::access::lane::Lane;
 use crate::topic::TopicFilter;
 
 /// The first level of the broker's own topics.
@@ -14,6 +17,16 @@ pub const UPLINK_CLIENTS: &str = "$bridge/$edge/";
 
 /// The topic on which an edge and its hub talk about their link. Its messages reach no subscriber.
 pub const EDGE_CONTROL: &str = "$SYS/edge";
+
+/// The Subscription Identifier with which the ordinary session of a bridge or an edge leaves topics to the urgent one. As
+/// a part of a subscription, it is stored and moves with the session. For other clients it has no such meaning.
+pub const DIVERTED: NonZeroU32 = NonZeroU32::new(0x0fff_ffff).unwrap();
+
+/// Returns the lane of a session, if that is one of a bridge or an edge.
+pub fn lane_of(client_id: &str) -> Option<Lane> {
+    (edge_name(client_id).is_some() || client_id.starts_with(BRIDGE_CLIENTS))
+        .then(|| Lane::of_session(client_id).0)
+}
 
 /// Returns the topic of a retained message about an edge: its `state`, which is 1 or 0, or its last `report`.
 pub fn edge_topic(name: &str, subject: &str) -> String {

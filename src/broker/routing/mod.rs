@@ -18,6 +18,7 @@ use crate::router::Router;
 pub use exclusive::AlreadyClaimed;
 use exclusive::Exclusive;
 use leftover_routes::LeftoverRoutes;
+pub(crate) use routes::EDGE_OPTIONS;
 
 /// Keeps the routes in the trie and in the cluster in step with the subscriptions of this node.
 pub struct Routing {

@@ -8,6 +8,7 @@ use std::time::Instant;
 use super::Routing;
 use crate::access::acl::Refusal;
 use crate::access::edge::edge_name;
+use crate::access::lane::Lane;
 use crate::broker::auth::Operation;
 use crate::broker::client::{Client, Subscriber};
 use crate::broker::naming::{Names, Rewritten, is_system};
@@ -18,6 +19,14 @@ use crate::topic::{ShareName, SubscriptionFilter, TopicFilter};
 
 /// The beginning of a subscription to a queue.
 const QUEUE: &str = "$queue/";
+
+/// The options of an edge's subscriptions. Retained messages are compared, and not sent again.
+pub(crate) const EDGE_OPTIONS: SubscriptionOptions = SubscriptionOptions {
+    qos: QoS::AtLeastOnce,
+    no_local: false,
+    retain_as_published: true,
+    retain_handling: RetainHandling::DoNotSend,
+};
 
 impl Routing {
     /// Returns the whole filter for a client's text after renaming, and whether the subscription is exclusive.
@@ -198,15 +207,15 @@ impl Routing {
     /// Returns the automatic subscriptions of a client, without those whose template its names do not fit into.
     pub(crate) fn automatic(&self, client: &Client) -> Vec<(String, SubscriptionOptions)> {
         if let Some(name) = edge_name(client.id()) {
-            let Some(rights) = self.permissions.edge_rights(name) else { return Vec::new() };
-            // Retained messages are compared, and not sent again.
-            let (qos, retain_handling) = (QoS::AtLeastOnce, RetainHandling::DoNotSend);
-            let options =
-                SubscriptionOptions { qos, no_local: false, retain_as_published: true, retain_handling };
+            let rights = self
+                .permissions
+                .edge_rights(name)
+                .filter(|_| Lane::of_session(client.id()).0 == Lane::Ordinary);
+            let Some(rights) = rights else { return Vec::new() };
             return rights
                 .topics
                 .downward()
-                .map(|(prefix, filter)| (format!("{prefix}{filter}"), options))
+                .map(|(prefix, filter)| (format!("{prefix}{filter}"), EDGE_OPTIONS))
                 .collect();
         }
         if self.auto_subscribe.is_empty() {

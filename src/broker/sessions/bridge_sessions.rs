@@ -19,6 +19,18 @@ impl Sessions {
         here.map(|client| client.id().to_owned()).collect()
     }
 
+    /// Returns whether any node has a session with this client identifier.
+    pub fn exists(&self, id: &str) -> bool {
+        self.find(id).is_some() || self.context.cluster().is_some_and(|it| it.sets.session_node(id).is_some())
+    }
+
+    /// Returns the filters of a session on this node, sorted.
+    pub fn filters_of(&self, id: &str) -> BTreeSet<String> {
+        let filters =
+            self.find(id).map(|it| it.lock().record.subscriptions.keys().map(ToString::to_string).collect());
+        filters.unwrap_or_default()
+    }
+
     /// Drops the queued messages of a session whose topics are not wanted. Returns their number.
     pub fn keep_queued(&self, id: &str, is_wanted: impl Fn(Topic<'_>) -> bool) -> usize {
         let Some(client) = self.find(id) else { return 0 };

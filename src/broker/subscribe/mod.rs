@@ -3,6 +3,7 @@
 //! A SUBACK is sent when all live nodes have the routes. The folder delivers no messages.
 
 mod enforcement;
+mod lanes;
 mod long_request;
 mod subscription;
 mod unsubscription;

@@ -7,10 +7,11 @@ use std::time::Instant;
 use super::Subscriptions;
 use crate::access::acl::Refusal;
 use crate::access::edge::edge_name;
+use crate::access::lane::Lane;
 use crate::broker::client::{Client, Close, Subscriber};
 use crate::broker::context::Batch;
-use crate::broker::naming::is_system;
-use crate::broker::routing::AlreadyClaimed;
+use crate::broker::naming::{is_system, lane_of};
+use crate::broker::routing::{AlreadyClaimed, EDGE_OPTIONS};
 use crate::broker::settings::Limits;
 use crate::codec::packet::{
     Packet, PacketId, Properties, PropertySet, QoS, ReasonCode, ReasonCodes, RetainHandling,
@@ -148,16 +149,21 @@ impl Subscriptions {
         subscribed: &mut Subscribed,
         limits: &Limits,
         text: &str,
-        options: SubscriptionOptions,
+        mut options: SubscriptionOptions,
         now: Instant,
     ) -> Result<ReasonCode, ReasonCode> {
         if text.len() > limits.max_filter_len {
             return Err(ReasonCode::TopicFilterInvalid);
         }
-        // The hub makes the subscriptions of an edge.
-        if subscribed.packet_id.is_some() && edge_name(subscribed.client.id()).is_some() {
-            self.permissions.report_denied(&subscribed.client, "subscribe", text, Refusal::NotGranted);
-            return Err(ReasonCode::NotAuthorized);
+        // The hub makes the subscriptions of an edge, which only says when its urgent ones begin.
+        let lane = lane_of(subscribed.client.id());
+        if let Some(name) = edge_name(subscribed.client.id()).filter(|_| subscribed.packet_id.is_some()) {
+            let rights = self.permissions.edge_rights(name).filter(|_| lane == Some(Lane::Urgent));
+            if !rights.is_some_and(|it| it.topics.urgent_downward().iter().any(|urgent| urgent == text)) {
+                self.permissions.report_denied(&subscribed.client, "subscribe", text, Refusal::NotGranted);
+                return Err(ReasonCode::NotAuthorized);
+            }
+            (options, subscribed.identifier) = (EDGE_OPTIONS, None);
         }
         let (filter, exclusive) = self.routing.requested_filter(&subscribed.client, text)?;
         if filter.filter.levels().count() > limits.max_filter_levels {
@@ -201,7 +207,7 @@ impl Subscriptions {
             let claimed = self.routing.claim_exclusive(&filter.filter, &subscribed.client, now);
             claimed.map_err(|AlreadyClaimed| ReasonCode::QuotaExceeded)?;
         }
-        let subscription = MatchOptions {
+        let mut subscription = MatchOptions {
             qos,
             no_local: options.no_local,
             retain_as_published: options.retain_as_published,
@@ -211,6 +217,12 @@ impl Subscriptions {
         let mut state = subscribed.client.lock();
         let subscriptions = &state.record.subscriptions;
         let new = !subscriptions.contains_key(&filter);
+        if lane.is_some()
+            && let Some(former) = subscriptions.get(&filter)
+        {
+            // A filter stays diverted when a connection subscribes again.
+            subscription.identifier = former.identifier;
+        }
         let refused = if state.epoch != subscribed.epoch {
             // Another connection has the session now, or it has ended. This answer is not sent.
             Some(ReasonCode::UnspecifiedError)

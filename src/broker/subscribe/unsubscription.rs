@@ -8,8 +8,10 @@ use parking_lot::MutexGuard;
 
 use super::Subscriptions;
 use crate::access::edge::edge_name;
+use crate::access::lane::Lane;
 use crate::broker::client::{Client, Close};
 use crate::broker::context::{Batch, CHANGES_A_TURN};
+use crate::broker::naming::lane_of;
 use crate::codec::packet::{Packet, PacketId, Properties, ReasonCode, ReasonCodes};
 use crate::topic::SubscriptionFilter;
 
@@ -38,8 +40,15 @@ impl Subscriptions {
         for text in filters.take(CHANGES_A_TURN) {
             batch.count_change();
             let result = self.routing.requested_filter(client, text.as_ref()).and_then(|(filter, _)| {
-                // The hub makes the subscriptions of an edge.
-                edge_name(client.id()).map_or(Ok(()), |_| Err(ReasonCode::NotAuthorized))?;
+                match edge_name(client.id()).and(lane_of(client.id())) {
+                    // The hub makes these subscriptions of an edge.
+                    Some(Lane::Ordinary) => return Err(ReasonCode::NotAuthorized),
+                    // The messages that other nodes replay need the subscription. The edge asks again.
+                    Some(Lane::Urgent) if client.lock().session.positions().is_some() => {
+                        return Err(ReasonCode::ImplementationSpecificError);
+                    }
+                    _ => {}
+                }
                 self.routing.remove_subscription(client, &filter, now).map(|()| filter)
             });
             unsubscribed.reasons.push(result.as_ref().map_or_else(|reason| *reason, |_| ReasonCode::Success));

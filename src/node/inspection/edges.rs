@@ -5,7 +5,8 @@ use std::collections::BTreeMap;
 use base64::prelude::{BASE64_STANDARD, Engine};
 use serde::{Deserialize, Serialize};
 
-use crate::access::edge::EDGE_CLIENTS;
+use crate::access::edge::edge_session;
+use crate::access::lane::Lane;
 use crate::admin::view::{EdgeRequest, EdgeState, EdgeView};
 use crate::broker::{Broker, EdgeRefused, KnownEdge};
 use crate::edge::{EdgeToken, last_report};
@@ -15,23 +16,32 @@ use crate::edge::{EdgeToken, last_report};
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub(in crate::node) struct EdgeSession(bool, Option<u64>, u64);
 
-/// The sessions on one node, by the names of their edges.
+/// The sessions on one node, by the names of their edges. The name for an urgent session ends like its client identifier.
 pub(in crate::node) type EdgeSessions = BTreeMap<String, EdgeSession>;
 
 /// Returns the sessions that edges have on this node.
 pub(in crate::node) fn sessions(broker: &Broker) -> EdgeSessions {
-    let session = |edge: KnownEdge| {
-        let it = broker.sessions.find(&format!("{EDGE_CLIENTS}{}", edge.name))?.summary()?;
+    let session = |name: &str, lane: Lane| {
+        let it = broker.sessions.find(&edge_session(name, lane))?.summary()?;
         let since = it.connection.map(|connection| connection.since_ms);
-        Some((edge.name, EdgeSession(it.connected, since, (it.inflight + it.queued) as u64)))
+        Some((lane.session(name), EdgeSession(it.connected, since, (it.inflight + it.queued) as u64)))
     };
-    broker.permissions.edges().into_iter().filter_map(session).collect()
+    broker
+        .permissions
+        .edges()
+        .iter()
+        .flat_map(|edge| Lane::BOTH.map(|lane| session(&edge.name, lane)))
+        .flatten()
+        .collect()
 }
 
 /// Returns all edges, with their sessions on these nodes.
 pub(in crate::node) fn list(broker: &Broker, nodes: &[(String, EdgeSessions)]) -> Vec<EdgeView> {
     let view = |KnownEdge { name, grant, added_ms, is_enrolled, fault }| {
-        let found = nodes.iter().filter_map(|(node, sessions)| Some((*sessions.get(&name)?, node))).max();
+        let [found, urgent] = Lane::BOTH.map(|lane| {
+            let key = lane.session(&name);
+            nodes.iter().filter_map(|(node, sessions)| Some((*sessions.get(&key)?, node))).max()
+        });
         let (state, since_ms) = match found {
             _ if !is_enrolled => (EdgeState::New, Some(added_ms)),
             Some((EdgeSession(true, since, _), _)) => (EdgeState::Connected, since),
@@ -44,7 +54,7 @@ pub(in crate::node) fn list(broker: &Broker, nodes: &[(String, EdgeSessions)]) -
             state,
             since_ms,
             node: found.map(|(_, node)| node.clone()),
-            waiting_down: found.map_or(0, |(session, _)| session.2),
+            waiting_down: found.iter().chain(&urgent).map(|(session, _)| session.2).sum(),
             waiting_up: report.as_ref().map(|report| report.waiting),
             version: report.map(|report| report.version),
             fault: fault.map(str::to_owned),

@@ -25,6 +25,9 @@ impl Page {
             let sides = [("down", edge.waiting_down), ("up", edge.waiting_up.unwrap_or(0))];
             sides.map(|(direction, count)| (vec![&*edge.name, direction], count as f64))
         });
+        // A load balancer may take the urgent session to another node than the ordinary one.
+        let urgent = all.iter().filter(|edge| edge.node.is_none() && edge.waiting_down > 0);
+        let waiting = waiting.chain(urgent.map(|edge| (vec![&*edge.name, "down"], edge.waiting_down as f64)));
         let help = "Messages that wait for the edge, and those that waited there when it last said so.";
         self.gauges("edge_waiting_messages", help, &["edge", "direction"], waiting);
         let versions = here().filter_map(|edge| Some((vec![&*edge.name, edge.version.as_deref()?], 1.0)));

@@ -60,14 +60,14 @@ fn carry(mut from: impl Read, mut to: TcpStream, bytes: &AtomicUsize) {
     let _ = to.shutdown(Shutdown::Both);
 }
 
-fn publish_numbers(node: &Process, topic: &str, numbers: std::ops::Range<usize>) {
+pub fn publish_numbers(node: &Process, topic: &str, numbers: std::ops::Range<usize>) {
     let mut client = client(node);
     numbers.for_each(|number| client.publishes(publish(1, Q1, topic, &number.to_string())));
 }
 
 /// Expects the numbers up to this one in order. One that has come may come again.
 #[track_caller]
-fn gets_numbers(client: &mut Client, topic: &str, count: usize) {
+pub fn gets_numbers(client: &mut Client, topic: &str, count: usize) {
     let mut expected = 0;
     while expected < count {
         let message = next(client);

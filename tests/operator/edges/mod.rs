@@ -1,7 +1,9 @@
 //! A hub with edges: real boxes, and plain clients that have a box's secret.
 
 mod boxes;
+mod releases;
 mod thief;
+mod urgent;
 
 use std::fs;
 

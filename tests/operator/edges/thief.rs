@@ -6,7 +6,7 @@ use rumormq::topic::Topic;
 use super::{GRANT, Hub, client, next, retained, retained_at, subscriber};
 use crate::confirmed::asks;
 use crate::processes::{PATIENCE, Process, awaits};
-use crate::support::client::{Client, Q1, connect, lasting, options, publish};
+use crate::support::client::{Client, Q1, connect, lasting, options, publish, subscribe};
 
 /// Enrols a box, ends it, and returns its secret.
 fn steal(hub: &Hub, name: &str) -> String {
@@ -177,4 +177,16 @@ fn a_name_is_one_plain_level() {
     }
     assert_eq!(add("a", "ws://hub.example.org"), 400);
     assert_eq!([(); 2].map(|()| add("a", "wss://hub.example.org")), [200, 409]);
+}
+
+#[test]
+fn the_urgent_session_gets_only_the_urgent_filters_of_its_grant() {
+    let hub = Hub::start("urgent-thief", 1, super::urgent::URGENT);
+    let (node, secret) = (&hub.nodes[0], steal(&hub, "a"));
+    assert_eq!(answer(node, login("$edge/a/$urgent", &"x".repeat(43))), ReasonCode::NotAuthorized);
+    let mut thief = Client::connect(node.mqtt_addr(), login("$edge/a/$urgent", &secret));
+    let filters = ["shops/a/cmd/alarm", "shops/+/cmd/alarm", "shops/a/cmd/#", "$share/g/prices/alarm"];
+    thief.sends(Packet::Subscribe(subscribe(1, &filters.map(|filter| (filter, options(Q1))))));
+    assert!(reply(&mut thief).ends_with("0x01 0x87 0x87 0x87"));
+    assert!(publishes(&mut thief, publish(1, Q1, "shops/b/sales/alarm", "x")).contains("0x87"));
 }

@@ -3,6 +3,8 @@
 
 use std::collections::BTreeMap;
 
+use rumormq::access::edge::edge_name;
+
 use super::excuses::starts_empty;
 use super::{Broken, Finding, Judge};
 use crate::boxes::{QUEUE_GROUP, box_of};
@@ -38,7 +40,7 @@ impl<'a> Exits<'a> {
     pub fn is_lost_for(&self, payload: &str, device: DeviceId) -> bool {
         let is_boxed = self.history.devices[device] == Habit::Boxed;
         self.with(payload).filter(|it| it.is_loss()).any(|loss| match &*loss.kind {
-            "client" if is_boxed => loss.receiver == format!("$edge/{}", box_of(device).1),
+            "client" if is_boxed => edge_name(&loss.receiver) == Some(box_of(device).1.as_str()),
             "client" => loss.receiver == self.history.client_id(device),
             // The load balancer takes a box to any node.
             "node" if is_boxed => true,

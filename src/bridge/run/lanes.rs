@@ -1,0 +1,269 @@
+//! The task of a bridge. It runs the ordinary lane, and the urgent one while that has topics or messages.
+//!
+//! The lanes connect and end together. A topic changes its lane without a gap, because they take these steps in order, on
+//! this node and at the other broker:
+//!
+//! 1. The urgent session subscribes to its filters.
+//! 2. The ordinary session subscribes to its filters, and gives up the urgent ones.
+//! 3. The urgent session unsubscribes from its former filters.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use tokio::sync::{mpsc, watch};
+use tokio::task::JoinSet;
+
+use super::{BridgeLane, RunError, hub, random};
+use crate::access::lane::Lane;
+use crate::bridge::Node;
+use crate::bridge::backoff::Backoff;
+use crate::bridge::config::{BridgeConfig, BridgeTopic, UrgentFilters};
+use crate::bridge::remote::RemoteError;
+use crate::codec::packet::QoS;
+use crate::edge::Uplink;
+use crate::machine::clock;
+use crate::store::DataDir;
+use crate::topic::TopicFilter;
+
+/// The longest pause between two connections.
+const RETRY_MAX: Duration = Duration::from_secs(30);
+/// The time between two tries to divide the topics between the sessions on this node.
+const DIVIDE_EVERY: Duration = Duration::from_millis(100);
+
+/// A bridge of this node.
+pub struct Bridge {
+    ordinary: BridgeLane,
+    urgent: Option<BridgeLane>,
+    /// Set if the other broker is the hub of this edge.
+    uplink: Option<Uplink>,
+    /// The task that waits until the topics can be divided.
+    dividing: JoinSet<()>,
+}
+
+/// The topics of a bridge, and the subscriptions of its lanes.
+pub(super) struct LanePlan {
+    pub topics: Vec<BridgeTopic>,
+    urgent_filters: Vec<TopicFilter>,
+    ordinary: LaneShare,
+    pub urgent: LaneShare,
+}
+
+/// The filters of one lane: on this node, and at the other broker.
+#[derive(Default)]
+pub(super) struct LaneShare {
+    pub outward: Vec<(String, QoS)>,
+    pub inward: Vec<(String, QoS)>,
+}
+
+/// The progress of the lanes in one attempt.
+#[derive(Clone, Copy, Default)]
+pub(super) struct LaneStates {
+    /// Whether the urgent lane has connected.
+    pub has_urgent: bool,
+    /// Whether the other broker has granted all subscriptions of each lane, once it has answered.
+    pub urgent_granted: Option<bool>,
+    ordinary_granted: Option<bool>,
+    /// Whether a lane has failed.
+    pub has_ended: bool,
+}
+
+impl Bridge {
+    /// Creates a bridge that is not connected yet.
+    pub fn new(config: BridgeConfig, urgent: &UrgentFilters, node: Node) -> Result<Bridge, RemoteError> {
+        let mut ordinary = BridgeLane::ordinary(config, node)?;
+        ordinary.topics.urgent = urgent.get(&ordinary.config.name).cloned().unwrap_or_default();
+        Ok(Bridge { ordinary, urgent: None, uplink: None, dividing: JoinSet::new() })
+    }
+
+    /// Creates the bridge of an edge.
+    pub fn to_hub(uplink: Uplink, node: Node) -> Result<Bridge, RemoteError> {
+        node.broker.topics.claims.replace(uplink.topics().borrow().up.clone());
+        let bridge = Bridge::new(hub::config(&uplink), &UrgentFilters::new(), node)?;
+        Ok(Bridge { uplink: Some(uplink), ..bridge })
+    }
+
+    /// Returns the name of the bridge.
+    pub fn name(&self) -> &str {
+        &self.ordinary.config.name
+    }
+
+    /// Runs the bridge until `stopping` changes. `preparing` is dropped when its sessions keep messages.
+    pub async fn run(
+        mut self,
+        dir: Option<Arc<DataDir>>,
+        preparing: mpsc::Sender<()>,
+        mut stopping: watch::Receiver<bool>,
+    ) {
+        // The module `edge` compares the retained messages of an edge, and needs no file for that.
+        self.prepare(dir.filter(|_| self.uplink.is_none())).await;
+        drop(preparing);
+        tokio::select! {
+            () = self.keep_connected() => {}
+            _ = stopping.changed() => {}
+        }
+        for lane in self.lanes() {
+            lane.flush().await;
+        }
+    }
+
+    fn lanes(&mut self) -> impl Iterator<Item = &mut BridgeLane> {
+        self.urgent.iter_mut().chain([&mut self.ordinary])
+    }
+
+    /// Gives the sessions on this node the topics of the configuration or of the grant.
+    async fn prepare(&mut self, dir: Option<Arc<DataDir>>) {
+        self.dividing.shutdown().await;
+        let plan = match self.uplink.as_ref().map(|uplink| uplink.topics().borrow().clone()) {
+            Some(granted) => {
+                self.ordinary.node.broker.topics.claims.replace(granted.up.clone());
+                hub::plan(&granted)
+            }
+            None => LanePlan::new(self.ordinary.config.topics.clone(), self.ordinary.topics.urgent.clone()),
+        };
+        if !plan.urgent_filters.is_empty() || self.ordinary.session(Lane::Urgent).exists() {
+            self.urgent.get_or_insert_with(|| self.ordinary.urgent());
+        }
+        for lane in self.lanes() {
+            (lane.config.topics, lane.topics.urgent) = (plan.topics.clone(), plan.urgent_filters.clone());
+        }
+        if let Some(urgent) = &mut self.urgent {
+            urgent.prepare(&plan.urgent, &plan.ordinary, dir.clone()).await;
+        }
+        self.ordinary.local.diverted = plan.urgent.outward.iter().map(|(filter, _)| filter.clone()).collect();
+        self.ordinary.prepare(&plan.ordinary, &plan.urgent, dir).await;
+        let (ordinary, urgent) =
+            (self.ordinary.local.clone(), self.urgent.as_ref().map(|it| it.local.clone()));
+        if !ordinary.divide_with(urgent.as_ref()) {
+            self.dividing.spawn(async move {
+                while !ordinary.divide_with(urgent.as_ref()) {
+                    tokio::time::sleep(DIVIDE_EVERY).await;
+                }
+            });
+        }
+    }
+
+    async fn keep_connected(&mut self) {
+        let (name, mut backoff) = (self.name().to_owned(), Backoff::new(RETRY_MAX, random()));
+        // A connection would take the session back from the node that runs the bridge now.
+        while !self.ordinary.node.is_common || self.ordinary.local.is_here() {
+            let began = clock::now();
+            let (lane, error) = self.connect_and_relay().await;
+            self.ordinary.node.metrics.up.with_label_values(&[&name]).set(0);
+            let is_planned = match error {
+                RunError::UrgentSession if self.urgent.is_none() => {
+                    self.urgent = Some(self.ordinary.urgent());
+                    true
+                }
+                RunError::Silent => {
+                    self.lanes().for_each(|lane| lane.remote.leave_address());
+                    self.uplink.iter_mut().for_each(Uplink::leave_address);
+                    false
+                }
+                _ => matches!(error, RunError::OtherGrant),
+            };
+            let mut is_soon = is_planned || clock::since(began) > RETRY_MAX;
+            for lane in self.lanes() {
+                is_soon |= std::mem::take(&mut lane.retries_soon);
+                lane.flush().await;
+            }
+            if is_soon {
+                backoff.reset();
+            }
+            let pause = backoff.pause();
+            if is_planned {
+                self.prepare(None).await;
+                tracing::info!("{error}");
+            } else if let Some(uplink) = &self.uplink {
+                tracing::warn!(hub = uplink.address(), retry_in = ?pause, "{error}; the edge tries again: check its line, and `rumormq edges` at the hub");
+            } else {
+                let client = self.urgent.as_ref().filter(|_| lane == Lane::Urgent).map(|it| &it.client_id);
+                tracing::warn!(bridge = name, client, retry_in = ?pause, "{error}; the bridge tries again: check [[bridge]] and the other broker");
+            }
+            tokio::time::sleep(pause).await;
+        }
+    }
+
+    /// Runs the lanes until one fails. Returns that one, and its error.
+    async fn connect_and_relay(&mut self) -> (Lane, RunError) {
+        let Bridge { ordinary, urgent, uplink, .. } = self;
+        let mut opened = None;
+        if let Some(urgent) = urgent {
+            match urgent.connect(uplink.as_mut(), LaneStates::default()).await {
+                Ok(connection) => opened = Some(connection),
+                // A hub of an earlier release has no urgent lane. The ordinary one learns that from its grant.
+                Err(RunError::NoEdge) => uplink.iter_mut().for_each(Uplink::keep_address),
+                Err(error) => return (Lane::Urgent, error),
+            }
+        }
+        let states =
+            &watch::Sender::new(LaneStates { has_urgent: opened.is_some(), ..LaneStates::default() });
+        let end = |_: &RunError| states.send_modify(|states| states.has_ended = true);
+        let urgent_lane = async {
+            if let Some((lane, opened)) = urgent.as_mut().zip(opened) {
+                lane.serve(opened, None, states).await.inspect_err(end)?;
+                lane.local.end();
+                *urgent = None;
+            }
+            Ok(())
+        };
+        let ordinary_lane = async {
+            let is_due = |it: &LaneStates| !it.has_urgent || it.urgent_granted.is_some() || it.has_ended;
+            let so_far = *states.subscribe().wait_for(is_due).await.expect("the sender is borrowed");
+            if so_far.has_ended {
+                return Err(RunError::OtherLane);
+            }
+            let mut opened = ordinary.connect(uplink.as_mut(), so_far).await;
+            // A load balancer that takes two nodes by turns would give this lane the broken one in each attempt.
+            if so_far.has_urgent
+                && !states.borrow().has_ended
+                && matches!(opened, Err(RunError::Silent | RunError::Unreachable(_)))
+            {
+                opened = ordinary.connect(uplink.as_mut(), so_far).await;
+            }
+            let opened = opened.inspect_err(end)?;
+            ordinary.serve(opened, uplink.as_mut(), states).await.inspect_err(end)
+        };
+        match tokio::join!(urgent_lane, ordinary_lane) {
+            (Err(error), Err(RunError::OtherLane)) => (Lane::Urgent, error),
+            (_, ended) => (Lane::Ordinary, ended.expect_err("the ordinary lane is always needed")),
+        }
+    }
+}
+
+impl LanePlan {
+    /// Divides topics. One that comes in takes one lane as a whole.
+    pub fn new(topics: Vec<BridgeTopic>, urgent_filters: Vec<TopicFilter>) -> LanePlan {
+        let (mut ordinary, mut urgent) = (LaneShare::default(), LaneShare::default());
+        for topic in &topics {
+            let local = TopicFilter::parse(&topic.local()).ok();
+            let parts = urgent_filters.iter().filter_map(|filter| filter.intersection(local.as_ref()?));
+            let parts: Vec<_> = parts.map(|part| (part.to_string(), topic.qos)).collect();
+            if topic.into {
+                let lane = if parts.is_empty() { &mut ordinary } else { &mut urgent };
+                lane.inward.push((topic.remote(), topic.qos));
+            }
+            if topic.out {
+                ordinary.outward.push((topic.local(), topic.qos));
+                urgent.outward.extend(parts);
+            }
+        }
+        // Two topics may have the same urgent part, which then has the higher QoS.
+        urgent.outward.sort_by(|one, other| other.cmp(one));
+        urgent.outward.dedup_by(|one, other| one.0 == other.0);
+        LanePlan { topics, urgent_filters, ordinary, urgent }
+    }
+}
+
+impl LaneStates {
+    /// Notes the answer to the subscriptions of a lane. Returns whether that is new.
+    pub fn note_granted(&mut self, lane: Lane, are_granted: Option<bool>) -> bool {
+        let known = if lane == Lane::Urgent { &mut self.urgent_granted } else { &mut self.ordinary_granted };
+        std::mem::replace(known, are_granted) != are_granted
+    }
+
+    /// Returns whether the other lane has all its subscriptions, so that this one may end its former ones.
+    pub fn may_unsubscribe(&self, lane: Lane) -> bool {
+        let other = if lane == Lane::Urgent { self.ordinary_granted } else { self.urgent_granted };
+        !self.has_urgent || other == Some(true)
+    }
+}
