@@ -50,6 +50,7 @@ impl Accepted {
                 is_rumormq: mark(connack).is_some(),
                 cluster: cluster.map(str::to_owned),
                 is_hub: false,
+                refuses_certificates: false,
             },
             receive_maximum,
             session_present: connack.session_present,

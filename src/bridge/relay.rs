@@ -13,6 +13,7 @@ use crate::codec::packet::{
     Ack, Packet, PacketId, Properties, PropertySet, ProtocolVersion, Publish, QoS, ReasonCode,
 };
 use crate::codec::{self, DecodeError};
+use crate::sparkplug::CERTIFICATES;
 use crate::topic::Topic;
 
 /// The protocol version between the bridge and this node.
@@ -37,6 +38,8 @@ pub struct RemoteBroker {
     pub cluster: Option<String>,
     /// Whether it is the hub of this edge. Each topic then has one direction, so no message can come back.
     pub is_hub: bool,
+    /// Whether it is a hub of an earlier release, which would refuse certificates of Sparkplug.
+    pub refuses_certificates: bool,
 }
 
 /// Passes packets between this side and the other.
@@ -289,6 +292,12 @@ impl BridgeRelay {
     }
 
     fn handle_publish(&mut self, from: Side, publish: &Publish<'_>, now: Instant) {
+        if self.peer.refuses_certificates
+            && publish.topic.is_some_and(|it| it.as_str().starts_with(CERTIFICATES))
+        {
+            // After its upgrade, the comparison of retained messages brings them.
+            return self.end_delivery(from, publish.qos, publish.packet_id);
+        }
         let users = &publish.properties.user_properties;
         let (way, back, to) = match from {
             Side::Local => (&mut self.outward, &self.inward, Side::Remote),

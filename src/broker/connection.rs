@@ -484,7 +484,7 @@ impl ClientConnection {
         let mut message = ApplicationMessage { topic, payload, backing, qos, retain, properties, expires_at };
         if let Some(guard) = &mut self.edge {
             std::hint::cold_path();
-            match guard.admit(&broker.edges, &message, batch.now) {
+            match guard.admit(&broker.edges, &message, broker.topics.certifies, batch.now) {
                 Admission::Unchanged => {}
                 Admission::Stamped(properties, retain) => {
                     stamped = properties;

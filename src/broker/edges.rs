@@ -19,7 +19,9 @@ use crate::access::lane::Lane;
 use crate::codec::packet::{PropertySet, ReasonCode};
 use crate::log_throttle::LogThrottle;
 use crate::message::ApplicationMessage;
-use crate::topic::TopicFilter;
+use crate::rules::EDGE_TIME;
+use crate::sparkplug::{BIRTH_MARK, BirthWitness, certified_birth};
+use crate::topic::{Topic, TopicFilter};
 
 /// The user property in which the hub names the edge of a message.
 const EDGE_MARK: &str = "rumormq-edge";
@@ -62,6 +64,7 @@ pub(super) struct EdgeGuard {
     /// The number and the bytes of the edge's retained messages, and when they were counted.
     retained: Option<(usize, usize, Instant)>,
     warnings: LogThrottle<600>,
+    births: BirthWitness,
 }
 
 /// The verdict of an [`EdgeGuard`].
@@ -112,7 +115,13 @@ impl EdgeLinks {
         });
         self.opened.lock().push(Arc::downgrade(&link));
         self.changed.notify_one();
-        Some(Box::new(EdgeGuard { link, version: None, retained: None, warnings: LogThrottle::default() }))
+        Some(Box::new(EdgeGuard {
+            link,
+            version: None,
+            retained: None,
+            warnings: LogThrottle::default(),
+            births: BirthWitness::default(),
+        }))
     }
 
     /// Takes the links that have opened since the last call.
@@ -202,14 +211,15 @@ impl EdgeGuard {
         is_outdated
     }
 
-    /// Decides about a publish.
+    /// Decides about a publish. `is_aware` says whether this node keeps certificates of Sparkplug.
     pub fn admit<'a>(
         &'a mut self,
         links: &EdgeLinks,
         message: &ApplicationMessage<'a>,
+        is_aware: bool,
         now: Instant,
     ) -> Admission<'a> {
-        let EdgeGuard { link, retained, warnings, .. } = self;
+        let EdgeGuard { link, retained, warnings, births, .. } = self;
         if message.topic.as_str() == EDGE_CONTROL {
             let (bytes, inbox) = &mut *link.inbox.lock();
             if *bytes < INBOX_MAX.0 && inbox.len() < INBOX_MAX.1 {
@@ -219,14 +229,28 @@ impl EdgeGuard {
             links.changed.notify_one();
             return Admission::Answered(ReasonCode::Success);
         }
-        let Some(rights) = &link.rights else { return Admission::Unchanged };
+        let published_ms =
+            || message.properties.user_properties.iter().find(|it| it.0 == EDGE_TIME)?.1.parse().ok();
+        let birth = if is_aware { births.handle(message, published_ms) } else { None };
+        let marked = || {
+            let mut set = Box::new(message.properties.clone());
+            set.user_properties.extend(birth.map(|birth| (BIRTH_MARK, birth)));
+            set
+        };
+        let Some(rights) = &link.rights else {
+            return birth.map_or(Admission::Unchanged, |_| Admission::Stamped(marked(), message.retain));
+        };
         let (edge, topic) = (&*rights.name, message.topic.as_str());
-        if !rights.topics.goes_up(message.topic) {
+        let certified = certified_birth(topic).and_then(|birth| Topic::new(birth).ok());
+        if !rights.topics.goes_up(certified.unwrap_or(message.topic)) {
             links.context.metrics.messages_dropped.with_label_values(&["denied"]).inc();
             links.permissions.report_denied(&link.client, "publish", topic, Refusal::NotGranted);
             return Admission::Answered(ReasonCode::NotAuthorized);
         }
-        let mut set = Box::new(message.properties.clone());
+        if certified.is_some() && !is_aware {
+            return Admission::Answered(ReasonCode::Success);
+        }
+        let mut set = marked();
         set.user_properties.retain(|(name, _)| *name != EDGE_MARK);
         set.user_properties.push((EDGE_MARK, edge));
         // Otherwise an edge could have a service of the hub write to another edge.
@@ -239,7 +263,9 @@ impl EdgeGuard {
                 "a request goes on without its response topic: give the edge's [[grant]] that topic in down"
             );
         }
-        let retain = message.retain && has_room(retained, links, rights, message, now);
+        // The birth itself would make the same certificate, which the grant does not count.
+        let retain =
+            message.retain && (certified.is_some() || has_room(retained, links, rights, message, now));
         if message.retain && !retain {
             // The former value is not the last one any more.
             links.retained.clear(message.topic, now);

@@ -80,8 +80,8 @@ use client::Subscriber;
 pub use client::{ClientSummary, DurabilityGate, Lag};
 use connect::Connector;
 pub use connect::{
-    BRIDGE_MARK, COMPRESSION, ConnectProgress, Connected, EDGE_GRANT, EDGE_URGENT, Ending, Intake,
-    KEEP_ORDER, Load, PendingConnect, Request, Whereabouts, asks_for_compression,
+    BRIDGE_MARK, COMPRESSION, ConnectProgress, Connected, EDGE_CERTIFICATES, EDGE_GRANT, EDGE_URGENT, Ending,
+    Intake, KEEP_ORDER, Load, PendingConnect, Request, Whereabouts, asks_for_compression,
 };
 use context::Batch;
 pub use context::{BrokerContext, DisconnectReason, Disconnected, Incident, IncidentKind};

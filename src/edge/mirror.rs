@@ -11,8 +11,9 @@ use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::time::{Duration, Instant};
 
 use super::Control;
-use crate::access::edge::{EdgeTopics, name_on_edge};
+use crate::access::edge::EdgeTopics;
 use crate::access::lane::{Lane, LaneTopics};
+use crate::sparkplug::{CERTIFICATES, certified_birth};
 use crate::topic::{Topic, TopicFilter};
 
 /// The time from a connect to the first round, in which backlogs show, and the time between two rounds.
@@ -60,8 +61,11 @@ pub(super) struct Mirror {
 }
 
 /// The topics of one filter that take the connection's lane.
+#[derive(Clone)]
 struct MirroredFilter {
-    /// The levels before them at this end.
+    /// The levels before them at both ends: [`CERTIFICATES`], or none.
+    root: &'static str,
+    /// The levels that follow at this end.
     prefix: String,
     filter: TopicFilter,
     lane: LaneTopics,
@@ -82,7 +86,7 @@ impl Mirror {
         let own = |(prefix, filter): (&str, &TopicFilter)| {
             let urgent = topics.urgent.iter().filter(|urgent| urgent.overlaps(filter)).cloned().collect();
             let prefix = if is_hub { prefix } else { "" }.to_owned();
-            MirroredFilter { prefix, filter: filter.clone(), lane: LaneTopics { lane, urgent } }
+            MirroredFilter { root: "", prefix, filter: filter.clone(), lane: LaneTopics { lane, urgent } }
         };
         let (up, down) = (topics.upward().map(own).collect(), topics.downward().map(own).collect());
         let (sent, received) = if is_hub { (down, up) } else { (up, down) };
@@ -97,6 +101,12 @@ impl Mirror {
             answered: Vec::new(),
             output: VecDeque::new(),
         }
+    }
+
+    /// Also compares the certificates of the Sparkplug births that go up. An end that does not, ignores their digests.
+    pub fn add_certificates(&mut self, is_hub: bool) {
+        let up = if is_hub { &mut self.received } else { &mut self.sent };
+        up.extend(up.clone().into_iter().map(|way| MirroredFilter { root: CERTIFICATES, ..way }));
     }
 
     pub fn handle_control(&mut self, control: Control, now: Instant) {
@@ -130,8 +140,7 @@ impl Mirror {
             (self.last_round, self.next_round) = (self.last_round.wrapping_add(1), now + ROUND_AFTER.1);
             let (last_change, inventory) = (store.last_change(), BTreeMap::new());
             self.round = Some(Round { last_change, inventory, bytes: 0, is_ended: None });
-            let digests =
-                self.sent.iter().map(|way| (way.filter.to_string(), digest_of_all(way, store))).collect();
+            let digests = self.sent.iter().map(|way| (way.name(), digest_of_all(way, store))).collect();
             self.output
                 .push_back(MirrorOutput::Control(Control::Digests { round: self.last_round, digests }));
         }
@@ -154,8 +163,7 @@ impl Mirror {
     fn answer(&mut self, round: u32, digests: &[(String, Digest)], store: &dyn Store, is_full: bool) {
         let (mut filters, mut inventory, mut pairs) = (Vec::new(), BTreeMap::new(), Vec::new());
         for way in &self.received {
-            let Some((filter, theirs)) = digests.iter().find(|(filter, _)| filter == way.filter.as_str())
-            else {
+            let Some((filter, theirs)) = digests.iter().find(|(filter, _)| *filter == way.name()) else {
                 continue;
             };
             let own = digest_of_all(way, store);
@@ -190,7 +198,7 @@ impl Mirror {
         let Some((filters, is_full)) = is_ended else { return };
         let mut topics = BTreeSet::new();
         // The other end is not trusted: only topics of the filters of this end are sent.
-        for way in self.sent.iter().filter(|way| filters.iter().any(|filter| filter == way.filter.as_str())) {
+        for way in self.sent.iter().filter(|way| filters.iter().any(|filter| *filter == way.name())) {
             let is_of_way = |topic: &&String| way.has(topic);
             let mut cleared: BTreeSet<&str> =
                 inventory.keys().filter(is_of_way).map(String::as_str).collect();
@@ -198,10 +206,10 @@ impl Mirror {
                 cleared.remove(topic);
                 if inventory.get(topic).map_or(!is_full, |theirs| *theirs != digest) && change <= last_change
                 {
-                    topics.insert(format!("{}{topic}", way.prefix));
+                    topics.insert(way.here(topic));
                 }
             });
-            topics.extend(cleared.into_iter().map(|topic| format!("{}{topic}", way.prefix)));
+            topics.extend(cleared.into_iter().map(|topic| way.here(topic)));
         }
         self.output.extend(topics.into_iter().map(MirrorOutput::Value));
     }
@@ -210,19 +218,32 @@ impl Mirror {
 impl MirroredFilter {
     /// Returns whether it has the topic with this name on the edge.
     fn has(&self, name: &str) -> bool {
-        Topic::new(name).is_ok_and(|topic| self.filter.matches(topic) && self.lane.has(topic))
+        let rest = if self.root.is_empty() { Some(name) } else { certified_birth(name) };
+        rest.and_then(|rest| Topic::new(rest).ok())
+            .is_some_and(|topic| self.filter.matches(topic) && self.lane.has(topic))
+    }
+
+    /// Returns the whole filter on the edge, by which both ends know it.
+    fn name(&self) -> String {
+        format!("{}{}", self.root, self.filter)
+    }
+
+    /// Returns the name at this end for one on the edge.
+    fn here(&self, name: &str) -> String {
+        format!("{}{}{}", self.root, self.prefix, name.strip_prefix(self.root).unwrap_or(name))
     }
 }
 
 /// Calls `visit` with the name on the edge, the digest and the number of the change of each message of a filter.
 fn for_each(way: &MirroredFilter, store: &dyn Store, visit: &mut dyn FnMut(&str, Digest, u64)) {
-    let MirroredFilter { prefix, filter, .. } = way;
-    let Ok(whole) = TopicFilter::parse(&format!("{prefix}{filter}")) else { return };
+    let Ok(whole) = TopicFilter::parse(&way.here(&way.name())) else { return };
+    let before = way.here(way.root);
     store.for_each(&whole, &mut |topic, payload, change| {
-        let Some(name) = name_on_edge((prefix, filter), topic).filter(|name| way.has(name)) else { return };
+        let name = topic.as_str().strip_prefix(&before).map(|rest| format!("{}{rest}", way.root));
+        let Some(name) = name.filter(|name| way.has(name)) else { return };
         let mut hash = ring::digest::Context::new(&ring::digest::SHA256);
         [name.as_bytes(), &[0], payload].into_iter().for_each(|part| hash.update(part));
-        visit(name, *hash.finish().as_ref().first_chunk().expect("it has 32 bytes"), change);
+        visit(&name, *hash.finish().as_ref().first_chunk().expect("it has 32 bytes"), change);
     });
 }
 

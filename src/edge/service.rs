@@ -125,13 +125,16 @@ impl Service {
             if link.rights.is_some() && link.lane() == Lane::Ordinary && !link.has_urgent_lane {
                 topics.urgent.clear();
             }
-            let mirror = Mirror::new(
+            let mut mirror = Mirror::new(
                 &topics,
                 link.lane(),
                 link.rights.is_some(),
                 getrandom::u32().unwrap_or_default(),
                 now,
             );
+            if link.rights.is_none() || broker.topics.certifies {
+                mirror.add_certificates(link.rights.is_some());
+            }
             self.links.push(Served {
                 link: Arc::downgrade(&link),
                 mirror,

@@ -6,12 +6,12 @@ use std::sync::Arc;
 use super::event::EDGE_FIELDS;
 use super::{Fields, RuleEvent, RuleFailure, Value};
 use crate::message::ApplicationMessage;
-use crate::sparkplug::Birth;
+use crate::sparkplug::{BIRTH_MARK, Birth};
 
 /// The certificates of Sparkplug.
 pub(crate) trait Births {
-    /// Returns the last birth of the edge node or the device in this topic.
-    fn birth_for(&self, topic: &str) -> Option<Arc<Birth>>;
+    /// Returns a birth of the edge node or the device in this topic: the one that the message names, or else the last.
+    fn birth_for(&self, topic: &str, mark: Option<&str>) -> Option<Arc<Birth>>;
 }
 
 /// One message or event, for all its rules.
@@ -47,7 +47,15 @@ impl<'a> Input<'a> {
 
     /// Returns the birth of the Sparkplug device that the message is from or for.
     pub(super) fn birth(&self) -> Option<Arc<Birth>> {
-        self.births?.birth_for(&self.field("topic").to_text().ok()?)
+        let mark =
+            ["User-Property", BIRTH_MARK].into_iter().try_fold(self.field("pub_props"), |value, key| {
+                match value {
+                    Value::Object(fields) => fields.get(key).cloned(),
+                    _ => None,
+                }
+            });
+        let mark = if let Some(Value::Text(mark)) = &mark { Some(mark.as_str()) } else { None };
+        self.births?.birth_for(&self.field("topic").to_text().ok()?, mark)
     }
 
     /// Returns a field other than `id`.

@@ -7,6 +7,7 @@
 #![cfg_attr(not(test), warn(clippy::expect_used, clippy::indexing_slicing, clippy::unwrap_used))]
 
 mod schema;
+mod witness;
 
 use std::collections::HashMap;
 
@@ -14,9 +15,13 @@ use prost::Message;
 use serde::Serialize;
 
 use schema::{Metric, Payload};
+pub use witness::BirthWitness;
 
 /// The beginning of the topics of certificates. The topic of the birth follows.
 pub const CERTIFICATES: &str = "$sparkplug/certificates/";
+/// The user property with which data that crosses the link of an edge names its birth, by [`birth_id`]. It is empty if the
+/// birth is not known.
+pub const BIRTH_MARK: &str = "rumormq-birth";
 /// The most bytes of a payload that is decoded. Its metrics may take a hundred times as much memory.
 const PAYLOAD_MAX: usize = 4 << 20;
 
@@ -46,9 +51,27 @@ pub fn certificate_for(topic: &str) -> Option<(String, bool)> {
     Some((format!("{CERTIFICATES}{group}{}BIRTH/{sender}", kind.get(..1)?), kind.ends_with("BIRTH")))
 }
 
+/// Returns the topic of the birth, if this is the topic of a certificate.
+pub fn certified_birth(topic: &str) -> Option<&str> {
+    topic.strip_prefix(CERTIFICATES).filter(|birth| matches!(certificate_for(birth), Some((_, true))))
+}
+
+/// Returns whether a message with this topic and these user properties is data without a [`BIRTH_MARK`].
+pub fn is_unmarked_data(topic: &str, users: &[(&str, &str)]) -> bool {
+    SparkplugTopic::parse(topic).is_some_and(|it| it.parts.1.ends_with("DATA"))
+        && users.iter().all(|(name, _)| *name != BIRTH_MARK)
+}
+
+/// Returns a digest of the payload of a birth. It is the same in all releases.
+pub fn birth_id(payload: &[u8]) -> String {
+    hex::encode(ring::digest::digest(&ring::digest::SHA256, payload).as_ref().split_at(8).0)
+}
+
 /// The metrics that a birth has announced.
 #[derive(Debug, Default)]
 pub struct Birth {
+    /// Its [`birth_id`].
+    pub id: String,
     names: HashMap<u64, String>,
     types: HashMap<String, u32>,
 }
@@ -56,7 +79,7 @@ pub struct Birth {
 impl Birth {
     /// Reads a birth. One that cannot be read has no metrics.
     pub fn read(payload: &[u8]) -> Birth {
-        let mut birth = Birth::default();
+        let mut birth = Birth { id: birth_id(payload), ..Birth::default() };
         for Metric { name, alias, datatype, .. } in decode(payload).unwrap_or_default().metrics {
             birth.names.extend(alias.zip(name.clone()));
             birth.types.extend(name.zip(datatype));

@@ -42,6 +42,7 @@ fn relay_to(here: Here, version: ProtocolVersion, cluster: Option<&str>) -> Brid
         is_rumormq,
         cluster,
         is_hub: false,
+        refuses_certificates: false,
     };
     BridgeRelay::new(
         BridgedTopics::outward(&topics),

@@ -12,12 +12,13 @@ use crate::bridge::config::{BridgeConfig, BridgeTopic};
 use crate::bridge::gate::Gate;
 use crate::bridge::greeting::Accepted;
 use crate::bridge::retained::Near;
-use crate::broker::{EDGE_CONTROL, EDGE_URGENT};
+use crate::broker::{EDGE_CERTIFICATES, EDGE_CONTROL, EDGE_URGENT};
 use crate::codec;
 use crate::codec::packet::{Packet, ProtocolVersion, QoS, ReasonCode};
 use crate::edge::{KEEP_ALIVE, Uplink};
 use crate::machine::clock;
 use crate::net::packet_stream::PacketStream;
+use crate::sparkplug::CERTIFICATES;
 use crate::topic::TopicFilter;
 
 /// The name of this bridge, which no other can have.
@@ -64,7 +65,16 @@ pub(super) fn plan(granted: &EdgeTopics) -> LanePlan {
         remote_prefix: prefix.to_owned(),
     };
     let up = granted.upward().map(|it| bridged(it, true, false));
-    let mut plan = LanePlan::new(up.collect(), granted.urgent.clone());
+    // Births of Sparkplug have QoS 0. Their certificates wait with the data, in the lane of the birth.
+    let certificates = granted.upward().map(|it| BridgeTopic {
+        local_prefix: CERTIFICATES.to_owned(),
+        remote_prefix: format!("{CERTIFICATES}{}", granted.prefix),
+        ..bridged(it, true, false)
+    });
+    let urgent =
+        granted.urgent.iter().filter_map(|it| TopicFilter::parse(&format!("{CERTIFICATES}{it}")).ok());
+    let mut plan =
+        LanePlan::new(up.chain(certificates).collect(), urgent.chain(granted.urgent.clone()).collect());
     plan.topics.extend(granted.downward().map(|it| bridged(it, false, true)));
     plan.urgent.inward = granted.urgent_downward().into_iter().map(|it| (it, QoS::AtLeastOnce)).collect();
     // These messages are put into the sessions without a subscription.
@@ -121,6 +131,8 @@ impl BridgeLane {
         let mut accepted =
             Accepted::of(&connack, ProtocolVersion::V500, KEEP_ALIVE, limits.session.max_inflight);
         (accepted.peer.is_hub, accepted.peer.is_rumormq) = (true, true);
+        accepted.peer.refuses_certificates =
+            connack.properties.user_properties.iter().all(|(name, _)| *name != EDGE_CERTIFICATES);
         Ok((remote, accepted))
     }
 }

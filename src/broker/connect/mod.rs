@@ -32,7 +32,8 @@ use contested_ids::ContestedIds;
 use drain::DrainTargets;
 pub use drain::Whereabouts;
 pub use open::{
-    BRIDGE_MARK, COMPRESSION, Connected, EDGE_GRANT, EDGE_URGENT, KEEP_ORDER, asks_for_compression,
+    BRIDGE_MARK, COMPRESSION, Connected, EDGE_CERTIFICATES, EDGE_GRANT, EDGE_URGENT, KEEP_ORDER,
+    asks_for_compression,
 };
 pub use overload::Load;
 use overload::Overload;

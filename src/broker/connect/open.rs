@@ -354,6 +354,7 @@ impl Connector {
     /// Returns the user properties of the CONNACK for an edge.
     fn greeting(&self, edge: &EdgeRights) -> Vec<(&'static str, String)> {
         let mut properties = vec![(EDGE_GRANT, serde_json::to_string(&edge.topics).expect("texts are JSON"))];
+        properties.push((EDGE_CERTIFICATES, String::new()));
         let urgent = edge_session(&edge.name, Lane::Urgent);
         properties.extend(self.sessions.exists(&urgent).then(|| (EDGE_URGENT, String::new())));
         properties.extend(self.sessions.filters_of(&urgent).into_iter().map(|filter| (EDGE_URGENT, filter)));
@@ -426,6 +427,9 @@ pub const KEEP_ORDER: (&str, &str) = ("rumormq-keep-order", "1");
 
 /// The user property of CONNACK with the topics of an edge, in JSON.
 pub const EDGE_GRANT: &str = "rumormq-grant";
+
+/// The user property of CONNACK with which a hub says that it takes the certificates of Sparkplug from an edge.
+pub const EDGE_CERTIFICATES: &str = "rumormq-certificates";
 
 /// The user property about the urgent session of an edge. In the ordinary CONNECT, it has the checksum of the filters to
 /// which that session is subscribed. In CONNACK, an empty one says that the session exists, and others have its filters.

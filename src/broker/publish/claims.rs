@@ -1,4 +1,5 @@
 //! On an edge, a message for the hub names its publisher and its time, because it may reach the hub days later.
+//! Data of Sparkplug also names its birth.
 
 use std::sync::atomic::{AtomicBool, Ordering};
 
@@ -6,6 +7,7 @@ use parking_lot::RwLock;
 
 use crate::codec::packet::PropertySet;
 use crate::rules::{EDGE_CLIENT, EDGE_TIME};
+use crate::sparkplug::{BIRTH_MARK, Birth};
 use crate::topic::{Topic, TopicFilter};
 
 /// The topics that go to the hub.
@@ -34,9 +36,15 @@ impl Claims {
 
 /// Returns the properties with these claims, in place of any that the publisher has made itself.
 #[cold]
-pub(super) fn with_claims<'a>(set: &PropertySet<'a>, client: &'a str, time: &'a str) -> Box<PropertySet<'a>> {
+pub(super) fn with_claims<'a>(
+    set: &PropertySet<'a>,
+    client: &'a str,
+    time: &'a str,
+    birth: Option<&'a Birth>,
+) -> Box<PropertySet<'a>> {
     let mut set = Box::new(set.clone());
     set.user_properties.retain(|(name, _)| ![EDGE_CLIENT, EDGE_TIME].contains(name));
     set.user_properties.extend([(EDGE_CLIENT, client), (EDGE_TIME, time)]);
+    set.user_properties.extend(birth.map(|birth| (BIRTH_MARK, &*birth.id)));
     set
 }

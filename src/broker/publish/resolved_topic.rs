@@ -5,6 +5,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use super::claims::Claims;
+use crate::access::edge::edge_name;
 use crate::broker::client::Client;
 use crate::broker::context::BrokerContext;
 use crate::broker::delayed;
@@ -22,7 +23,7 @@ pub struct TopicResolver {
     /// Whether `$delayed/SECONDS/TOPIC` is a delayed publish, and not a topic like any other.
     delays: bool,
     /// Whether births of Sparkplug are retained as certificates, which no client may then publish.
-    pub(super) certifies: bool,
+    pub certifies: bool,
     /// The topics whose messages name their publisher and their time.
     pub claims: Claims,
 }
@@ -50,6 +51,11 @@ impl TopicResolver {
         certifies: bool,
     ) -> TopicResolver {
         TopicResolver { context, rewrite, delays, certifies, claims: Claims::default() }
+    }
+
+    /// Returns whether a birth with this topic gets a certificate. An edge keeps those of its hub even if it is not aware.
+    pub(super) fn has_certificate(&self, birth: &str) -> bool {
+        self.certifies || Topic::new(birth).is_ok_and(|birth| self.claims.concern(birth))
     }
 
     /// Returns the delay in a topic and the rest of it, if delayed publishes are on.
@@ -109,9 +115,11 @@ impl TopicResolver {
         let is_own_state = resolved.is_none()
             && (is_own_bridge_state(topic.as_str(), client.own_id())
                 || is_own_edge_state(topic.as_str(), client.id()));
-        if destination.levels().next() == Some(ROOT) && !is_own_state
-            || self.certifies && destination.as_str().starts_with(CERTIFICATES)
-        {
+        let is_certificate =
+            destination.as_str().strip_prefix(CERTIFICATES).is_some_and(|birth| self.has_certificate(birth));
+        // The guard of an edge has checked this topic.
+        let is_of_edge = resolved.is_none() && edge_name(client.id()).is_some();
+        if destination.levels().next() == Some(ROOT) && !is_own_state || is_certificate && !is_of_edge {
             return Err(refuse("system_topic", ReasonCode::NotAuthorized));
         }
         for topic in [Some(destination), properties.response_topic].into_iter().flatten() {

@@ -103,7 +103,7 @@ impl Publishing {
         let (from, router) = (client.map(|client| &**client), &*self.router);
         let cause = if let Source::Operator { cause, .. } = source { cause } else { None };
         let mut cached = source.cache_position(message.topic);
-        let (resolved, time, claimed);
+        let (resolved, time, birth, claimed);
         let (mut message, mut delay) = (message, None);
         if cached.is_none() || self.topics.may_resolve_otherwise(message.topic, message.properties) {
             std::hint::cold_path();
@@ -119,7 +119,9 @@ impl Publishing {
             // A delayed message has got its claims when it was published.
             if !matches!(source, Source::Delayed(_)) && self.topics.claims.concern(message.topic) {
                 time = wall_clock_ms().to_string();
-                claimed = with_claims(message.properties, from.map_or("", Client::own_id), &time);
+                birth = self.birth_of(&message);
+                claimed =
+                    with_claims(message.properties, from.map_or("", Client::own_id), &time, birth.as_deref());
                 message.properties = &claimed;
             }
         }
@@ -139,7 +141,7 @@ impl Publishing {
             acknowledge(publisher, message.qos, ReasonCode::Success, batch);
             return Ok(!source.matches(router, message.topic, cached, &mut uncached).is_empty());
         }
-        if self.topics.certifies {
+        if self.topics.certifies | self.topics.claims.is_on() {
             self.certify(&message, batch);
         }
         let mut retained = None;
@@ -197,10 +199,19 @@ impl Publishing {
         batch.finish(&self.context.metrics);
     }
 
+    /// Returns the birth of a message, if that is data of Sparkplug which does not name one yet.
+    #[cold]
+    fn birth_of(&self, message: &ApplicationMessage<'_>) -> Option<Arc<sparkplug::Birth>> {
+        let topic = message.topic.as_str();
+        sparkplug::is_unmarked_data(topic, &message.properties.user_properties)
+            .then(|| self.rules.last_birth(topic))?
+    }
+
     /// Retains a birth of Sparkplug as its certificate. That has QoS 1, so that it is written and spread at once.
     #[inline(never)]
     fn certify(&self, message: &ApplicationMessage<'_>, batch: &mut Batch) {
         if let Some((topic, true)) = sparkplug::certificate_for(message.topic.as_str())
+            && self.topics.has_certificate(message.topic.as_str())
             && let Ok(topic) = Topic::new(&topic)
         {
             let certificate = ApplicationMessage {

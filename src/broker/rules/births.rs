@@ -26,22 +26,35 @@ pub(super) struct Certificates {
 struct Remembered {
     /// By the topics of their certificates, with the stamps of these.
     births: HashMap<String, (Stamp, Arc<Birth>)>,
+    /// The birth before each of these. Data that has waited on an edge may name it.
+    replaced: HashMap<String, Arc<Birth>>,
     bytes: usize,
 }
+
+/// The births for a message that was published at this time, in milliseconds since 1970.
+pub(super) struct CertificatesAt<'a>(pub &'a Certificates, pub u64);
 
 impl Certificates {
     pub fn new(retained: Arc<RetainedMessages>) -> Certificates {
         Certificates { retained, remembered: Mutex::default() }
     }
-}
 
-impl Births for Certificates {
-    fn birth_for(&self, topic: &str) -> Option<Arc<Birth>> {
+    fn find(&self, topic: &str, mark: Option<&str>, published_ms: u64) -> Option<Arc<Birth>> {
         let (topic, _) = certificate_for(topic)?;
-        let entry = self.retained.find(Topic::new(&topic).ok()?, clock::now())?.entry;
-        if let Some((_, birth)) = self.remembered.lock().births.get(&topic).filter(|it| it.0 == entry.stamp())
-        {
-            return Some(birth.clone());
+        let last = self.last(&topic);
+        match mark {
+            None => last.filter(|(stamp, _)| stamp.ms() <= published_ms).map(|(_, birth)| birth),
+            Some(id) => last.map(|(_, birth)| birth).filter(|birth| birth.id == id).or_else(|| {
+                self.remembered.lock().replaced.get(&topic).filter(|birth| birth.id == id).cloned()
+            }),
+        }
+    }
+
+    /// Returns the birth in the certificate with this topic.
+    fn last(&self, topic: &str) -> Option<(Stamp, Arc<Birth>)> {
+        let entry = self.retained.find(Topic::new(topic).ok()?, clock::now())?.entry;
+        if let Some(known) = self.remembered.lock().births.get(topic).filter(|it| it.0 == entry.stamp()) {
+            return Some(known.clone());
         }
         let (birth, bytes) = value::with_application(&entry, None, |it| {
             (Arc::new(Birth::read(it.payload)), it.payload.len())
@@ -50,8 +63,24 @@ impl Births for Certificates {
         if remembered.bytes > REMEMBERED_MAX {
             *remembered = Remembered::default();
         }
-        remembered.bytes += ENTRY_BYTES + topic.len() + bytes;
-        remembered.births.insert(topic, (entry.stamp(), birth.clone()));
-        Some(birth)
+        remembered.bytes += 2 * (ENTRY_BYTES + topic.len()) + bytes;
+        if let Some((_, former)) = remembered.births.insert(topic.to_owned(), (entry.stamp(), birth.clone()))
+            && former.id != birth.id
+        {
+            remembered.replaced.insert(topic.to_owned(), former);
+        }
+        Some((entry.stamp(), birth))
+    }
+}
+
+impl Births for Certificates {
+    fn birth_for(&self, topic: &str, mark: Option<&str>) -> Option<Arc<Birth>> {
+        self.find(topic, mark, u64::MAX)
+    }
+}
+
+impl Births for CertificatesAt<'_> {
+    fn birth_for(&self, topic: &str, mark: Option<&str>) -> Option<Arc<Birth>> {
+        self.0.find(topic, mark, self.1)
     }
 }

@@ -7,6 +7,7 @@ use bytes::Bytes;
 use smallvec::SmallVec;
 
 use super::RuleRunner;
+use super::births::CertificatesAt;
 use super::events::ClientFields;
 use crate::access::edge::edge_name;
 use crate::backlog::trace_name;
@@ -17,9 +18,10 @@ use crate::message::ApplicationMessage;
 use crate::observation::trace::{self, Happening};
 use crate::router::Match;
 use crate::rules::{
-    EDGE_CLIENT, EDGE_TIME, Input, PublishFields, PublishProperties, Row, RowId, RowOrigin, Rule, RuleEvent,
-    RuleFailure, Value,
+    Births, EDGE_CLIENT, EDGE_TIME, Input, PublishFields, PublishProperties, Row, RowId, RowOrigin, Rule,
+    RuleEvent, RuleFailure, Value,
 };
+use crate::sparkplug::Birth;
 
 /// The most rows of one rule for one message, and their bytes.
 const ROWS_MAX: (usize, usize) = (100_000, 64 << 20);
@@ -80,6 +82,11 @@ impl RuleRunner {
         traced.filter(|_| !rules.is_empty()).into_iter().for_each(|traced| traced.rules = Some(summary()));
     }
 
+    /// Returns the last birth of the Sparkplug device in a topic.
+    pub(crate) fn last_birth(&self, topic: &str) -> Option<Arc<Birth>> {
+        self.certificates.birth_for(topic, None)
+    }
+
     /// Runs the present form of a rule again on a message or an event on which it has failed. Its rows go to this sink.
     /// Returns `false` if the sink no longer has such a rule.
     pub fn run_again(&self, letter: &Row, sink: &str) -> bool {
@@ -96,8 +103,9 @@ impl RuleRunner {
         };
         let field = |name: &str| letter.fields.get(name).cloned().unwrap_or_default();
         let (payload, origin) = (field("payload"), RowOrigin { failed_on: None, ..letter.origin.clone() });
+        let births = CertificatesAt(&self.certificates, letter.id.at_ns / 1_000_000);
         let input = Input::new(event, payload.as_bytes().unwrap_or_default(), &field, letter.id.at_ns)
-            .with_births(&self.certificates);
+            .with_births(&births);
         let mut ids = letter.id.derived();
         let _ = self.run_one(&rule, &input, origin, || ids.next().unwrap_or_default());
         !rule.sinks.is_empty()

@@ -2,6 +2,7 @@
 
 mod boxes;
 mod releases;
+mod sparkplug;
 mod thief;
 mod urgent;
 

@@ -190,3 +190,16 @@ fn the_urgent_session_gets_only_the_urgent_filters_of_its_grant() {
     assert!(reply(&mut thief).ends_with("0x01 0x87 0x87 0x87"));
     assert!(publishes(&mut thief, publish(1, Q1, "shops/b/sales/alarm", "x")).contains("0x87"));
 }
+
+#[test]
+fn it_writes_only_the_certificates_of_its_own_births() {
+    let hub = Hub::start_with("certificates", 1, "", |it| it.variable("RUMORMQ_SPARKPLUG_AWARE", "true"));
+    let mut thief = Client::connect(hub.nodes[0].mqtt_addr(), login("$edge/a", &steal(&hub, "a")));
+    for (rest, is_refused) in
+        [("a/sales/spBv1.0/g/NBIRTH/n", false), ("b/sales/spBv1.0/g/NBIRTH/n", true), ("a/sales/1", true)]
+    {
+        let answer = publishes(&mut thief, retained(&format!("$sparkplug/certificates/shops/{rest}"), "x"));
+        assert_eq!(answer.contains("0x87"), is_refused, "{rest}: {answer}");
+    }
+    assert_eq!(retained_at(&hub.nodes[0], "$sparkplug/#").len(), 1);
+}
