@@ -108,7 +108,7 @@ impl Queues {
             if is_subscribed(name.clone()) || is_subscribed(format!("{name}/{}", terms.filter)) {
                 tracing::warn!(
                     queue = name,
-                    "clients have subscribed to a queue before it was declared, and get none of its jobs: let them subscribe again"
+                    "clients have subscribed to a queue before it was declared, and get none of its jobs: restart them, so that they subscribe again"
                 );
             }
         }
