@@ -74,7 +74,7 @@ fn a_drained_node_loses_nothing() {
         let published = scope.spawn(|| publish_without_pause(&others[0], &over, &sent));
         awaits("messages are under way", PATIENCE, || sent.load(Ordering::Acquire) > 20);
         let began = Instant::now();
-        let command = scope.spawn(move || drain(&address, "20", "0.5"));
+        let command = scope.spawn(move || drain(&address, "20", "4"));
         awaits("it is not ready", PATIENCE, || readyz(&leaving) == 503);
         // A client that connects during the grace time is accepted.
         let mut late = open(&leaving, lasting("late", 1000), false);

@@ -28,6 +28,10 @@ fn the_sessions_of_a_replaced_machine_end_evenly_spread() {
     std::fs::remove_dir_all(disk.of("n2")).expect("it has a data directory");
     nodes[1].restart();
     let has_half = |node: &Process| (node.metric("sessions", &["disconnected"]) / DEVICES - 0.5).abs() < 0.1;
-    awaits("each node has half", patience, || nodes.iter().all(has_half));
+    awaits("each node has half", patience, || {
+        // Pages of metrics without a pause would take the processors from the takeover.
+        std::thread::sleep(Duration::from_millis(500));
+        nodes.iter().all(has_half)
+    });
     fleet(&nodes, "return");
 }

@@ -8,6 +8,8 @@ use super::netns::Namespace;
 
 /// Longest time for an answer.
 const ANSWER_MAX: Duration = Duration::from_secs(5);
+/// How often a page is requested from a node that has to answer.
+const ATTEMPTS: usize = 6;
 /// Longest answer, in bytes.
 const MAX_BODY: u64 = 64 << 20;
 
@@ -34,10 +36,13 @@ impl Http {
         self.address
     }
 
-    /// Returns the body of a successful answer.
+    /// Returns the body of a successful answer. It asks again while a node on a busy machine is late.
     #[track_caller]
     pub(super) fn get(&self, path: &str) -> String {
-        self.ask(path).unwrap_or_else(|error| panic!("no answer to {path} from {}: {error}", self.address))
+        let mut answers = std::iter::repeat_with(|| self.ask(path)).take(ATTEMPTS);
+        let answer = answers.find(|answer| !matches!(answer, Err(ureq::Error::Timeout(_))));
+        let answer = answer.unwrap_or_else(|| panic!("{} is silent about {path}", self.address));
+        answer.unwrap_or_else(|error| panic!("no answer to {path} from {}: {error}", self.address))
     }
 
     /// Sends a DELETE like a program on the node's machine. Returns the status.
