@@ -34,6 +34,8 @@ pub struct DurabilityGate {
     /// Whether anything waits for the next batch, and whether that has to have the new messages of sessions.
     wants_batch: AtomicBool,
     wants_messages: AtomicBool,
+    /// Like `wants_messages`, for the jobs of queues, which a batch collects earlier.
+    wants_jobs: AtomicBool,
     /// Wakes the saver.
     wake: Notify,
 }
@@ -140,14 +142,23 @@ impl DurabilityGate {
     }
 
     /// Takes the turns with jobs. A batch collects the jobs before the sessions, so it takes these turns before both.
-    pub fn take_job_turns(&self) -> Vec<Arc<UnsavedTurn>> {
-        self.job_turns.lock().take().filter(|turn| !turn.is_over()).collect()
+    /// Returns `None` if they go on waiting for their workers.
+    pub fn take_job_turns(&self) -> Option<Vec<Arc<UnsavedTurn>>> {
+        let (are_wanted, mut turns) = (self.wants_jobs.swap(false, Ordering::AcqRel), self.job_turns.lock());
+        if !are_wanted && turns.poll_due(|turn| turn.is_over()).is_some() {
+            return None;
+        }
+        let open: Vec<_> = turns.take().filter(|turn| !turn.is_over()).collect();
+        // They may have deliveries to sessions, too.
+        self.wants_messages.fetch_or(!open.is_empty(), Ordering::AcqRel);
+        Some(open)
     }
 
-    /// Notes that the next batch has to have the new messages of all sessions.
+    /// Notes that the next batch has to have the new messages of all sessions and queues.
     pub fn want_messages(&self) {
         // After a plain store, the thread that takes the flag would see the writes of only its last setter.
         self.wants_messages.swap(true, Ordering::AcqRel);
+        self.wants_jobs.swap(true, Ordering::AcqRel);
     }
 
     /// Returns whether the batch that is being collected has to have them.

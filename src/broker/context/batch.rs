@@ -70,6 +70,9 @@ const WORK_A_TURN: usize = 384;
 const WORK_A_CHANGE: usize = 12;
 /// The number of such changes that use up a turn.
 pub(crate) const CHANGES_A_TURN: usize = WORK_A_TURN.div_ceil(WORK_A_CHANGE);
+/// A publisher waits for a job as for this many deliveries. The job's way is longer, and publishers that are answered before it
+/// is done get ahead of the workers, so that all further jobs are stored, too.
+const DELIVERIES_A_JOB: u32 = 5;
 /// Number of sockets that one turn writes to before other tasks get a chance to run.
 const FLUSHES_A_TURN: usize = 64;
 
@@ -188,7 +191,7 @@ impl Batch {
         may_be_done_soon: bool,
     ) -> Option<&Arc<UnsavedTurn>> {
         let turn = self.wait_at(gate)?;
-        (turn.has_jobs, turn.deliveries) = (true, turn.deliveries + 1);
+        (turn.has_jobs, turn.deliveries) = (true, turn.deliveries + DELIVERIES_A_JOB);
         turn.needs_batch |= !may_be_done_soon || gate.waits_for_disk();
         (!turn.needs_batch).then_some(&turn.shared)
     }

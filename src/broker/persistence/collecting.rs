@@ -34,10 +34,10 @@ impl Storage {
     pub fn take_unsaved(&self, full_sync: &mut FullSync, changes: &mut Changes) -> Saving {
         let number = self.unsaved.batch.fetch_add(1, Ordering::Relaxed) + 1;
         let awaited = std::mem::take(&mut *self.unsaved.awaited.lock());
-        let job_turns = self.gate.take_job_turns();
-        if !awaited.is_empty() || !job_turns.is_empty() || full_sync.sessions() > 0 {
+        if !awaited.is_empty() || full_sync.sessions() > 0 {
             self.gate.want_messages();
         }
+        let job_turns = self.gate.take_job_turns();
         let clients = self.cover_gated(number);
         let clocks = Clocks::read();
         self.sweep_tombstones(clocks.now);
@@ -63,7 +63,7 @@ impl Storage {
             streams = cluster.streams.save_forwards(&mut put);
             full_sync.resend_forwards(|| cluster.streams.resend(&mut put));
             cluster.shared.store_copies(&streams.copies);
-            self.take_shares(cluster, changes, clocks);
+            self.take_shares(cluster, job_turns.is_some(), changes, clocks);
         }
         let mut sleepers = Changes::default();
         let (positions, turns) =
@@ -86,8 +86,10 @@ impl Storage {
         self.take_clock_steps(changes);
         self.context.blocks.take_unsaved(changes);
         let count = self.unsaved.collected.swap(0, Ordering::Relaxed);
-        let (of_origins, turns) =
-            turns.into_iter().chain(job_turns).partition(|turn| turn.kind == WaiterKind::Origin);
+        let (of_origins, turns) = turns
+            .into_iter()
+            .chain(job_turns.into_iter().flatten())
+            .partition(|turn| turn.kind == WaiterKind::Origin);
         Saving {
             number,
             origins: Waiting { turns: of_origins, ..Waiting::default() },

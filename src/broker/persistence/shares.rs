@@ -172,7 +172,13 @@ impl Storage {
         }
     }
 
-    pub(super) fn take_shares(&self, cluster: &Cluster, changes: &mut Changes, clocks: Clocks) {
+    pub(super) fn take_shares(
+        &self,
+        cluster: &Cluster,
+        with_awaited_jobs: bool,
+        changes: &mut Changes,
+        clocks: Clocks,
+    ) {
         let save = |change: ShareChange<'_>| {
             self.unsaved.begin(1);
             match change {
@@ -183,7 +189,10 @@ impl Storage {
                 ShareChange::Runs(share, runs) => self.put_runs(changes, (SHARED_RUNS, &write(share)), runs),
             }
         };
-        cluster.shared.with_backlogs(|waiting| waiting.save(save));
+        cluster.shared.with_backlogs(|waiting| {
+            waiting.note_fresh_jobs(with_awaited_jobs);
+            waiting.save(save);
+        });
     }
 
     pub(super) fn put_jobs(&self, jobs: Vec<Job>, changes: &mut Changes, clocks: Clocks) {

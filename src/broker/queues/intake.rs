@@ -5,9 +5,10 @@ use std::sync::Arc;
 use super::Queues;
 use super::attempts::Attempts;
 use super::inbox::Offered;
-use crate::broker::client::Subscriber;
+use crate::broker::client::{Subscriber, WaiterKind};
 use crate::broker::context::Batch;
 use crate::cluster::wire::forward::ForwardedShare;
+use crate::codec::packet::QoS;
 use crate::message::{LeaseId, Message, ShareOutcome, TokenOrigin};
 use crate::router::ShareGroup;
 use crate::topic::SubscriptionFilter;
@@ -22,7 +23,12 @@ impl Queues {
         batch: &mut Batch,
     ) {
         let Some(cluster) = self.context.cluster() else { return };
-        let (job, dropped) = cluster.shared.append_job(&group.share, Attempts::clear(message), key);
+        // The packet identifier of a QoS 2 publish must not be stored without its job.
+        let is_awaited = batch.waiter == Some(WaiterKind::Publisher)
+            && message.qos == QoS::AtLeastOnce
+            && self.storage.gate.is_on();
+        let (job, dropped) =
+            cluster.shared.append_job(&group.share, Attempts::clear(message), key, is_awaited);
         if dropped > 0 {
             self.context.metrics.messages_dropped.with_label_values(&["shared_buffer_full"]).inc_by(dropped);
         }

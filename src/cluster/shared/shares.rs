@@ -89,9 +89,10 @@ impl SharedCopies {
         share: &Arc<SubscriptionFilter>,
         message: Arc<Message>,
         key: u64,
+        is_awaited: bool,
     ) -> (AppendedJob, u64) {
         self.change(|Table { held, waiting, .. }| {
-            (waiting.append_job(share, message, key), self.keep_limit(held, waiting))
+            (waiting.append_job(share, message, key, is_awaited), self.keep_limit(held, waiting))
         })
     }
 

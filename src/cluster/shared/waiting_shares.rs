@@ -59,6 +59,8 @@ struct Unsaved {
     groups: BTreeSet<Arc<SubscriptionFilter>>,
     /// The queues with new jobs that have no number on disk yet, each with the place of the first.
     fresh: BTreeMap<Arc<SubscriptionFilter>, u64>,
+    /// Whether any of these jobs has no publisher that waits for it.
+    has_unawaited: bool,
     /// Entries that were sealed or rewritten. They stay on disk until the batch with their new form.
     replaced: Vec<GroupEntry>,
     /// Whether a new keeper needs all runs.
@@ -379,7 +381,6 @@ impl WaitingShares {
 
     /// Reports the changes since the last call.
     pub fn save(&mut self, mut save: impl FnMut(ShareChange<'_>)) {
-        self.note_fresh_jobs();
         let Some(unsaved) = &mut self.unsaved else { return };
         unsaved.replaced = Vec::new();
         for number in std::mem::take(&mut *unsaved.unneeded.lock()) {

@@ -19,16 +19,19 @@ pub struct AppendedJob {
 }
 
 impl WaitingShares {
-    /// Appends a job. The next batch stores it, unless it is done by then.
+    /// Appends a job. The next batch stores it, unless it is done by then. With `is_awaited`, its publisher still
+    /// answers for it, and batches may leave it out.
     pub fn append_job(
         &mut self,
         share: &Arc<SubscriptionFilter>,
         message: Arc<Message>,
         key: u64,
+        is_awaited: bool,
     ) -> AppendedJob {
         let place = self.next_place(share);
         if let Some(unsaved) = &mut self.unsaved {
             unsaved.fresh.entry(share.clone()).or_insert(place);
+            unsaved.has_unawaited |= !is_awaited;
         }
         let (run_bytes, window) = (self.blocks.budget().run_bytes(), self.window_bytes());
         let (has_sealed, is_far_back) = self.change(share, |backlog| {
@@ -99,15 +102,18 @@ impl WaitingShares {
         message: Message,
     ) {
         let Some(entry) = self.groups.get_mut(from).and_then(|it| it.lent.remove(&place)) else { return };
-        self.append_job(to, Arc::new(message), entry.key);
+        self.append_job(to, Arc::new(message), entry.key, false);
         if let Some(unsaved) = &mut self.unsaved {
             unsaved.replaced.push(entry);
         }
     }
 
     /// Notes for the batch that is being collected the new jobs that are not done yet.
-    pub(super) fn note_fresh_jobs(&mut self) {
-        let Some(unsaved) = &mut self.unsaved else { return };
+    pub fn note_fresh_jobs(&mut self, with_awaited: bool) {
+        let Some(unsaved) = self.unsaved.as_mut().filter(|it| with_awaited || it.has_unawaited) else {
+            return;
+        };
+        unsaved.has_unawaited = false;
         for (share, from) in std::mem::take(&mut unsaved.fresh) {
             let Some(Group { backlog, lent, .. }) = self.groups.get_mut(&share) else { continue };
             let lent = lent.range_mut(from..).map(|(_, entry)| entry);
