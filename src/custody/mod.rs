@@ -16,6 +16,7 @@
 //! | [`Floors`] | a node | what origins have to keep of their streams to it |
 //! | [`Successors`] | a node | when no session anywhere needs a stream, and when all heirs of one are known |
 //! | [`Return`] | a node | when its earlier starts are accounted for |
+//! | [`Keeper`] | a node | what becomes of the copies that it has of other nodes |
 //! | [`Founding`] | a node | whether it has served clients outside its cluster |
 //! | [`CopyEvidence`] | a node that is lost | whether its copy had all of its state |
 //! | [`Patience`] | a start or a stop | how long it waits for routes and copies |
@@ -24,9 +25,11 @@
 //! | [`id_reserve`] | a session | which packet identifiers it may use without a save |
 //! | [`unsettled`] | a node, for each origin | how far it may acknowledge that stream |
 
+mod copy;
 mod floors;
 mod founding;
 pub mod id_reserve;
+mod keeper;
 mod last_copy;
 pub mod open_turns;
 mod patience;
@@ -39,8 +42,10 @@ pub mod saver;
 mod successors;
 pub mod unsettled;
 
+pub use copy::{CopyHead, CopyId, CopyStage, FoundState, KeptCopy, Outdated};
 pub use floors::{Floors, Pin, PinId};
 pub use founding::{Founding, LateJoin, MemberAge};
+pub use keeper::{Duty, Keeper, KeeperStep, Sighting};
 pub use last_copy::{CopyEnd, CopyEvidence};
 pub use patience::Patience;
 pub use positions::{NotNeeded, OwnStream, Positions, SessionPart, StreamPosition, Verdict};

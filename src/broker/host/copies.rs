@@ -10,9 +10,9 @@ use crate::broker::Broker;
 use crate::broker::context::Batch;
 use crate::broker::persistence::Kept;
 use crate::cluster::host::MalformedSession;
-use crate::cluster::host::{Copied, CopyHead, CopyHost, KeptCopy};
-use crate::cluster::wire::custody::{CopyId, Outdated, PublishedWill};
-use crate::custody::StreamPosition;
+use crate::cluster::host::{Copied, CopyHost};
+use crate::cluster::wire::custody::PublishedWill;
+use crate::custody::{CopyHead, CopyId, KeptCopy, Outdated, StreamPosition};
 use crate::machine::clock;
 
 impl ClusterHost {

@@ -20,11 +20,10 @@ use tokio::time::{sleep, timeout};
 
 use super::Copies;
 use crate::backlog::UnusedBlock;
-use crate::cluster::host::KeptCopy;
 use crate::cluster::wakeups;
 use crate::cluster::wire::DECLINED;
 use crate::cluster::wire::custody::{CustodyMessage, CustodyQuestion};
-use crate::custody::QUIET_ROUNDS;
+use crate::custody::{KeptCopy, QUIET_ROUNDS};
 use crate::machine::clock;
 
 /// The time between two checks whether the asked node still answers.

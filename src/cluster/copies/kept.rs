@@ -1,89 +1,31 @@
-//! Decides what becomes of the copies on this node.
+//! Shows the [`Keeper`](crate::custody::Keeper) the copies on this node, and carries out its steps.
 
-use std::collections::{BTreeMap, BTreeSet};
-use std::ops::Range;
-use std::time::{Duration, Instant};
+use std::time::Instant;
 
 use rumormq_gossip::{Incarnation, ReplicaId};
 
 use super::Copies;
 use super::own::CopyScope;
-use crate::cluster::host::{CopyStage, KeptCopy};
 use crate::cluster::observe::Work;
-use crate::cluster::wire::custody::{CopyId, CustodyMessage, DiskState, Outdated};
-
-/// The keeper delivers the streams of a node that is away for this time.
-const STREAMS_AFTER: Duration = Duration::from_secs(2);
-/// The connections of a node that is away for this time count as lost.
-const WILLS_AFTER: Duration = Duration::from_secs(10);
-/// A node that is away for this time is not expected back soon. Its keeper takes its sessions.
-const TAKE_AFTER: Duration = Duration::from_secs(60);
-/// The time after a split in which a keeper has told which wills it has published.
-const TOLD_WITHIN: Duration = Duration::from_secs(5);
-/// The time between two messages about one copy.
-const TELL_EVERY: Duration = Duration::from_millis(300);
-
-/// This node's observations of the nodes whose copies it has.
-#[derive(Debug, Default)]
-pub(super) struct Watches {
-    pub copies: BTreeMap<CopyId, Watch>,
-    /// Since when this node sees fewer than half of the members.
-    minority_since: Option<Instant>,
-    /// The last time in which it has assumed that it is itself cut off, with the time until keepers have reported.
-    cut_off: Option<Range<Instant>>,
-    /// The last time in which a member of this site could not be reached, with the time until keepers have reported.
-    apart: Option<Range<Instant>>,
-    /// The starts that have settled without knowing of a copy here.
-    settled_early: BTreeSet<ReplicaId>,
-    last_tick: Option<Instant>,
-}
-
-/// This node's observations of a copy's node.
-#[derive(Clone, Copy, Debug, Default)]
-pub(super) struct Watch {
-    /// Since when the node does not answer.
-    away_since: Option<Instant>,
-    /// As `away_since`, without the time in which this node assumed that it is itself cut off.
-    lost_since: Option<Instant>,
-    /// Since when the node's next start can be reached.
-    back_since: Option<Instant>,
-    told_at: Option<Instant>,
-    has_streams: bool,
-    /// The time after [`WILLS_AFTER`] at which the next will is due.
-    next_will: Duration,
-    /// The latest start of the node that has said what its disk has, and how much of that the copy outdates. That holds
-    /// for no later start, whose disk also has what this one has acknowledged.
-    pub outdates: Option<(Incarnation, Outdated)>,
-    /// Whether the copy is to be taken over now.
-    pub is_wanted: bool,
-}
+use crate::cluster::wire::custody::CustodyMessage;
+use crate::custody::{CopyId, Duty, FoundState, KeeperStep, KeptCopy, Outdated, Sighting};
 
 impl Copies {
-    /// Notes that a start has settled. Returns whether the routes of its earlier starts may go now. The sessions in a copy
-    /// here need them until they are taken over.
+    /// Notes that a start has settled. Returns whether the routes of its earlier starts may go now.
     pub(in crate::cluster) fn admit_settled(&self, start: &ReplicaId) -> bool {
-        let is_untaken = |KeptCopy { head, .. }: &KeptCopy| {
-            head.of.name == start.name
-                && head.of < *start
-                && head.parent.is_none()
-                && head.stage < CopyStage::Taken
-        };
-        let waits = self.context.host.copies().iter().any(is_untaken);
-        if waits {
-            self.watches.lock().settled_early.insert(start.clone());
-        }
-        !waits
+        let copies = self.context.host.copies();
+        self.keeper.lock().handle_settled(start, &copies)
     }
 
     /// Returns whether a client that was last heard at this time has fallen silent together with most other nodes. Then
     /// this node has probably lost its network, and its keeper publishes the client's will.
     pub fn is_cut_off_from(&self, heard: Instant, now: Instant) -> bool {
-        self.watches.lock().cut_off.as_ref().is_some_and(|time| heard <= time.start && now < time.end)
+        self.separation.lock().is_cut_off_after(heard, now)
     }
 
     /// Returns whether a copy was compared with the disk of its node's next start.
     pub(in crate::cluster) fn is_judged(&self, copy: CopyId) -> bool {
-        self.watches.lock().copies.get(&copy).is_some_and(|it| it.outdates.is_some())
+        self.keeper.lock().is_judged(copy)
     }
 
     /// Handles the copies on this node. Called periodically. Returns whether a takeover has run out of time.
@@ -98,37 +40,28 @@ impl Copies {
             .all()
             .into_iter()
             .filter(|it| !it.is_far() && it.name() != self.context.name_of_node());
-        let is_apart = mates.any(|mate| !mate.is_reachable());
-        let (waits, last_tick) = {
-            let mut watches = self.watches.lock();
-            watches.copies.retain(|id, _| copies.iter().any(|copy| copy.id == *id));
-            watches.minority_since = is_minority.then(|| watches.minority_since.unwrap_or(now));
-            let waits =
-                watches.minority_since.is_some_and(|since| now < since + self.context.config.minority_wait);
-            if let Some(since) = watches.minority_since.filter(|_| waits) {
-                watches.cut_off = Some(since..now + TOLD_WITHIN);
-            }
-            if is_apart {
-                let since = watches.apart.take().filter(|time| now < time.end).map_or(now, |time| time.start);
-                watches.apart = Some(since..now + TOLD_WITHIN);
-            }
-            (waits, watches.last_tick.replace(now))
-        };
+        if mates.any(|mate| !mate.is_reachable()) {
+            self.separation.lock().handle_apart(now);
+        }
+        let is_cut_off =
+            self.separation.lock().handle_minority(is_minority, self.context.config.minority_wait, now);
         let (mut untaken, mut is_cut_short) = (0, false);
         for copy in &copies {
-            // The silence of another site is no sign that its nodes are lost.
-            if self.review_copy(copy, waits || self.context.is_far(&copy.head.of.name), now) {
-                untaken += copy.sessions;
-                is_cut_short |= self.take_over(copy, now);
-            }
+            self.pass_on_if_alone(copy);
+            let seen = self.sighting(copy, is_cut_off);
+            let steps = self.keeper.lock().handle_sighting(copy, &seen, now);
+            untaken += if steps.contains(&KeeperStep::TakeOver) { copy.sessions } else { 0 };
+            steps.into_iter().for_each(|step| is_cut_short |= self.keep(copy, step, now));
         }
-        let settled = std::mem::take(&mut self.watches.lock().settled_early);
-        for start in settled.iter().filter(|start| self.admit_settled(start)) {
+        let left = self.context.host.copies();
+        let settled = self.keeper.lock().handle_copies(&left);
+        for start in &settled {
             self.sets.with_replication(now, |it| it.node.handle_settled(start, now));
         }
         self.context.work.note(Work::Takeover, untaken, now);
         self.incoming
             .retain(|from| copies.iter().any(|copy| copy.head.of == *from) || self.context.has_way_to(from));
+        let last_tick = self.last_tick.lock().replace(now);
         let wants_copy = self.own.lock().scope == Some(CopyScope::Sessions);
         if wants_copy
             && self.whole_keeper().is_none()
@@ -142,8 +75,7 @@ impl Copies {
 
     /// Returns whether a keeper may be about to say that it has taken over this node's state: after a start, or a long split.
     pub fn awaits_notice(&self, now: Instant) -> bool {
-        let is_long = |time: &Range<Instant>| now < time.end && time.end >= time.start + TAKE_AFTER;
-        let was_apart = self.watches.lock().apart.as_ref().is_some_and(is_long);
+        let was_apart = self.separation.lock().was_long(now);
         self.context.is_returning() || was_apart && self.sets.has_met_lately(now)
     }
 
@@ -164,132 +96,68 @@ impl Copies {
         !copy.head.is_arriving && copy.head.of != me && copy.nodes.iter().skip(1).all(is_away)
     }
 
-    /// Does what is due for a copy. With `waits`, this node assumes that it is itself cut off. Returns whether
-    /// the copy is to be taken over.
-    fn review_copy(&self, copy: &KeptCopy, waits: bool, now: Instant) -> bool {
-        let (host, head) = (&self.context.host, &copy.head);
+    /// Handles the state that a later start of a copy's node has found.
+    pub(super) fn handle_disk(&self, copy: &KeptCopy, start: Incarnation, disk: &FoundState, now: Instant) {
+        let steps = self.keeper.lock().handle_disk(copy, start, disk);
+        steps.into_iter().for_each(|step| _ = self.keep(copy, step, now));
+    }
+
+    /// Gives this node's own keeper a copy that is in no other place.
+    fn pass_on_if_alone(&self, copy: &KeptCopy) {
         let is_alone =
-            !head.is_arriving && copy.nodes.last().is_some_and(|node| !self.context.is_reachable(node));
+            !copy.head.is_arriving && copy.nodes.last().is_some_and(|node| !self.context.is_reachable(node));
         // A node that stops takes no further batch, and ends its links.
         if !self.is_stopping() {
-            host.note_silent(copy.id, is_alone);
+            self.context.host.note_silent(copy.id, is_alone);
         }
-        host.pass_on(copy.id, is_alone);
-        if head.stage < CopyStage::Retired && self.is_replaced(copy) {
-            host.retire_copy(copy.id);
-            return false;
-        }
-        if head.parent.is_none() && head.of == self.context.me() {
-            host.forget_copy(copy.id);
-            return false;
-        }
-        if !self.answers_for(copy) || self.is_stopping() {
-            self.watches.lock().copies.remove(&copy.id);
-            return false;
-        }
-        let present = match head.of.name == *self.context.name_of_node() {
-            true => Some(self.context.me()),
-            false => self.context.peers.destination(head.of.name.as_str()),
+        self.context.host.pass_on(copy.id, is_alone);
+    }
+
+    fn sighting(&self, copy: &KeptCopy, is_cut_off: bool) -> Sighting {
+        let (context, of, me) = (&self.context, &copy.head.of, self.context.me());
+        let duty = match () {
+            () if copy.head.parent.is_none() && *of == me => Duty::Owns,
+            () if !self.answers_for(copy) || self.is_stopping() => Duty::Stores,
+            // The silence of another site is no sign that its nodes are lost.
+            () if is_cut_off || context.is_far(&of.name) => Duty::Waits,
+            () => Duty::Answers,
         };
-        let watch = self.note_presence(copy, present.as_ref().is_some_and(|it| *it != head.of), waits, now);
-        if let Some(present) = &present
-            && watch.told_at.is_none_or(|told_at| now >= told_at + TELL_EVERY)
-            && self.talk_to(present, copy, watch)
-        {
-            self.change_watch(copy.id, |watch| watch.told_at = Some(now));
+        let has_left = self.sets.node().has_left(of);
+        Sighting {
+            duty,
+            present: if of.name == me.name { Some(me) } else { context.peers.destination(of.name.as_str()) },
+            answers: context.answers(of),
+            has_left,
+            whole: context.members.published_by(of).copied,
         }
-        let since = |since: Option<Instant>| {
-            since.map_or(Duration::ZERO, |since| now.saturating_duration_since(since))
-        };
-        let (lost_for, has_left) = (since(watch.lost_since), self.sets.node().has_left(&head.of));
-        // The next start may have the state on its disk.
-        let is_undecided = watch.back_since.is_some() && watch.outdates.is_none() && !watch.is_wanted;
-        if head.stage < CopyStage::Taken && since(watch.away_since) >= STREAMS_AFTER && !watch.has_streams {
-            host.inherit_streams(copy.id);
-            self.change_watch(copy.id, |watch| watch.has_streams = true);
-        }
-        if copy.has_wills && !is_undecided && lost_for >= WILLS_AFTER + watch.next_will {
-            let next = host.publish_wills(copy.id, lost_for - WILLS_AFTER).unwrap_or_default();
-            self.change_watch(copy.id, |watch| watch.next_will = next);
-        }
-        if head.stage < CopyStage::Taken {
-            return watch.is_wanted || has_left || lost_for >= TAKE_AFTER && !is_undecided;
-        }
-        if !copy.has_wills {
-            // A node that the operator has had forgotten may only be cut off.
-            let is_gone = has_left && !copy.has_published
-                || since(watch.away_since) >= self.context.config.gossip.forget_after;
-            if is_gone || !copy.has_published && !head.has_to_report {
-                host.forget_copy(copy.id);
+    }
+
+    /// Carries out a step. Returns whether it has run out of time.
+    fn keep(&self, copy: &KeptCopy, step: KeeperStep, now: Instant) -> bool {
+        let (context, host, id) = (&self.context, &self.context.host, copy.id);
+        match step {
+            KeeperStep::NoteWhole => host.change_copy(id, |head| head.is_complete = true),
+            KeeperStep::Retire => host.retire_copy(id),
+            KeeperStep::Forget => host.forget_copy(id),
+            KeeperStep::Refuse => context.tell(&copy.head.of, &CustodyMessage::Refused(copy.head.series)),
+            KeeperStep::AskDisk(start) if start.name == *context.name_of_node() => {
+                self.handle_disk(copy, start.incarnation, &self.disk_state(), now);
             }
+            KeeperStep::AskDisk(start) => context.tell(&start, &CustodyMessage::AskReturned),
+            KeeperStep::SkipUnchanged(batch) => host.skip_unchanged(id, batch),
+            KeeperStep::Compare(with) => {
+                let outdates = host.outdates(id, with.last.as_ref()).unwrap_or(Outdated::Nothing);
+                tracing::debug!(of = %copy.head.of, copy = ?copy.batch, ?with, "the node of a copy is back");
+                self.keeper.lock().handle_compared(id, &with, outdates);
+            }
+            KeeperStep::Tell(start, outdates) => self.tell_taken(&start, copy, outdates),
+            KeeperStep::InheritStreams => host.inherit_streams(id),
+            KeeperStep::PublishWills(delay) => {
+                let next = host.publish_wills(id, delay).unwrap_or_default();
+                self.keeper.lock().handle_wills(id, next);
+            }
+            KeeperStep::TakeOver => return self.take_over(copy, now),
         }
         false
-    }
-
-    /// Returns whether the copy's node has a complete copy with a higher number.
-    fn is_replaced(&self, copy: &KeptCopy) -> bool {
-        let published = self.context.members.published_by(&copy.head.of);
-        if published.copied == Some(copy.head.series) && !copy.head.is_complete {
-            self.context.host.change_copy(copy.id, |head| head.is_complete = true);
-        }
-        published.copied.is_some_and(|complete| copy.head.series < complete)
-    }
-
-    fn note_presence(&self, copy: &KeptCopy, is_back: bool, waits: bool, now: Instant) -> Watch {
-        let is_away = !self.context.answers(&copy.head.of);
-        self.change_watch(copy.id, |watch| {
-            watch.away_since = is_away.then(|| watch.away_since.unwrap_or(now));
-            watch.lost_since =
-                (is_away && (!waits || watch.is_wanted)).then(|| watch.lost_since.unwrap_or(now));
-            watch.back_since = is_back.then(|| watch.back_since.unwrap_or(now));
-            if !is_away {
-                (watch.has_streams, watch.next_will) = (false, Duration::ZERO);
-            }
-            *watch
-        })
-    }
-
-    pub(super) fn change_watch<T>(&self, copy: CopyId, change: impl FnOnce(&mut Watch) -> T) -> T {
-        change(self.watches.lock().copies.entry(copy).or_default())
-    }
-
-    /// Tells or asks the present incarnation of a copy's node what is due. Returns whether anything was.
-    fn talk_to(&self, present: &ReplicaId, copy: &KeptCopy, watch: Watch) -> bool {
-        let is_same = *present == copy.head.of;
-        if is_same && copy.head.stage > CopyStage::Intact && copy.head.parent.is_none() {
-            self.context.tell(present, &CustodyMessage::Refused(copy.head.series));
-        }
-        let outdates = watch.outdates.filter(|(start, _)| *start == present.incarnation).map(|(_, it)| it);
-        if is_same || outdates.is_some() {
-            return self.tell_taken(present, copy, outdates.unwrap_or(Outdated::Nothing));
-        }
-        if present.name == *self.context.name_of_node() {
-            self.judge_copy(copy, present.incarnation, &self.disk_state());
-        } else {
-            self.context.tell(present, &CustodyMessage::AskReturned);
-        }
-        true
-    }
-
-    /// Compares a copy with the state that a later start of its node has. Drops the copy if that has all of it.
-    pub(super) fn judge_copy(&self, copy: &KeptCopy, start: Incarnation, disk: &DiskState) {
-        if self.change_watch(copy.id, |watch| watch.outdates.is_some_and(|(judged, _)| judged >= start)) {
-            return;
-        }
-        let on_disk = disk.batches.iter().find(|(of, _)| *of == copy.head.of).map(|(_, batch)| *batch);
-        let is_covered = if copy.batch.is_some() { on_disk >= copy.batch } else { disk.is_restored };
-        tracing::debug!(of = %copy.head.of, copy = ?copy.batch, ?on_disk, is_covered, "the node of a copy is back");
-        if copy.head.stage < CopyStage::Taken {
-            match on_disk {
-                _ if is_covered => self.context.host.retire_copy(copy.id),
-                Some(batch) => self.context.host.skip_unchanged(copy.id, batch),
-                None => {}
-            }
-        }
-        let outdates =
-            self.context.host.outdates(copy.id, disk.batches.iter().max()).unwrap_or(Outdated::Nothing);
-        self.change_watch(copy.id, |watch| {
-            (watch.outdates, watch.is_wanted, watch.told_at) = (Some((start, outdates)), !is_covered, None);
-        });
     }
 }

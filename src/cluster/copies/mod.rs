@@ -25,6 +25,7 @@ mod own;
 mod questions;
 mod receiving;
 mod returning;
+mod separation;
 mod successors;
 mod takeover;
 
@@ -48,15 +49,15 @@ use crate::cluster::shared::SharedCopies;
 use crate::cluster::transport::ClusterTransport;
 use crate::cluster::wire::custody::{CopyMessage, CustodyMessage};
 use crate::cluster::wire::{PROCESS, RETURNING};
-use crate::custody::Settlement;
+use crate::custody::{Keeper, Settlement};
 use crate::expiring_map::{ExpiringMap, WhenFull};
 use crate::machine::clock;
 pub(super) use blocks::{collect_blocks, fetch_blocks};
-use kept::Watches;
 use own::OwnCopy;
-pub use own::{CopyAnswer, CopyScope, CopyTarget, Keeper};
+pub use own::{CopyAnswer, CopyScope, CopyTarget, KeeperChoice};
 use questions::OpenQuestions;
 use receiving::IncomingCopies;
+use separation::Separation;
 pub use successors::await_successors;
 
 /// The most members that are being forgotten at one time. A cluster has fewer.
@@ -77,7 +78,9 @@ pub struct Copies {
     /// The last series, and how many of its pieces the keeper has.
     acknowledged: watch::Sender<(u64, u64)>,
     incoming: IncomingCopies,
-    watches: Mutex<Watches>,
+    keeper: Mutex<Keeper>,
+    separation: Mutex<Separation>,
+    last_tick: Mutex<Option<Instant>>,
     questions: OpenQuestions,
     gaps: gaps::Gaps,
     blocks: blocks::BlockExchange,
@@ -114,6 +117,7 @@ impl Copies {
         handovers: Arc<Handovers>,
     ) -> Copies {
         Copies {
+            keeper: Mutex::new(Keeper::new(context.config.gossip.forget_after)),
             context,
             transport,
             age,
@@ -126,7 +130,8 @@ impl Copies {
             own: Mutex::default(),
             acknowledged: watch::Sender::new((0, 0)),
             incoming: IncomingCopies::default(),
-            watches: Mutex::default(),
+            separation: Mutex::default(),
+            last_tick: Mutex::default(),
             questions: OpenQuestions::default(),
             gaps: Default::default(),
             blocks: Default::default(),

@@ -63,7 +63,7 @@ impl CopyScope {
 
 /// The state of the node that keeps the copy.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Keeper {
+pub enum KeeperChoice {
     /// It is newly chosen and has nothing yet.
     New,
     /// It takes the batches.
@@ -201,7 +201,7 @@ impl Copies {
 
     /// Returns the state of the node that keeps the copy. If that is gone or silent, or another one is better, chooses
     /// another one. Returns `None` if no other node can keep the copy.
-    pub fn keeper(&self, scope: CopyScope) -> Option<Keeper> {
+    pub fn keeper(&self, scope: CopyScope) -> Option<KeeperChoice> {
         let now = clock::now();
         let (present, silent, may_resume) = {
             let mut own = self.own.lock();
@@ -215,7 +215,7 @@ impl Copies {
         if working.is_some() {
             let mut own = self.own.lock();
             if own.reviewed_at.is_some_and(|reviewed_at| now < reviewed_at + REVIEW_EVERY) {
-                return Some(Keeper::Working);
+                return Some(KeeperChoice::Working);
             }
             own.reviewed_at = Some(now);
         }
@@ -229,7 +229,7 @@ impl Copies {
             able.retain(is_apart);
         }
         if working.is_some_and(|keeper| able.is_empty() || able.iter().any(|it| it.replica == *keeper)) {
-            return Some(Keeper::Working);
+            return Some(KeeperChoice::Working);
         }
         // A copy is a steady flow, which should burden no other node.
         let hops_to =
@@ -245,7 +245,7 @@ impl Copies {
         };
         if chosen.is_none() && may_resume && present.as_ref().is_some_and(may_return) {
             self.withdraw_keeper();
-            return Some(Keeper::Silent);
+            return Some(KeeperChoice::Silent);
         }
         self.begin_copy(scope, chosen, present.is_some())
     }
@@ -258,7 +258,12 @@ impl Copies {
         }
     }
 
-    fn begin_copy(&self, scope: CopyScope, keeper: Option<ReplicaId>, had_keeper: bool) -> Option<Keeper> {
+    fn begin_copy(
+        &self,
+        scope: CopyScope,
+        keeper: Option<ReplicaId>,
+        had_keeper: bool,
+    ) -> Option<KeeperChoice> {
         self.begin_copy_anew();
         self.withdraw_keeper();
         if had_keeper || keeper.is_some() {
@@ -273,7 +278,7 @@ impl Copies {
         if !own.incarnations.contains(&me) {
             own.incarnations.push(me);
         }
-        Some(Keeper::New)
+        Some(KeeperChoice::New)
     }
 
     /// Returns whether the site has other members.

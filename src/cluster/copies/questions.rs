@@ -9,11 +9,10 @@ use rumormq_gossip::{NodeName, Observation, ReplicaId, Status};
 use tokio::time::sleep;
 
 use super::{Copies, lost_sessions};
-use crate::cluster::host::{CopyStage, KeptCopy};
 use crate::cluster::wakeups::wait_while;
 use crate::cluster::wire::custody::{CustodyMessage, CustodyQuestion, Held};
 use crate::cluster::wire::origin_of;
-use crate::custody::{Patience, QUIET_ROUNDS, Settlement};
+use crate::custody::{CopyStage, KeptCopy, Patience, QUIET_ROUNDS, Settlement};
 use crate::machine::clock;
 
 /// The longest time to wait for the answers to one question.
@@ -276,18 +275,15 @@ impl Copies {
         for copy in
             self.context.host.copies().iter().filter(|it| is_meant(&it.head.of) && self.answers_for(it))
         {
-            // A node that stops leaves the copy to its own keeper. It may have none, so `forget` waits for its next start.
-            let is_forgotten = matches!(question, CustodyQuestion::TakeOver(name) if *name != asker.name);
-            let is_left = self.is_stopping() && held.is_whole && !is_forgotten;
-            held.is_busy |= copy.head.stage < CopyStage::Taken && !is_left;
-            match question {
+            let passes_on = self.is_stopping() && held.is_whole;
+            held.is_busy |= match question {
                 CustodyQuestion::Returned(disk) => {
-                    self.judge_copy(copy, asker.incarnation, disk);
-                    held.is_busy |= copy.has_published || copy.head.has_to_report;
+                    self.handle_disk(copy, asker.incarnation, disk, clock::now());
+                    copy.is_untaken() && !passes_on || copy.has_news()
                 }
-                CustodyQuestion::Needs(_) => {}
-                _ => self.change_watch(copy.id, |watch| watch.is_wanted = true),
-            }
+                CustodyQuestion::Needs(_) => copy.is_untaken() && !passes_on,
+                _ => self.keeper.lock().handle_given_up(copy, asker, passes_on),
+            };
         }
         held.is_busy |=
             matches!(question, CustodyQuestion::Returned(_)) && self.handovers.hands_back_to(asker);

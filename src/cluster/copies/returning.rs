@@ -11,9 +11,9 @@ use tokio::sync::oneshot;
 use super::questions::{Answers, pause};
 use super::{Copies, lost_sessions};
 use crate::cluster::wakeups;
-use crate::cluster::wire::custody::{Accounted, CustodyMessage, CustodyQuestion, DiskState};
+use crate::cluster::wire::custody::{Accounted, CustodyMessage, CustodyQuestion};
 use crate::cluster::wire::{LAST_FOUND, RESUMED, RETURNING, origin_of};
-use crate::custody::{Return, ReturnStep, Round, Settlement};
+use crate::custody::{FoundState, Return, ReturnStep, Round, Settlement};
 use crate::machine::clock;
 
 /// The time between two checks whether a node that is alone has met another one.
@@ -83,11 +83,11 @@ impl Copies {
     }
 
     /// Returns what this node has of its earlier starts.
-    pub(super) fn disk_state(&self) -> DiskState {
+    pub(super) fn disk_state(&self) -> FoundState {
         let (me, mut batches) = (self.context.me(), self.context.host.restored_batches());
         let earlier = self.own.lock().incarnations.clone().into_iter().filter(|it| *it != me);
         batches.extend(earlier.map(|earlier| (earlier, u64::MAX)));
-        DiskState { is_restored: self.is_restored.load(Ordering::Relaxed), batches }
+        FoundState { is_restored: self.is_restored.load(Ordering::Relaxed), batches }
     }
 
     /// Tells a keeper that asks for it what this node has of its earlier starts.

@@ -6,8 +6,8 @@ use std::time::{Duration, Instant};
 use rumormq_gossip::ReplicaId;
 
 use super::Copies;
-use crate::cluster::host::KeptCopy;
-use crate::cluster::wire::custody::{CopyId, CustodyMessage, Outdated, TakenNotice};
+use crate::cluster::wire::custody::{CustodyMessage, TakenNotice};
+use crate::custody::{CopyId, KeptCopy, Outdated};
 use crate::machine::clock;
 use crate::rules::SinkKeys;
 
@@ -71,11 +71,8 @@ impl Copies {
         false
     }
 
-    /// Tells the present incarnation of a copy's node what was taken from the copy. Returns whether there is anything.
-    pub(super) fn tell_taken(&self, to: &ReplicaId, copy: &KeptCopy, outdates: Outdated) -> bool {
-        if !copy.has_published && !copy.head.has_to_report {
-            return false;
-        }
+    /// Tells the present incarnation of a copy's node what was taken from the copy.
+    pub(super) fn tell_taken(&self, to: &ReplicaId, copy: &KeptCopy, outdates: Outdated) {
         let notice = TakenNotice {
             copy: copy.id,
             of: copy.head.of.clone(),
@@ -85,13 +82,11 @@ impl Copies {
             shares: copy.head.taken_shares.clone(),
         };
         if to.name != *self.context.name_of_node() {
-            self.context.tell(to, &CustodyMessage::Taken(notice));
-            return true;
+            return self.context.tell(to, &CustodyMessage::Taken(notice));
         }
         let numbers: Vec<u64> = notice.wills.iter().map(|(number, ..)| *number).collect();
         self.handle_taken(notice);
         self.handle_told(copy.id, &numbers, true);
-        true
     }
 
     /// Drops what a keeper has taken from its copy of this node. Returns the answer.

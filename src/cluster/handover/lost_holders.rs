@@ -7,7 +7,7 @@ use rumormq_gossip::ReplicaId;
 use super::Handovers;
 use super::drain::preferred_node;
 use crate::cluster::host::Copied;
-use crate::cluster::wire::custody::CopyId;
+use crate::custody::CopyId;
 
 /// Returns whether a copy was compared with the disk of its node's next start.
 pub type IsJudged = Arc<dyn Fn(CopyId) -> bool + Send + Sync>;

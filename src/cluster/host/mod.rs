@@ -20,7 +20,7 @@ use crate::machine::FastHasher;
 use crate::message::{ApplicationMessage, LeaseId, PublishId, ShareOutcome, TokenOrigin};
 use crate::router::{MemberCount, PeerIndex, PeerMembers};
 use crate::topic::{SubscriptionFilter, TopicFilter};
-pub use copies::{Copied, CopyHead, CopyHost, CopyStage, KeptCopy};
+pub use copies::{Copied, CopyHost};
 pub use readers::{ReaderHost, StepReply};
 pub(crate) use shared_message::DiskPlace;
 pub use shared_message::{GroupEntry, SharedMessage};

@@ -11,7 +11,7 @@ use serde::{Deserialize, Serialize};
 
 use super::forward::Publication;
 use crate::backlog::UnseenLosses;
-use crate::custody::{CopyEvidence, Read, Reply, StreamPosition};
+use crate::custody::{CopyEvidence, CopyId, FoundState, Outdated, Read, Reply, StreamPosition};
 use crate::message::PortableMessage;
 use crate::store::KnownPeer;
 use crate::topic::SubscriptionFilter;
@@ -103,7 +103,7 @@ pub struct Accounted {
 pub enum CustodyQuestion {
     /// The sender has started. Copies of its earlier starts are dropped as far as its disk has them, and taken over
     /// otherwise.
-    Returned(DiskState),
+    Returned(FoundState),
     /// The sender stops.
     Stops,
     /// This node will not come back. Its copies are taken over now.
@@ -118,15 +118,6 @@ pub enum CustodyQuestion {
     Heirs,
     /// The sender leaves, and the receiver shows these losses in its place.
     Losses(UnseenLosses),
-}
-
-/// The state that a node has of its earlier starts.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct DiskState {
-    /// Whether it has found a state on its disk.
-    pub is_restored: bool,
-    /// The last batch of each earlier start that this state has.
-    pub batches: Vec<(ReplicaId, u64)>,
 }
 
 /// A node's holdings of the node that a question is about.
@@ -232,24 +223,8 @@ pub enum ReadMessage {
     Lost(u64),
 }
 
-/// The number of a copy on this node.
-pub type CopyId = u64;
-
 /// A will that a keeper has published: its number in the copy, its client, and the claim of its connection.
 pub type PublishedWill = (u64, Box<str>, Stamp);
-
-/// How much of a node's disk is outdated by its copy.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-pub enum Outdated {
-    /// The disk may have changes that the copy lacks.
-    Nothing,
-    /// The wills of sessions that end with their connection. The copy has no more than those.
-    Wills,
-    /// Also the delayed messages.
-    Delayed,
-    /// Also the sessions. One that the copy lacks has ended or moved.
-    Sessions,
-}
 
 #[cfg(test)]
 mod tests {

@@ -9,7 +9,7 @@ use tokio::sync::{mpsc, oneshot};
 use super::disk::{DiskWriter, Done};
 use super::{CHECK_EVERY, Request};
 use crate::broker::{Broker, FullSync, Saving, Stored, Waiting, write_blocks, write_changes};
-use crate::cluster::copies::{CopyAnswer, CopyScope, CopyTarget, Keeper};
+use crate::cluster::copies::{CopyAnswer, CopyScope, CopyTarget, KeeperChoice};
 use crate::cluster::observe::Work;
 use crate::cluster::{Cluster, wakeups};
 use crate::custody::saver::{CopyWindow, DiskState, ForKeeper, KeeperState, Pending, Saver};
@@ -273,9 +273,9 @@ impl Driver {
         }
         match self.cluster.copies.keeper(self.scope) {
             None => self.end_copying(),
-            Some(Keeper::Working) if self.copy.is_some() => {}
-            Some(Keeper::Silent) => self.saver.copy.iter_mut().for_each(CopyWindow::handle_silence),
-            Some(Keeper::New | Keeper::Working) => {
+            Some(KeeperChoice::Working) if self.copy.is_some() => {}
+            Some(KeeperChoice::Silent) => self.saver.copy.iter_mut().for_each(CopyWindow::handle_silence),
+            Some(KeeperChoice::New | KeeperChoice::Working) => {
                 self.end_copying();
                 if let Some(target) = self.cluster.copies.target() {
                     self.copy = Some((target, self.broker.storage.begin_full_sync(self.scope)));

@@ -21,9 +21,7 @@ use crate::broker::persistence::sessions::{
 use crate::broker::persistence::shares::SHARED_RUNS;
 use crate::broker::persistence::stored_session::{StoredQueued, StoredSession};
 use crate::broker::record::{SessionHead, SessionImage};
-use crate::cluster::host::CopyHead;
-use crate::cluster::wire::custody::Outdated;
-use crate::custody::StreamPosition;
+use crate::custody::{CopyHead, Outdated, StreamPosition};
 use crate::machine::clock::Clocks;
 use crate::message::Message;
 use crate::session::image::Accept;

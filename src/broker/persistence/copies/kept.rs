@@ -16,10 +16,10 @@ use crate::backlog::{BlockRef, Blocks};
 use crate::broker::persistence::batches::BATCHES;
 use crate::broker::persistence::entries::{read_number, write};
 use crate::broker::persistence::wills::WILLS;
+use crate::cluster::host::Copied;
 use crate::cluster::host::MalformedSession;
-use crate::cluster::host::{Copied, CopyHead, CopyStage, KeptCopy};
 use crate::cluster::origin_of;
-use crate::cluster::wire::custody::CopyId;
+use crate::custody::{CopyHead, CopyId, CopyStage, KeptCopy};
 use crate::store::{Changes, Key, PackedMap, StateFile, StoreError, Table};
 
 /// The bytes of copies that are passed on with one batch.
