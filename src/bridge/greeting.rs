@@ -14,6 +14,9 @@ use crate::codec::packet::{
 /// The number of unacknowledged messages for a broker that does not state its limit.
 const RECEIVE_MAXIMUM: NonZeroU16 = NonZeroU16::new(100).unwrap();
 
+/// The number of unfinished QoS 2 messages for a broker of 3.1.1. By default, Mosquitto acknowledges further ones and discards them.
+const EXACTLY_ONCE_MAX: NonZeroU16 = NonZeroU16::new(20).unwrap();
+
 /// The limits of the other broker.
 pub struct Accepted {
     /// The data that the relay needs.
@@ -57,6 +60,14 @@ impl Accepted {
             has_identifiers: version == ProtocolVersion::V500
                 && said.subscription_identifiers_available != Some(false),
             keep_alive: server_keep_alive.filter(|time| !time.is_zero()).unwrap_or(keep_alive),
+        }
+    }
+
+    /// Narrows the window for messages with QoS 2, if the other broker has no way to refuse one.
+    pub fn expect_exactly_once(&mut self) {
+        if self.peer.version < ProtocolVersion::V500 {
+            self.receive_maximum = EXACTLY_ONCE_MAX;
+            self.peer.window = self.peer.window.min(EXACTLY_ONCE_MAX.get().into());
         }
     }
 }

@@ -397,7 +397,11 @@ impl BridgeLane {
             reason @ ReasonCode::UnsupportedProtocolVersion => return Err(or_bit(RunError::Refused(reason))),
             reason => return Err(RunError::Refused(reason)),
         }
-        let accepted = Accepted::of(&connack, version, self.config.keep_alive, limits.session.max_inflight);
+        let mut accepted =
+            Accepted::of(&connack, version, self.config.keep_alive, limits.session.max_inflight);
+        if self.config.topics.iter().any(|topic| topic.out && topic.qos == QoS::ExactlyOnce) {
+            accepted.expect_exactly_once();
+        }
         // If 3.1.1 is configured, both clusters may have the same name.
         let must_differ = self.config.version == ProtocolVersion::V500;
         match accepted.peer.cluster.as_ref().filter(|name| must_differ && **name == self.node.cluster) {

@@ -2,6 +2,7 @@
 //!
 //! Skipped where there is no `mosquitto`, unless `RUMORMQ_REQUIRE_CLIENTS=1`.
 
+mod bursts;
 #[path = "../support/certificates.rs"]
 #[allow(dead_code, reason = "other targets use it, too")]
 mod certificates;

@@ -165,7 +165,12 @@ impl Connector {
                     state.session.avoid_ids();
                 }
                 let answer = self.connack(connect, &limits, set, is_present);
-                let negotiated = negotiate(connect, &limits.session);
+                let mut negotiated = negotiate(connect, &limits.session);
+                if identity.is_node() {
+                    // A bridge cannot wait for the PUBRELs of a broker that sends its whole backlog before them.
+                    negotiated.announced_receive_maximum =
+                        negotiated.announced_receive_maximum.and(Some(u16::MAX));
+                }
                 // Nothing may be sent before CONNACK [MQTT-3.2.0-1]. If the client does not accept a packet of its
                 // size, it cannot be served.
                 let mut connack = Outbox::default();
