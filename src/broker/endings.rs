@@ -215,7 +215,6 @@ impl SessionEndings {
                 batch.finish(&self.context.metrics);
             }
         }
-        tracing::info!(client = id, ?kick, "an operator has kicked a client");
         true
     }
 }

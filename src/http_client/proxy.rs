@@ -50,7 +50,7 @@ impl Proxies {
                 || format!("{name} cannot be used: write http://HOST:PORT or http://USER:PASSWORD@HOST:PORT");
             Some(value.to_str().and_then(Proxy::parse).ok_or_else(mistake))
         };
-        let exceptions = find("NO_PROXY").map(|(_, value)| value.to_string_lossy().into_owned());
+        let exceptions = find("NO_PROXY").map(|(_, value)| value.to_string_lossy().replace("*.", "."));
         let proxied = Matcher::builder().all("proxy.invalid").no(exceptions.unwrap_or_default()).build();
         Proxies { http: proxy("HTTP_PROXY"), https: proxy("HTTPS_PROXY"), proxied }
     }
@@ -161,6 +161,7 @@ mod tests {
         assert_eq!(way(&[("HTTPS_PROXY", ""), ("https_proxy", "p:1")]), "p:1");
         assert_eq!(way(&[("HTTPS_PROXY", ""), ("all_proxy", "p:1")]), "p:1");
         assert_eq!(way(&[("HTTPS_PROXY", "a b"), ("NO_PROXY", ""), ("no_proxy", ".example.org")]), "direct");
+        assert_eq!(way(&[("HTTPS_PROXY", "p:1"), ("NO_PROXY", "other,*.example.org")]), "direct");
         assert_eq!(way(&[("HTTPS_PROXY", ""), ("HTTP_PROXY", "p:1")]), "direct");
     }
 }

@@ -238,7 +238,11 @@ impl NodeView for View {
     }
 
     fn kick(&self, id: &str, kick: Kick) -> bool {
-        self.broker.endings.kick(id, kick)
+        let is_kicked = self.broker.endings.kick(id, kick);
+        if is_kicked {
+            tracing::info!(client = id, ?kick, "an operator has kicked a client");
+        }
+        is_kicked
     }
 
     fn bans(&self, part: &PageRange) -> BansPage {

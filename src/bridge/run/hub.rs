@@ -92,7 +92,7 @@ impl BridgeLane {
     ) -> Result<(PacketStream, Accepted), RunError> {
         let (limits, lane) = (self.node.broker.context.limits(), self.topics.lane);
         let diverts = states.urgent_granted == Some(true);
-        // The same address may lead to a node that has begun to hang, and the speed of the line is known.
+        // An address that is used again may lead to a node that has begun to hang, and the speed of the line is known.
         let is_repeated = std::mem::take(&mut self.was_connected) && uplink.repeats_address();
         let limit = if is_repeated { self.watchdog.patience(0).min(CONNECT_MAX) } else { CONNECT_MAX };
         let began = clock::now();
