@@ -16,6 +16,8 @@
 //! | [`Floors`] | a node | what origins have to keep of their streams to it |
 //! | [`Successors`] | a node | when no session anywhere needs a stream, and when all heirs of one are known |
 //! | [`Return`] | a node | when its earlier starts are accounted for |
+//! | [`Rounds`] | a node that asks others | when it asks, whom it asks again, and when it has the [`Answers`] |
+//! | [`Stopping`], [`Takeover`] | a node that stops; one that leaves or is forgotten | when it may go |
 //! | [`Keeper`] | a node | what becomes of the copies that it has of other nodes |
 //! | [`Founding`] | a node | whether it has served clients outside its cluster |
 //! | [`CopyEvidence`] | a node that is lost | whether its copy had all of its state |
@@ -25,6 +27,7 @@
 //! | [`id_reserve`] | a session | which packet identifiers it may use without a save |
 //! | [`unsettled`] | a node, for each origin | how far it may acknowledge that stream |
 
+mod answers;
 mod copy;
 mod floors;
 mod founding;
@@ -32,26 +35,34 @@ pub mod id_reserve;
 mod keeper;
 mod last_copy;
 pub mod open_turns;
+mod parting;
 mod patience;
 mod positions;
 mod read;
 mod reader;
 mod reader_sessions;
 mod returning;
+mod rounds;
 pub mod saver;
 mod successors;
 pub mod unsettled;
 
+pub use answers::{
+    Forgotten, HeirsAnswer, Holdings, KeeperNames, LossesAnswer, NeededBlocks, NeedsAnswer, ReturnAnswer,
+    StopAnswer,
+};
 pub use copy::{CopyHead, CopyId, CopyStage, FoundState, KeptCopy, Outdated};
 pub use floors::{Floors, Pin, PinId};
 pub use founding::{Founding, LateJoin, MemberAge};
 pub use keeper::{Duty, Keeper, KeeperStep, Sighting};
 pub use last_copy::{CopyEnd, CopyEvidence};
+pub use parting::{Stopping, Takeover};
 pub use patience::Patience;
 pub use positions::{NotNeeded, OwnStream, Positions, SessionPart, StreamPosition, Verdict};
 pub use read::{Read, ReadEntry, ReadStream, Reply};
 pub use reader::{Action, Progress, Reader, Sources, Step};
 pub use returning::{Return, ReturnStep, Round, Settlement};
+pub use rounds::{Answers, Pace, RoundStep, Rounds, Way};
 pub use successors::Successors;
 
 /// The rounds of questions in succession that count as evidence. A session or a run that moves during one may be in no

@@ -19,11 +19,12 @@ use tokio::task::JoinSet;
 use tokio::time::{sleep, timeout};
 
 use super::Copies;
+use super::questions::Asker;
 use crate::backlog::UnusedBlock;
 use crate::cluster::wakeups;
 use crate::cluster::wire::DECLINED;
 use crate::cluster::wire::custody::{CustodyMessage, CustodyQuestion};
-use crate::custody::{KeptCopy, QUIET_ROUNDS};
+use crate::custody::{KeptCopy, NeededBlocks, Pace, QUIET_ROUNDS};
 use crate::machine::clock;
 
 /// The time between two checks whether the asked node still answers.
@@ -152,13 +153,19 @@ pub(in crate::cluster) async fn collect_blocks(copies: Arc<Copies>) {
         shared.retain(|block| reaches_all || !block.is_lent);
         for part in shared.chunks(QUESTION_MAX) {
             let mut names: BTreeSet<u64> = part.iter().map(|block| block.name).collect();
+            let mut asker = Asker::new(&copies, Pace::PROMPT);
             for _ in 0..QUIET_ROUNDS {
-                let answers = copies.ask_all(&CustodyQuestion::Blocks(names.iter().copied().collect())).await;
-                blocks.lend(answers.held.needs.iter().copied());
+                asker.next_round().await;
+                let answers = asker
+                    .ask_all::<NeededBlocks>(&CustodyQuestion::Blocks(names.iter().copied().collect()))
+                    .await;
+                blocks.lend(answers.all().flat_map(|needed| &needed.0).copied());
                 if !answers.are_from(&copies.sets.other_members()) {
                     part.iter().filter(|block| block.is_lent).for_each(|block| _ = names.remove(&block.name));
                 }
-                names.retain(|name| answers.has_all && !answers.held.needs.contains(name));
+                names.retain(|name| {
+                    answers.are_complete() && !answers.all().any(|needed| needed.0.contains(name))
+                });
             }
             blocks.delete(names.into_iter());
         }
@@ -230,14 +237,16 @@ impl Copies {
     pub async fn await_fetches(&self, deadline: Option<Instant>) {
         let began = clock::now();
         for part in self.context.blocks().names().chunks(QUESTION_MAX) {
-            let question = CustodyQuestion::Blocks(part.to_vec());
+            let (mut asker, question) =
+                (Asker::new(self, Pace::PROMPT), CustodyQuestion::Blocks(part.to_vec()));
             loop {
-                let is_needed = !self.ask_all(&question).await.held.needs.is_empty();
+                asker.next_round().await;
+                let is_needed =
+                    asker.ask_all::<NeededBlocks>(&question).await.all().any(|needed| !needed.0.is_empty());
                 let served_at = self.blocks.0.lock().served_at.unwrap_or(began).max(began);
                 if !is_needed || clock::now() >= deadline.unwrap_or(served_at + ARRIVES_WITHIN) {
                     break;
                 }
-                sleep(CHECK_EVERY).await;
             }
         }
     }

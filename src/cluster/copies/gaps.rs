@@ -33,7 +33,7 @@ impl Gaps {
             let published = context.members.published_by(start);
             let series = published
                 .copied
-                .filter(|_| published.keeper.is_none() && published.former_keeper.is_some())?;
+                .filter(|_| published.keepers.present.is_none() && published.keepers.former.is_some())?;
             Some(CopyEvidence { start: start.incarnation, series, end: CopyEnd::NodeWentOn })
         });
         let Some(evidence) = kept.chain(announced).max() else { return };

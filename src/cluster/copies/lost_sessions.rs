@@ -13,14 +13,9 @@ use crate::cluster::wire::custody::{Accounted, CustodyMessage};
 /// The most claims in one message.
 const CLAIMS_MAX: usize = 100;
 
-/// Returns the starts of a node that are in the replicated sets.
-pub(super) fn starts_of(sets: &Sets, name: &NodeName) -> Vec<ReplicaId> {
-    sets.node().replicas().filter(|start| start.name == *name).cloned().collect()
-}
-
 /// Announces the sessions of the starts before this one that are not accounted for.
 pub(super) fn announce_before(context: &ClusterContext, sets: &Sets, start: &ReplicaId, found: &Accounted) {
-    let mut lost = starts_of(sets, &start.name);
+    let mut lost = sets.starts_of(&start.name);
     lost.retain(|it| it < start && Some(it) > found.stored.as_ref() && !found.taken.contains(it));
     tracing::debug!(%start, ?found, ?lost, "the earlier starts of a node are accounted for");
     announce(context, sets, &lost);
@@ -61,8 +56,7 @@ pub(super) fn tell_origins(context: &ClusterContext, sets: &Sets, streams: &Stre
 
 /// Announces the messages for such a node, if a start of it other than `teller` has had a lasting session.
 pub(super) fn announce_kept(sets: &Sets, streams: &Streams, of: &NodeName, teller: &ReplicaId) {
-    if starts_of(sets, of).iter().any(|start| start != teller && !sets.lasting_sessions_of(start).is_empty())
-    {
+    if sets.starts_of(of).iter().any(|start| start != teller && !sets.lasting_sessions_of(start).is_empty()) {
         streams.announce_kept_for(of);
     }
 }

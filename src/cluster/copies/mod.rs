@@ -12,16 +12,20 @@
 //! | no disk and no copy has a start that ends | a peer of its next start, or the node that forgets it, announces its sessions as lost | `lost_sessions` |
 //! | only an outdated copy has it | its next start, or the node that forgets it, announces a loss | `gaps` |
 //! | a run is on a node that lacks its block | that node fetches the block from any other. No node deletes a block that another one has still to fetch | `blocks` |
-//! | it stops or leaves | it waits until its copy and those that it keeps are in two places again, or are taken over | `questions` |
+//! | it stops or leaves | it waits until its copy and those that it keeps are in two places again, or are taken over | `parting` |
+//!
+//! All of this is asked in rounds (`questions`), and answered in `answering`. The machines of [`custody`](crate::custody) decide.
 //!
 //! With `session_copies = 1`, the keeper gets only the [wills](CopyScope::Wills) of the connected clients.
 
+mod answering;
 mod awaited_keepers;
 mod blocks;
 mod gaps;
 mod kept;
 mod lost_sessions;
 mod own;
+mod parting;
 mod questions;
 mod receiving;
 mod returning;
@@ -82,6 +86,9 @@ pub struct Copies {
     separation: Mutex<Separation>,
     last_tick: Mutex<Option<Instant>>,
     questions: OpenQuestions,
+    answers: answering::OpenAnswers,
+    /// See [`Return::needing`](crate::custody::Return::needing).
+    needing: Mutex<BTreeSet<NodeName>>,
     gaps: gaps::Gaps,
     blocks: blocks::BlockExchange,
     /// The members that leave or are to be forgotten, for as long as a node asks about them.
@@ -133,6 +140,8 @@ impl Copies {
             separation: Mutex::default(),
             last_tick: Mutex::default(),
             questions: OpenQuestions::default(),
+            answers: Default::default(),
+            needing: Mutex::default(),
             gaps: Default::default(),
             blocks: Default::default(),
             given_up: Mutex::new(ExpiringMap::new(GIVEN_UP_MAX, WhenFull::ReplaceEarliest)),
@@ -194,7 +203,7 @@ impl Copies {
             CustodyMessage::Refused(series) => self.handle_refused(series),
             CustodyMessage::Complete(series) => self.context.members.note_copied(from, series),
             CustodyMessage::AskReturned => self.tell_returned(from),
-            CustodyMessage::Ask(number, question) => self.handle_question(from, number, &question),
+            CustodyMessage::Ask(number, question) => self.handle_question(from, number, question),
             CustodyMessage::Held(number, held) => self.questions.handle_answer(number, from, held),
             CustodyMessage::Settled => {
                 self.sets.with_replication(now, |it| it.node.handle_settled(from, now))
@@ -219,7 +228,7 @@ impl Copies {
             }
             CustodyMessage::Evidence(of, evidence) => self.gaps.note(of, evidence),
             CustodyMessage::SessionsLost(of) => {
-                let mut lost = lost_sessions::starts_of(&self.sets, &of);
+                let mut lost = self.sets.starts_of(&of);
                 lost.retain(|start| start != from);
                 if self.gaps.is_news(&lost) {
                     lost_sessions::announce_kept(&self.sets, &self.streams, &of, from)

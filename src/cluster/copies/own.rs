@@ -336,7 +336,7 @@ impl Copies {
     /// Returns the name of the node that has a copy of all that `replica` answers for, as far as is known here.
     pub fn copy_of(&self, replica: &ReplicaId) -> Option<String> {
         if *replica != self.context.me() {
-            return self.context.members.published_by(replica).keeper;
+            return self.context.members.published_by(replica).keepers.present;
         }
         let has_sessions = self.own.lock().scope == Some(CopyScope::Sessions);
         self.whole_keeper()

@@ -8,12 +8,12 @@ use std::time::{Duration, Instant};
 use rumormq_gossip::{Incarnation, NodeName, ReplicaId};
 use tokio::sync::oneshot;
 
-use super::questions::{Answers, pause};
+use super::questions::Asker;
 use super::{Copies, lost_sessions};
 use crate::cluster::wakeups;
 use crate::cluster::wire::custody::{Accounted, CustodyMessage, CustodyQuestion};
 use crate::cluster::wire::{LAST_FOUND, RESUMED, RETURNING, origin_of};
-use crate::custody::{FoundState, Return, ReturnStep, Round, Settlement};
+use crate::custody::{FoundState, Pace, Return, ReturnAnswer, ReturnStep, Round, Settlement};
 use crate::machine::clock;
 
 /// The time between two checks whether a node that is alone has met another one.
@@ -100,7 +100,7 @@ impl Copies {
     /// Announces the starts of a member after the last one that it has `found`. It has settled out of this node's reach, and
     /// does not know of them.
     pub(in crate::cluster) fn announce_starts_between(&self, found: Incarnation, settled: &ReplicaId) {
-        let mut lost = lost_sessions::starts_of(&self.sets, &settled.name);
+        let mut lost = self.sets.starts_of(&settled.name);
         lost.retain(|it| found < it.incarnation && it < settled);
         if self.gaps.is_news(&lost) && lost.iter().any(|it| !self.sets.lasting_sessions_of(it).is_empty()) {
             lost_sessions::announce_node(&self.context, &settled.name);
@@ -145,10 +145,12 @@ async fn run(copies: Arc<Copies>, mut ready: Option<oneshot::Sender<()>>) {
     *copies.settlement.lock() = Settlement::Asking;
     let began = clock::now();
     let mut rounds = Return::new(began);
+    let mut asker = Asker::new(&copies, Pace::PROMPT);
     loop {
+        asker.next_round().await;
         // The keeper had offered all its sessions before this round of questions.
         let is_outdated = copies.is_outdated.load(Ordering::Relaxed);
-        let (mut round, reachable) = ask(&copies, &mut rounds, began).await;
+        let (mut round, reachable) = ask(&copies, &mut asker, &mut rounds, began).await;
         ready.take_if(|it| it.is_closed());
         round.is_quiet &= ready.is_none() || !copies.handovers.has_moves();
         let has_routes = |of: &ReplicaId| {
@@ -176,49 +178,56 @@ async fn run(copies: Arc<Copies>, mut ready: Option<oneshot::Sender<()>>) {
                 }
             }
         }
-        copies.questions.note_needing(rounds.needing());
+        *copies.needing.lock() = rounds.needing();
         tracing::trace!(target: "rumormq::custody", machine = "return", state = rounds.state());
         if is_released && ready.is_none() {
             return;
         }
-        pause(began).await;
     }
 }
 
 /// Asks a round of questions. Also returns the nodes that can be reached after it.
-async fn ask(copies: &Copies, rounds: &mut Return, began: Instant) -> (Round, Vec<ReplicaId>) {
+async fn ask(
+    copies: &Copies,
+    asker: &mut Asker<'_>,
+    rounds: &mut Return,
+    began: Instant,
+) -> (Round, Vec<ReplicaId>) {
     let joins_late = copies.age.has_to_ask();
-    let Answers { held, from, told, is_quiet, has_all, .. } =
-        copies.ask_all(&CustodyQuestion::Returned(copies.disk_state())).await;
+    let answers = asker.ask_all::<ReturnAnswer>(&CustodyQuestion::Returned(copies.disk_state())).await;
     let (now, reachable) = (clock::now(), copies.context.reachable());
-    copies.sets.note_former_groups(held.groups);
-    copies.sets.route_to_unknown(&held.unknown, now);
-    if joins_late && has_all && !from.is_empty() {
+    copies.sets.note_former_groups(answers.all().flat_map(|it| it.groups.clone()));
+    answers.all().for_each(|it| copies.sets.route_to_unknown(&it.unknown, now));
+    if joins_late && answers.are_complete() && !answers.asked.is_empty() {
         copies.age.handle_answered();
     }
     if now >= began + copies.context.config.gossip.forget_after {
         rounds.handle_forgotten();
     }
-    let names = |told: Vec<String>| told.iter().filter_map(|name| NodeName::parse(name).ok()).collect();
-    rounds.handle_answers(from, held.keepers.map(names));
+    let holdings = || answers.others.iter().map(|(from, it)| (from.name.clone(), &it.holdings));
+    let keepers = answers.all().filter_map(|it| it.keepers.clone()).reduce(|all, more| &all | &more);
+    rounds.handle_answers(holdings().map(|(from, it)| (from, it.is_busy)).collect(), keepers);
+    let has_awaited = answers.all().any(|it| it.has_awaited);
     let unheard = copies.unheard_keepers(rounds, &reachable, now);
     let awaits_keeper = !unheard.is_empty();
     if awaits_keeper && copies.settlement() == Settlement::Asking {
-        if held.has_awaited || !copies.is_restored.load(Ordering::Relaxed) {
+        if has_awaited || !copies.is_restored.load(Ordering::Relaxed) {
             copies.await_keepers(unheard);
         }
-        if held.has_awaited {
+        if has_awaited {
             copies.ask_for_all_topics();
         }
     }
     let members = copies.sets.node().replicas().map(|it| it.name.clone()).collect();
     let round = Round {
-        is_quiet,
-        is_whole: held.is_whole,
+        is_quiet: answers.is_quiet(&copies.origins_in(&answers)),
+        is_whole: answers.are_complete()
+            && answers.own.iter().all(|it| it.is_whole)
+            && answers.others.iter().all(|(from, it)| it.is_whole || copies.context.is_far(&from.name)),
         reached: reachable.len(),
-        peers_reach: held.reaches,
-        needs: held.needs,
-        told,
+        peers_reach: answers.all().map(|it| it.reaches).max().unwrap_or(0),
+        needs: answers.needs(),
+        told: holdings().filter(|(_, it)| !it.is_busy).map(|(from, it)| (from, it.needs.clone())).collect(),
         members,
         away: copies.away_origins(&reachable),
         awaits_keeper,

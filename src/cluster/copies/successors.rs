@@ -9,56 +9,52 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
-use std::time::Duration;
 
-use rumormq_gossip::NodeName;
+use rumormq_gossip::{NodeName, ReplicaId};
 
 use super::Copies;
+use super::questions::Asker;
 use crate::cluster::sets::Doubts;
-use crate::cluster::wakeups;
-use crate::custody::Successors;
+use crate::cluster::wire::custody::CustodyQuestion;
+use crate::custody::{HeirsAnswer, NeedsAnswer, Pace, ReturnAnswer, Successors};
 use crate::machine::clock;
-
-/// The shortest and the longest time between two rounds. It is an eighth of the time for which streams have waited.
-const PAUSE: (Duration, Duration) = (Duration::from_secs(1), Duration::from_secs(60));
 
 /// Ends those streams, until the node stops.
 pub async fn await_successors(copies: Arc<Copies>) {
+    let Copies { context, sets, streams, .. } = &*copies;
+    let (asker, me) = (&mut Asker::new(&copies, Pace::SLOW), context.name_of_node());
     let mut rounds: BTreeMap<NodeName, Successors> = BTreeMap::new();
-    let (mut former, mut since, mut next) = (Default::default(), clock::now(), clock::now());
     let mut of_heirs = (0, Successors::default());
+    let read = || {
+        (
+            streams.leftovers(|to| sets.has_left(to)),
+            streams.inbound().new_origins(),
+            context.reaches_all(),
+            sets.doubts(),
+        )
+    };
+    let mut kept = read();
     loop {
-        wakeups::sleep(PAUSE.0).await;
-        let (me, now) = (copies.context.name_of_node(), clock::now());
-        let left = copies.streams.leftovers(|to| copies.sets.has_left(to));
-        let kept = (
-            left,
-            copies.streams.inbound().new_origins(),
-            copies.context.reaches_all(),
-            copies.sets.doubts(),
-        );
-        if std::mem::replace(&mut former, kept.clone()) != kept {
-            (since, next) = (now, now);
-        }
-        if now < next {
-            continue;
-        }
-        next = now + ((now - since) / 8).min(PAUSE.1);
-        let (left, new, reaches_all, doubts) = kept;
+        asker.next_round_or_news(|| std::mem::replace(&mut kept, read()) != kept).await;
+        let (left, new, reaches_all, doubts) = kept.clone();
         if of_heirs.0 != doubts.epoch {
             of_heirs = (doubts.epoch, Successors::default());
         }
-        ask_for_heirs(&copies, doubts, &mut of_heirs.1).await;
+        ask_for_heirs(&copies, asker, doubts, &mut of_heirs.1).await;
         rounds.retain(|name, _| left.contains_key(name) || name == me && !new.is_empty());
         for (name, origins) in left.iter().filter(|(name, _)| *name != me) {
-            let needed = if reaches_all { copies.ask_needs(name).await } else { None };
+            let question = CustodyQuestion::Needs(name.clone());
+            let needed =
+                if reaches_all { asker.ask_all::<NeedsAnswer>(&question).await.sure_needs() } else { None };
             let unneeded =
                 handle_round("successors", rounds.entry(name.clone()).or_default(), origins, needed);
-            copies.streams.drop_leftovers(name, &unneeded);
+            streams.drop_leftovers(name, &unneeded);
         }
         if !new.is_empty() {
-            let needed = copies.ask_own_needs().await;
-            copies.streams.inbound().end_new(&handle_round(
+            let answers =
+                asker.ask_all::<ReturnAnswer>(&CustodyQuestion::Returned(copies.disk_state())).await;
+            let needed = answers.sure_needs(&copies.needing.lock());
+            streams.inbound().end_new(&handle_round(
                 "successors",
                 rounds.entry(me.clone()).or_default(),
                 &new,
@@ -69,7 +65,7 @@ pub async fn await_successors(copies: Arc<Copies>) {
 }
 
 /// Asks a round about those origins whose possible heirs can all be asked.
-async fn ask_for_heirs(copies: &Copies, doubts: Doubts, rounds: &mut Successors) {
+async fn ask_for_heirs(copies: &Copies, asker: &mut Asker<'_>, doubts: Doubts, rounds: &mut Successors) {
     let (mut origins, mut members) = (BTreeSet::new(), BTreeSet::new());
     for (origin, node) in &doubts.origins {
         if let Some(possible) = copies.possible_heirs(node.as_ref()) {
@@ -81,7 +77,13 @@ async fn ask_for_heirs(copies: &Copies, doubts: Doubts, rounds: &mut Successors)
         *rounds = Successors::default();
         return;
     }
-    let unannounced = copies.ask_unannounced(&Vec::from_iter(members)).await;
+    let answers = asker.ask_with_own::<HeirsAnswer>(&Vec::from_iter(members), &CustodyQuestion::Heirs).await;
+    let (known, me) = (copies.sets.presence(clock::now()).heirs, copies.context.me());
+    let heirs = answers.others.iter().chain(answers.own.iter().map(|own| (&me, own)));
+    let named = heirs.flat_map(|(heir, answer)| answer.origins.iter().map(move |origin| (*origin, heir)));
+    let unannounced = named.filter(|(origin, heir)| known.get(origin).is_none_or(|it| !it.contains(heir)));
+    let are_sure = answers.are_complete() && !answers.all().any(|answer| answer.may_inherit);
+    let unannounced = are_sure.then(|| unannounced.map(|(origin, _)| origin).collect());
     copies.sets.note_heirs_known(&handle_round("heirs", rounds, &origins, unannounced), doubts.epoch);
 }
 
@@ -100,4 +102,25 @@ fn handle_round(
     };
     tracing::trace!(target: "rumormq::custody", machine, state);
     unneeded
+}
+
+impl Copies {
+    /// Returns the members that may have inherited the streams of an origin that has ended: those of its site, unless its
+    /// keeper may have been in another one. Returns `None` if one of them cannot be asked.
+    fn possible_heirs(&self, origin: Option<&NodeName>) -> Option<Vec<ReplicaId>> {
+        let mut names = self.sets.member_names(clock::now());
+        // After a restart, this node knows neither the site of a former member nor that it has left.
+        let stays = origin.filter(|name| {
+            (names.contains(*name) || *name == self.context.name_of_node()) && !self.sets.has_left(name)
+        });
+        let site =
+            stays.filter(|_| !self.context.site().copies_across).map(|name| self.context.site_of(name));
+        names.retain(|name| {
+            name != self.context.name_of_node()
+                && !self.sets.has_left(name)
+                && site.as_ref().is_none_or(|site| *site == self.context.site_of(name))
+        });
+        let can_answer = |it: &ReplicaId| self.context.is_reachable(it) && self.context.is_understood(it);
+        names.iter().map(|name| self.context.peers.destination(name.as_str()).filter(can_answer)).collect()
+    }
 }

@@ -34,7 +34,7 @@ impl Handovers {
     /// result is this node if it has a copy, or else the one that `replica` would choose now.
     pub(in crate::cluster) fn keeper_of(&self, replica: &ReplicaId) -> Option<ReplicaId> {
         let published = self.context.members.published_by(replica);
-        if published.keeper.is_none() && published.wills_keeper.is_none() {
+        if published.keepers.present.is_none() && published.keepers.of_wills.is_none() {
             if self.context.host.copies().iter().any(|copy| copy.head.of == *replica) {
                 return Some(self.context.me());
             }
@@ -42,7 +42,7 @@ impl Handovers {
             able.retain(|it| self.context.site_of(&it.replica.name) == self.context.site_of(&replica.name));
             return preferred_node(&able, replica.name.as_str()).map(|target| target.replica.clone());
         }
-        let name = published.keeper?;
+        let name = published.keepers.present?;
         if name == self.context.name_of_node().as_str() {
             return Some(self.context.me());
         }

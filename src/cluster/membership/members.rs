@@ -14,6 +14,7 @@ use crate::cluster::wire::{
     AWAITED, COPIED, DECLINED, DRAINING, FORMER_KEEPER, FOUNDED, FULL, HEIR_OF, KEEPER, KNOWS_ALL, PROCESS,
     PROTOCOL, RESUMED, RETURNING, STATUS, WILLS_KEEPER, WORK_LEFT, ZONE, read_origins,
 };
+use crate::custody::KeeperNames;
 
 /// The other members by incarnation. Membership limits their number.
 #[derive(Debug, Default)]
@@ -34,14 +35,8 @@ pub struct Member {
     pub alive: bool,
     /// Whether it is about to leave.
     pub draining: bool,
-    /// The name of the node that has a copy of its sessions.
-    pub keeper: Option<String>,
-    /// The name of the node that has only its clients' wills.
-    pub wills_keeper: Option<String>,
-    /// The name of the node that was its keeper before.
-    pub former_keeper: Option<String>,
-    /// The keepers that it waits for, see [`AWAITED`].
-    pub awaited: Vec<String>,
+    /// Its keepers.
+    pub keepers: KeeperNames,
     /// The nodes of which it has declined blocks.
     pub declined: Vec<String>,
     /// The number of its last complete copy.
@@ -151,10 +146,12 @@ impl Members {
             },
             alive: observation.liveness == Liveness::Alive,
             draining: text(STATUS).as_deref() == Some(DRAINING),
-            keeper: text(KEEPER).filter(|name| !name.is_empty()),
-            former_keeper: text(FORMER_KEEPER),
-            wills_keeper: text(WILLS_KEEPER).filter(|name| !name.is_empty()),
-            awaited: text(AWAITED).unwrap_or_default().split_whitespace().map(str::to_owned).collect(),
+            keepers: KeeperNames {
+                present: text(KEEPER).filter(|name| !name.is_empty()),
+                former: text(FORMER_KEEPER),
+                of_wills: text(WILLS_KEEPER).filter(|name| !name.is_empty()),
+                awaited: text(AWAITED).unwrap_or_default().split_whitespace().map(str::to_owned).collect(),
+            },
             declined: text(DECLINED).unwrap_or_default().split_whitespace().map(str::to_owned).collect(),
             copied: text(COPIED).and_then(|number| number.parse().ok()).max(before.and_then(|it| it.copied)),
             work_left: WORK_LEFT.map(|key| text(key).and_then(|left| left.parse().ok()).unwrap_or(0)),

@@ -230,9 +230,14 @@ impl Sets {
         all.map(|(origin, replica)| (origin, positions.get(&replica).copied().unwrap_or_default())).collect()
     }
 
+    /// Returns the starts of a node that are in the replicated sets, in order.
+    pub(crate) fn starts_of(&self, name: &NodeName) -> Vec<ReplicaId> {
+        self.node().replicas().filter(|start| start.name == *name).cloned().collect()
+    }
+
     /// Returns whether the member with this name answers, or `None` if there is no such member.
     pub fn member_answers(&self, name: &NodeName) -> Option<bool> {
-        let replicas: Vec<_> = self.node().replicas().filter(|it| it.name == *name).cloned().collect();
+        let replicas = self.starts_of(name);
         let is_member = !replicas.is_empty() || self.transport.recent_members(clock::now()).contains(name);
         let is_me = name == self.context.name_of_node();
         (is_me || is_member).then(|| is_me || replicas.iter().any(|replica| self.context.answers(replica)))

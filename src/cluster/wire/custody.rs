@@ -10,11 +10,10 @@ use rumormq_gossip::{NodeName, ReplicaId, Stamp};
 use serde::{Deserialize, Serialize};
 
 use super::forward::Publication;
+use super::held::Held;
 use crate::backlog::UnseenLosses;
 use crate::custody::{CopyEvidence, CopyId, FoundState, Outdated, Read, Reply, StreamPosition};
 use crate::message::PortableMessage;
-use crate::store::KnownPeer;
-use crate::topic::SubscriptionFilter;
 
 const PIECE: u8 = 15;
 const ACK: u8 = 16;
@@ -118,29 +117,6 @@ pub enum CustodyQuestion {
     Heirs,
     /// The sender leaves, and the receiver shows these losses in its place.
     Losses(UnseenLosses),
-}
-
-/// A node's holdings of the node that a question is about.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Held {
-    /// Whether it is still taking over a copy, or handing sessions back.
-    pub is_busy: bool,
-    /// The origins whose streams to that node its sessions still need, the blocks that it still needs, or the origins whose
-    /// heir it is.
-    pub needs: BTreeSet<u64>,
-    /// Whether all that it answers for is in two places, or it has no other node to copy to. For a node that has
-    /// started, also whether that can get all retained messages.
-    pub is_whole: bool,
-    /// The keepers that earlier starts of that node have announced. `None` if it knows no earlier start.
-    pub keepers: Option<Vec<String>>,
-    /// Whether such a start has waited for the only copy of one before it.
-    pub has_awaited: bool,
-    /// The number of other nodes that it reaches.
-    pub reaches: usize,
-    /// The members whose routes it does not know.
-    pub unknown: Vec<KnownPeer>,
-    /// The shared subscriptions that may have members on those.
-    pub groups: Vec<SubscriptionFilter>,
 }
 
 /// The body of [`CustodyMessage::Taken`].

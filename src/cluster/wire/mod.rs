@@ -5,6 +5,7 @@ pub mod custody;
 pub mod forward;
 pub mod frame;
 pub mod handover;
+pub mod held;
 pub mod kind;
 mod letters;
 mod rebalance;

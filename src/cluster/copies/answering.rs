@@ -1,0 +1,202 @@
+//! Answers the questions of custody, and does what they ask for. The asker may be this node.
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
+use futures_util::FutureExt;
+use parking_lot::Mutex;
+use rumormq_gossip::{NodeName, Observation, ReplicaId, Status};
+
+use super::Copies;
+use crate::backlog::UnseenLosses;
+use crate::cluster::wire::custody::{CustodyMessage, CustodyQuestion};
+use crate::cluster::wire::held::{Answer, Held};
+use crate::cluster::wire::origin_of;
+use crate::custody::{
+    Forgotten, FoundState, HeirsAnswer, Holdings, KeptCopy, LossesAnswer, NeededBlocks, NeedsAnswer, Pace,
+    ReturnAnswer, Settlement, StopAnswer,
+};
+use crate::machine::clock;
+
+/// The questions of other nodes that are being answered.
+#[derive(Default)]
+pub(super) struct OpenAnswers(Mutex<BTreeSet<(ReplicaId, u64)>>);
+
+impl Copies {
+    /// Answers a peer's question. The link does not wait while the sessions are searched for their needs.
+    pub(super) fn handle_question(
+        self: &Arc<Self>,
+        from: &ReplicaId,
+        number: u64,
+        question: CustodyQuestion,
+    ) {
+        let (this, open) = (self.clone(), (from.clone(), number));
+        // A question is repeated while its answer is missing.
+        if !self.answers.0.lock().insert(open.clone()) {
+            return;
+        }
+        let mut answering = Box::pin(async move {
+            let answer = this.answer(&open.0, &question).await;
+            this.answers.0.lock().remove(&open);
+            this.context.tell(&open.0, &CustodyMessage::Held(number, answer));
+        });
+        if answering.as_mut().now_or_never().is_none() {
+            tokio::spawn(answering);
+        }
+    }
+
+    pub(super) async fn answer(&self, asker: &ReplicaId, question: &CustodyQuestion) -> Held {
+        if !self.is_whole() {
+            self.context.host.want_batch();
+        }
+        match question {
+            CustodyQuestion::Returned(disk) => self.answer_return(asker, disk).await.write(),
+            CustodyQuestion::Stops => self.answer_stop(asker).write(),
+            CustodyQuestion::TakeOver(name) => self.answer_takeover(asker, name).await.write(),
+            CustodyQuestion::Forget(name) => self.answer_forget(name).write(),
+            CustodyQuestion::Blocks(names) => self.answer_blocks(asker, names).write(),
+            CustodyQuestion::Needs(name) => self.answer_needs(asker, name).await.write(),
+            CustodyQuestion::Heirs => self.answer_heirs().write(),
+            CustodyQuestion::Losses(unseen) => self.answer_losses(*unseen).write(),
+        }
+    }
+
+    async fn answer_return(&self, asker: &ReplicaId, disk: &FoundState) -> ReturnAnswer {
+        let (mut answer, passes_on) =
+            (ReturnAnswer { is_whole: self.is_whole(), ..ReturnAnswer::default() }, self.passes_on());
+        if *asker != self.context.me() {
+            self.ask_for_all_topics();
+            answer.reaches = self.context.reachable().len();
+            answer.is_whole &= !self.sets.node().withholds_from(asker);
+            self.add_unknown_members(&mut answer, &asker.name, disk);
+        }
+        let mut is_busy = self.handovers.hands_back_to(asker);
+        for copy in self.copies_of(&asker.name).iter().filter(|copy| copy.head.of != *asker) {
+            self.handle_disk(copy, asker.incarnation, disk, clock::now());
+            is_busy |= copy.is_untaken() && !passes_on || copy.has_news();
+        }
+        let mut earlier = self.sets.starts_of(&asker.name);
+        earlier.retain(|start| start != asker);
+        self.tell_evidence(asker, &asker.name, &earlier);
+        earlier.iter().for_each(|start| answer.add_start(self.context.members.published_by(start).keepers));
+        ReturnAnswer { holdings: self.holdings(&asker.name, is_busy).await, ..answer }
+    }
+
+    /// Adds the members whose routes the asker cannot get from this node.
+    fn add_unknown_members(&self, answer: &mut ReturnAnswer, asker: &NodeName, disk: &FoundState) {
+        let context = &self.context;
+        answer.unknown = self.sets.unknown_members(clock::now());
+        if !answer.unknown.is_empty() {
+            answer.groups = self.sets.former_groups();
+            // This node has restarted, too, so any member that it knows nothing of may be the asker's keeper.
+            if !disk.is_restored && context.config.known.iter().any(|it| it.name == *asker) {
+                let names = answer.unknown.iter().map(|it| it.name.clone());
+                answer.keepers =
+                    Some(names.filter(|it| context.site_of(it) == context.site_of(asker)).collect());
+            }
+        }
+        // Lines carry no routes back to their site.
+        if context.is_far(asker) {
+            let absent = self.sets.absent_members_near(asker);
+            answer.groups.extend(absent.iter().flat_map(|it| self.sets.groups_of(&it.name)));
+            answer.unknown.extend(absent);
+        }
+    }
+
+    fn answer_stop(&self, asker: &ReplicaId) -> StopAnswer {
+        // Without a further member this node cannot settle, so only its reads and moves count then.
+        let may_need =
+            || !self.context.reachable().is_empty() || !self.readers.is_empty() || self.handovers.has_moves();
+        let is_returning =
+            self.settlement() == Settlement::Asking && *asker != self.context.me() && may_need();
+        StopAnswer { is_returning, is_whole: self.is_whole() }
+    }
+
+    async fn answer_takeover(&self, asker: &ReplicaId, name: &NodeName) -> Holdings {
+        let (now, period) = (clock::now(), Pace::PROMPT.period(self.context.round_trip()));
+        self.given_up.lock().insert(name.clone(), (), now + 2 * period, now);
+        let (mut is_busy, passes_on) = (false, self.passes_on());
+        for copy in self.copies_of(name) {
+            is_busy |= self.keeper.lock().handle_given_up(&copy, asker, passes_on);
+        }
+        self.tell_evidence(asker, name, &self.sets.starts_of(name));
+        self.holdings(name, is_busy).await
+    }
+
+    fn answer_forget(&self, name: &NodeName) -> Forgotten {
+        if self.sets.member_answers(name) == Some(false) {
+            if let Some(replica) = self.sets.starts_of(name).pop() {
+                let (left, now) = (
+                    Observation { replica, alive: false, status: Status::Left, heads: Vec::new() },
+                    clock::now(),
+                );
+                self.sets.with_replication(now, |it| it.node.handle_observation(left, now));
+            }
+            self.transport.forget_member(name);
+        }
+        Forgotten
+    }
+
+    fn answer_blocks(&self, asker: &ReplicaId, names: &[u64]) -> NeededBlocks {
+        NeededBlocks(if *asker == self.context.me() { BTreeSet::new() } else { self.needed_blocks(names) })
+    }
+
+    async fn answer_needs(&self, asker: &ReplicaId, former: &NodeName) -> NeedsAnswer {
+        self.readers.meet_origins([origin_of(asker)]);
+        // A session of a node that starts may be only in its copy.
+        let is_busy = !self.context.reaches_all()
+            || self.sets.has_returning()
+            || self.copies_of(former).iter().any(KeptCopy::is_untaken) && !self.passes_on();
+        NeedsAnswer {
+            reaches: self.context.reachable().len(),
+            holdings: self.holdings(former, is_busy).await,
+        }
+    }
+
+    fn answer_heirs(&self) -> HeirsAnswer {
+        let is_of_ended = |copy: &KeptCopy| {
+            copy.is_untaken() && !self.sets.is_member(&copy.head.of) && self.answers_for(copy)
+        };
+        HeirsAnswer {
+            may_inherit: !self.transport.is_ready()
+                || self.sets.has_returning()
+                || self.context.host.copies().iter().any(is_of_ended),
+            origins: self.streams.inherited_origins().iter().map(origin_of).collect(),
+        }
+    }
+
+    fn answer_losses(&self, unseen: UnseenLosses) -> LossesAnswer {
+        let has_taken = !self.is_stopping();
+        if has_taken {
+            self.context.blocks().losses.inherit(unseen);
+            self.context.host.want_batch();
+        }
+        LossesAnswer { has_taken }
+    }
+
+    /// Returns the copies of a node for which this one answers.
+    fn copies_of(&self, name: &NodeName) -> Vec<KeptCopy> {
+        let mut copies = self.context.host.copies();
+        copies.retain(|copy| copy.head.of.name == *name && self.answers_for(copy));
+        copies
+    }
+
+    /// Returns whether this node stops, and leaves its copies to its own keeper.
+    fn passes_on(&self) -> bool {
+        self.is_stopping() && self.is_whole()
+    }
+
+    async fn holdings(&self, of: &NodeName, is_busy: bool) -> Holdings {
+        let searches = !is_busy && !self.readers.is_empty();
+        Holdings {
+            is_busy,
+            needs: if searches { self.readers.needed_origins(of).await } else { BTreeSet::new() },
+        }
+    }
+
+    fn tell_evidence(&self, asker: &ReplicaId, about: &NodeName, starts: &[ReplicaId]) {
+        if self.have_sessions() {
+            self.gaps.tell(&self.context, asker, about, starts);
+        }
+    }
+}
