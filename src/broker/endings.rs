@@ -14,6 +14,7 @@ use super::routing::Routing;
 use super::sessions::Sessions;
 use super::shared::ShareGroups;
 use crate::backlog::{EndReason, Exit, LossReason, Publishes, Receiver};
+use crate::custody::Phase;
 use crate::machine::clock;
 use crate::observation::trace::{Happening, TraceEvent};
 use crate::session::Session;
@@ -117,7 +118,8 @@ impl SessionEndings {
 
     /// Returns whether another holding of the session may publish its will, or may have done so.
     fn is_will_in_doubt(&self, id: &str) -> bool {
-        self.context.is_returning() || self.context.cluster().is_some_and(|it| it.sets.is_owned_elsewhere(id))
+        self.context.phase() < Phase::Serving
+            || self.context.cluster().is_some_and(|it| it.sets.is_owned_elsewhere(id))
     }
 
     /// Notes that the messages of a session end with it, and do not move to another place.

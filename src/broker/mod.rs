@@ -67,6 +67,7 @@ use std::time::Instant;
 use crate::access::{Access, AccessConfig};
 use crate::cluster::Cluster;
 use crate::cluster::host::Host;
+use crate::custody::Phase;
 use crate::router::Router;
 use crate::store::{StateFile, StoreError};
 pub use auth::{
@@ -390,7 +391,7 @@ impl Broker {
         });
         self.endings.handle_timers(&mut batch);
         self.subscriptions.end_lost_exclusive(now);
-        if !self.context.is_returning() {
+        if self.context.phase() >= Phase::Serving {
             self.shares.reassign_held_shares(&mut batch);
             self.shares.rebalance(&mut batch);
         }

@@ -1,8 +1,6 @@
 //! Tells the other nodes when this node's cluster was [founded](Founding), and announces the publishes that it has taken
 //! outside an older one.
 
-use std::sync::OnceLock;
-
 use parking_lot::Mutex;
 use rumormq_gossip::ReplicaId;
 
@@ -16,13 +14,11 @@ use crate::custody::{Founding, MemberAge};
 #[derive(Debug)]
 pub struct ClusterAge {
     founding: Mutex<Founding>,
-    /// Set when the node lets clients in. It says whether a keeper had an earlier start that the disk lacks.
-    serves: OnceLock<bool>,
 }
 
 impl ClusterAge {
     pub(super) fn new(stored: Option<u64>) -> ClusterAge {
-        ClusterAge { founding: Mutex::new(Founding::new(stored)), serves: OnceLock::new() }
+        ClusterAge { founding: Mutex::new(Founding::new(stored)) }
     }
 
     /// Returns when the cluster was founded, in milliseconds since 1970, unless the node is still joining.
@@ -36,22 +32,6 @@ impl ClusterAge {
             && context.reachable().iter().any(|it| age_of(context, it) == MemberAge::Unheard)
     }
 
-    /// Returns whether clients are let in. Until then, a publish may lack routes.
-    pub fn is_serving(&self) -> bool {
-        self.serves.get().is_some()
-    }
-
-    /// Notes that clients are let in from now on. With `was_emptied`, the publishes of earlier starts count as one.
-    pub(super) fn begin_serving(
-        &self,
-        was_emptied: bool,
-        context: &ClusterContext,
-        transport: &ClusterTransport,
-    ) {
-        self.serves.get_or_init(|| was_emptied);
-        self.review(context, transport);
-    }
-
     /// See [`Founding::has_to_ask`].
     pub(super) fn has_to_ask(&self) -> bool {
         self.founding.lock().has_to_ask()
@@ -62,14 +42,20 @@ impl ClusterAge {
         self.founding.lock().handle_answered();
     }
 
-    /// Compares the time with those of the members. Called periodically.
-    pub(super) fn review(&self, context: &ClusterContext, transport: &ClusterTransport) {
+    /// Compares the time with those of the members. Called periodically. `was_emptied` is set once the node serves. If it is true,
+    /// the publishes of earlier starts count as one.
+    pub(super) fn review(
+        &self,
+        was_emptied: Option<bool>,
+        context: &ClusterContext,
+        transport: &ClusterTransport,
+    ) {
         let members = context.reachable();
         let ages: Vec<_> = members.iter().map(|member| age_of(context, member)).collect();
-        let start = self.serves.get().map(|_| context.config.replica.incarnation.0);
+        let start = was_emptied.map(|_| context.config.replica.incarnation.0);
         let mut founding = self.founding.lock();
         let before = founding.founded();
-        let publishes = context.host.received_publishes() + u64::from(self.serves.get() == Some(&true));
+        let publishes = context.host.received_publishes() + u64::from(was_emptied == Some(true));
         let missed = founding.handle_members(&ages, start, publishes);
         let founded = founding.founded();
         drop(founding);

@@ -86,10 +86,7 @@ impl Cluster {
         if self.context.blocks().budget().overflow == Overflow::Refuse {
             self.transport.announce(FULL, if self.context.blocks().is_full() { "1" } else { "" }.to_owned());
         }
-        self.age.review(&self.context, &self.transport);
-        if self.age.has_to_ask() {
-            self.copies.return_again();
-        }
+        self.copies.review_life(now);
         self.sets.review_awaited_members(now);
         self.sets.review_unknown_members(now);
         self.streams.drop_own_stream(now);

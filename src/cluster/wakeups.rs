@@ -19,7 +19,12 @@ pub async fn sleep(period: Duration) {
 
 /// Checks every few milliseconds whether `is_waiting` still holds, at most until `deadline`.
 pub async fn wait_while(deadline: Instant, is_waiting: impl Fn() -> bool) {
-    while is_waiting() && clock::now() < deadline {
+    wait_until(|| !is_waiting() || clock::now() >= deadline).await;
+}
+
+/// Checks every few milliseconds whether `is_over` holds.
+pub async fn wait_until(is_over: impl Fn() -> bool) {
+    while !is_over() {
         tokio::time::sleep(Duration::from_millis(5)).await;
     }
 }

@@ -1,5 +1,6 @@
 //! The facts about a copy and about a disk by which the two are compared. They are stored, and sent to other nodes.
 
+use std::collections::BTreeSet;
 use std::ops::RangeInclusive;
 
 use rumormq_gossip::ReplicaId;
@@ -91,6 +92,29 @@ pub enum Outdated {
     Delayed,
     /// Also the sessions. One that the copy lacks has ended or moved.
     Sessions,
+}
+
+/// The earlier starts of a node whose sessions it has found again.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Accounted {
+    /// Whether it has found a state on its disk. A start that has stored nothing is not named there.
+    pub is_restored: bool,
+    /// The last start that its disk has. The earlier ones count, too.
+    pub stored: Option<ReplicaId>,
+    /// The starts whose copies a keeper has taken over.
+    pub taken: BTreeSet<ReplicaId>,
+}
+
+impl Accounted {
+    /// Returns whether an earlier start is lost.
+    pub fn lacks(&self, start: &ReplicaId) -> bool {
+        Some(start) > self.stored.as_ref() && !self.taken.contains(start)
+    }
+
+    /// Returns whether neither the disk nor a copy has had any earlier start.
+    pub fn is_empty(&self) -> bool {
+        !self.is_restored && self.taken.is_empty()
+    }
 }
 
 impl KeptCopy {

@@ -15,7 +15,7 @@
 //! | [`Reader`] | a node, for each origin | whom it asks for which sessions, and when |
 //! | [`Floors`] | a node | what origins have to keep of their streams to it |
 //! | [`Successors`] | a node | when no session anywhere needs a stream, and when all heirs of one are known |
-//! | [`Return`] | a node | when its earlier starts are accounted for |
+//! | [`Life`] | a start of a node | when it lets clients in, and when its earlier starts are accounted for |
 //! | [`Rounds`] | a node that asks others | when it asks, whom it asks again, and when it has the [`Answers`] |
 //! | [`Stopping`], [`Takeover`] | a node that stops; one that leaves or is forgotten | when it may go |
 //! | [`Keeper`] | a node | what becomes of the copies that it has of other nodes |
@@ -34,6 +34,7 @@ mod founding;
 pub mod id_reserve;
 mod keeper;
 mod last_copy;
+mod life;
 pub mod open_turns;
 mod parting;
 mod patience;
@@ -51,17 +52,18 @@ pub use answers::{
     Forgotten, HeirsAnswer, Holdings, KeeperNames, LossesAnswer, NeededBlocks, NeedsAnswer, ReturnAnswer,
     StopAnswer,
 };
-pub use copy::{CopyHead, CopyId, CopyStage, FoundState, KeptCopy, Outdated};
+pub use copy::{Accounted, CopyHead, CopyId, CopyStage, FoundState, KeptCopy, Outdated};
 pub use floors::{Floors, Pin, PinId};
 pub use founding::{Founding, LateJoin, MemberAge};
 pub use keeper::{Duty, Keeper, KeeperStep, Sighting};
 pub use last_copy::{CopyEnd, CopyEvidence};
+pub use life::{Life, LifeStep, LifeTimes, Outlook, Phase};
 pub use parting::{Stopping, Takeover};
 pub use patience::Patience;
 pub use positions::{NotNeeded, OwnStream, Positions, SessionPart, StreamPosition, Verdict};
 pub use read::{Read, ReadEntry, ReadStream, Reply};
 pub use reader::{Action, Progress, Reader, Sources, Step};
-pub use returning::{Return, ReturnStep, Round, Settlement};
+pub use returning::Settlement;
 pub use rounds::{Answers, Pace, RoundStep, Rounds, Way};
 pub use successors::Successors;
 

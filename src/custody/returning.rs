@@ -117,9 +117,14 @@ impl Return {
         keepers.into_iter().for_each(|keepers| self.keepers.get_or_insert_default().extend(keepers));
     }
 
-    /// Forgets the keepers that were named, because the cluster has forgotten nodes that are away for so long.
-    pub fn handle_forgotten(&mut self) {
-        self.keepers.iter_mut().for_each(BTreeSet::clear);
+    /// Forgets the keepers that were named, once the cluster forgets nodes that are away for so long.
+    pub fn handle_age(&mut self, forget_after: Duration, now: Instant) {
+        self.keepers.iter_mut().filter(|_| now >= self.began + forget_after).for_each(BTreeSet::clear);
+    }
+
+    /// Returns how far the rounds are.
+    pub fn settlement(&self) -> Settlement {
+        self.settlement
     }
 
     /// Returns whether any node has known an earlier start.

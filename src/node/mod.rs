@@ -355,7 +355,7 @@ impl Node {
             dir.map(|(dir, errors)| IdentityWriter::start(dir, start.identity, cluster.clone(), errors));
         cluster.transport.ready(|| cluster.sets.arriving_lanes()).await?;
         configuration.catch_up().await;
-        cluster.copies.await_return().await;
+        cluster.copies.await_serving().await;
         broker.permissions.apply_users();
         configuration.catch_up().await;
         preflight::warn_of_doubts(&configuration.in_force().config, &broker);

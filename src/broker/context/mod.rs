@@ -21,6 +21,7 @@ use crate::broker::naming::is_of_edge_link;
 use crate::broker::record::Fresh;
 use crate::broker::settings::Limits;
 use crate::cluster::Cluster;
+use crate::custody::Phase;
 use crate::machine::clock;
 use crate::observation::slow::SlowSubscribers;
 use crate::observation::top_topics::TopTopics;
@@ -159,15 +160,9 @@ impl BrokerContext {
         }
     }
 
-    /// Returns whether the node has still to learn its routes, and what other nodes have done for its earlier starts.
-    /// It publishes no will and no delayed message meanwhile, just as it lets in no publisher.
-    pub(crate) fn is_returning(&self) -> bool {
-        self.cluster.get().is_some_and(|cluster| !cluster.age.is_serving())
-    }
-
-    /// Returns whether the node stops or leaves.
-    pub(crate) fn is_stopping(&self) -> bool {
-        self.cluster.get().is_some_and(|cluster| cluster.copies.is_stopping())
+    /// Returns the phase of the node's life.
+    pub(crate) fn phase(&self) -> Phase {
+        self.cluster.get().map_or(Phase::Serving, |cluster| cluster.context.phase())
     }
 
     /// See [`Copies::is_cut_off_from`](crate::cluster::copies::Copies::is_cut_off_from).

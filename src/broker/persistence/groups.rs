@@ -8,6 +8,7 @@ use parking_lot::Mutex;
 
 use super::Storage;
 use super::entries::{for_each_raw, write};
+use crate::custody::Phase;
 use crate::store::{Changes, StateFile, StoreError, Table};
 use crate::topic::SubscriptionFilter;
 
@@ -43,7 +44,7 @@ impl Storage {
 
     /// Adds to `changes` the groups that have got their first member on another node, or have lost the last one.
     pub(super) fn take_groups(&self, changes: &mut Changes) {
-        if self.context.is_returning() {
+        if self.context.phase() < Phase::Serving {
             return;
         }
         let SavedGroups { saved, changed } = &self.unsaved.groups;

@@ -14,6 +14,7 @@ use super::Storage;
 use super::entries::{for_each, read_number, write};
 use crate::broker::client::{Client, ClientState};
 use crate::broker::record::{PendingWill, PortableWill};
+use crate::custody::Phase;
 use crate::machine::clock;
 use crate::store::{Changes, StateFile, StoreError, Table};
 
@@ -109,7 +110,7 @@ impl Storage {
     ) {
         let due: Vec<OrphanedWill> = {
             let mut wills = self.orphaned_wills.wills.lock();
-            if wills.is_empty() || self.context.is_returning() {
+            if wills.is_empty() || self.context.phase() < Phase::Serving {
                 return;
             }
             wills.extract_if(.., |will| will.due <= now).collect()

@@ -18,6 +18,7 @@ use crate::broker::naming::RewriteCache;
 use crate::broker::record::{PendingWill, SessionRecord};
 use crate::cluster::{RetainAt, wall_clock_ms};
 use crate::codec::packet::{QoS, ReasonCode};
+use crate::custody::Phase;
 use crate::machine::clock;
 use crate::message::ApplicationMessage;
 use crate::observation::trace::{self, Happening};
@@ -227,7 +228,7 @@ impl Publishing {
 
     /// Publishes the messages that are due.
     pub(crate) fn publish_delayed(&self, batch: &mut Batch) {
-        if self.context.is_returning() {
+        if self.context.phase() < Phase::Serving {
             return;
         }
         for _ in 0..DELAYED_A_TICK {

@@ -9,6 +9,7 @@ use bytes::Bytes;
 use super::RuleRunner;
 use crate::backlog::{BacklogSize, Exit, LossReason, Publishes, Receiver};
 use crate::cluster::host::SharedMessage;
+use crate::custody::Phase;
 use crate::machine::clock::{self, Clocks};
 use crate::message::{Message, PublishId};
 use crate::rules::{Row, SinkKeys};
@@ -65,7 +66,7 @@ impl RuleRunner {
         bytes: usize,
     ) -> Vec<StoredRow> {
         // After a restart, the keeper may have taken the backlog over.
-        let Some(cluster) = self.context.cluster().filter(|_| !self.context.is_returning()) else {
+        let Some(cluster) = self.context.cluster().filter(|_| self.context.phase() >= Phase::Serving) else {
             return Vec::new();
         };
         let (blocks, window) = (&self.context.blocks, 3 * self.context.blocks.budget().run_bytes());

@@ -7,7 +7,7 @@ mod sending;
 mod site_routes;
 
 use std::sync::Arc;
-use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
+use std::sync::atomic::{AtomicU8, AtomicU64, Ordering};
 use std::time::Duration;
 
 use parking_lot::Mutex;
@@ -22,6 +22,7 @@ use crate::cluster::observe::{ClusterCounters, Events, LongWork};
 use crate::cluster::sites::{SiteConfig, SiteName, WaitFor};
 use crate::cluster::stamps::wall_clock_ms;
 use crate::cluster::wire::identity_of;
+use crate::custody::Phase;
 use crate::router::PeerSet;
 pub(super) use sending::SESSION_MAX;
 use site_routes::SiteRoutes;
@@ -57,8 +58,8 @@ pub struct ClusterContext {
     numbers: AtomicU64,
     /// The longest time for an answer within the site, in milliseconds.
     longest_delay_ms: AtomicU64,
-    /// See [`ClusterContext::is_returning`].
-    is_returning: AtomicBool,
+    /// The [`Phase`] of the node's life, for paths that take no lock.
+    phase: AtomicU8,
     /// The incarnation of the sets, for tasks that must not wait for a large merge.
     me: Mutex<ReplicaId>,
 }
@@ -67,7 +68,7 @@ impl ClusterContext {
     pub(super) fn new(config: ClusterConfig, host: Arc<dyn Host>) -> ClusterContext {
         ClusterContext {
             me: Mutex::new(config.replica.clone()),
-            is_returning: AtomicBool::new(false),
+            phase: AtomicU8::new(Phase::Starting as u8),
             numbers: AtomicU64::new(1),
             longest_delay_ms: AtomicU64::new(0),
             answers: Arc::default(),
@@ -181,10 +182,10 @@ impl ClusterContext {
         self.move_timeout() + if is_far { BUSY_LINE } else { Duration::ZERO }
     }
 
-    /// Returns whether the node has found a state on its disk, and has still to learn what keepers have done with their
-    /// copies of it.
-    pub fn is_returning(&self) -> bool {
-        self.is_returning.load(Ordering::Relaxed)
+    /// Returns the phase of the node's life.
+    #[inline]
+    pub fn phase(&self) -> Phase {
+        Phase::ALL[usize::from(self.phase.load(Ordering::Acquire))]
     }
 
     /// Returns the current incarnation of this node.
@@ -197,9 +198,9 @@ impl ClusterContext {
         *self.me.lock() = me;
     }
 
-    /// See [`ClusterContext::is_returning`].
-    pub(super) fn set_returning(&self, is_returning: bool) {
-        self.is_returning.store(is_returning, Ordering::Relaxed);
+    /// Shows all tasks the phase that the node's life has reached.
+    pub(super) fn show_phase(&self, phase: Phase) {
+        self.phase.store(phase as u8, Ordering::Release);
     }
 
     /// Returns whether this node has lately gone on as a new incarnation. Origins had then dropped its routes, and

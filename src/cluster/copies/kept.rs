@@ -8,7 +8,7 @@ use super::Copies;
 use super::own::CopyScope;
 use crate::cluster::observe::Work;
 use crate::cluster::wire::custody::CustodyMessage;
-use crate::custody::{CopyId, Duty, FoundState, KeeperStep, KeptCopy, Outdated, Sighting};
+use crate::custody::{CopyId, Duty, FoundState, KeeperStep, KeptCopy, Outdated, Phase, Sighting};
 
 impl Copies {
     /// Notes that a start has settled. Returns whether the routes of its earlier starts may go now.
@@ -76,7 +76,7 @@ impl Copies {
     /// Returns whether a keeper may be about to say that it has taken over this node's state: after a start, or a long split.
     pub fn awaits_notice(&self, now: Instant) -> bool {
         let was_apart = self.separation.lock().was_long(now);
-        self.context.is_returning() || was_apart && self.sets.has_met_lately(now)
+        self.context.phase() == Phase::Restored || was_apart && self.sets.has_met_lately(now)
     }
 
     /// Returns whether this node sees fewer than half of the members of its site. Those that have announced a stop do not count.

@@ -8,7 +8,8 @@ use crate::backlog::{Exit, LossReason, Publishes, Receiver};
 use crate::cluster::context::ClusterContext;
 use crate::cluster::forward::Streams;
 use crate::cluster::sets::Sets;
-use crate::cluster::wire::custody::{Accounted, CustodyMessage};
+use crate::cluster::wire::custody::CustodyMessage;
+use crate::custody::Accounted;
 
 /// The most claims in one message.
 const CLAIMS_MAX: usize = 100;
@@ -16,7 +17,7 @@ const CLAIMS_MAX: usize = 100;
 /// Announces the sessions of the starts before this one that are not accounted for.
 pub(super) fn announce_before(context: &ClusterContext, sets: &Sets, start: &ReplicaId, found: &Accounted) {
     let mut lost = sets.starts_of(&start.name);
-    lost.retain(|it| it < start && Some(it) > found.stored.as_ref() && !found.taken.contains(it));
+    lost.retain(|it| it < start && found.lacks(it));
     tracing::debug!(%start, ?found, ?lost, "the earlier starts of a node are accounted for");
     announce(context, sets, &lost);
     tell_owners(context, sets, &lost);

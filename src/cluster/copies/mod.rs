@@ -8,7 +8,7 @@
 //! | a new copy is complete | keepers drop the copies with lower numbers | `kept` |
 //! | the node cannot be reached | its keeper passes the copy on to its own keeper, delivers its streams, and continues a session whose client connects elsewhere | `kept` |
 //! | it stays away | the keeper publishes its wills and takes over the rest, unless the keeper is in a minority | `kept`, `takeover` |
-//! | it starts again | it tells all nodes what its disk has. Keepers drop what that covers, and offer it the rest. Until then its old routes count, and origins keep their forwards | `returning`, `awaited_keepers` |
+//! | it starts again | it tells all nodes what its disk has. Keepers drop what that covers, and offer it the rest. Until then its old routes count, and origins keep their forwards | `returning` |
 //! | no disk and no copy has a start that ends | a peer of its next start, or the node that forgets it, announces its sessions as lost | `lost_sessions` |
 //! | only an outdated copy has it | its next start, or the node that forgets it, announces a loss | `gaps` |
 //! | a run is on a node that lacks its block | that node fetches the block from any other. No node deletes a block that another one has still to fetch | `blocks` |
@@ -19,7 +19,6 @@
 //! With `session_copies = 1`, the keeper gets only the [wills](CopyScope::Wills) of the connected clients.
 
 mod answering;
-mod awaited_keepers;
 mod blocks;
 mod gaps;
 mod kept;
@@ -33,14 +32,12 @@ mod separation;
 mod successors;
 mod takeover;
 
-use std::collections::BTreeSet;
-use std::sync::atomic::{AtomicBool, Ordering};
-use std::sync::{Arc, OnceLock};
+use std::sync::Arc;
 use std::time::Instant;
 
 use parking_lot::Mutex;
 use rumormq_gossip::{NodeName, ReplicaId};
-use tokio::sync::watch;
+use tokio::sync::{Notify, watch};
 
 use crate::cluster::context::ClusterContext;
 use crate::cluster::forward::Streams;
@@ -53,7 +50,7 @@ use crate::cluster::shared::SharedCopies;
 use crate::cluster::transport::ClusterTransport;
 use crate::cluster::wire::custody::{CopyMessage, CustodyMessage};
 use crate::cluster::wire::{PROCESS, RETURNING};
-use crate::custody::{Keeper, Settlement};
+use crate::custody::{Keeper, Life, LifeTimes, Phase, Settlement};
 use crate::expiring_map::{ExpiringMap, WhenFull};
 use crate::machine::clock;
 pub(super) use blocks::{collect_blocks, fetch_blocks};
@@ -67,7 +64,7 @@ pub use successors::await_successors;
 /// The most members that are being forgotten at one time. A cluster has fewer.
 const GIVEN_UP_MAX: usize = 1000;
 
-/// The copy of this node's state, and those of other nodes. No other lock of the cluster is taken under these.
+/// The copy of this node's state, and those of other nodes.
 pub struct Copies {
     context: Arc<ClusterContext>,
     transport: Arc<ClusterTransport>,
@@ -87,27 +84,17 @@ pub struct Copies {
     last_tick: Mutex<Option<Instant>>,
     questions: OpenQuestions,
     answers: answering::OpenAnswers,
-    /// See [`Return::needing`](crate::custody::Return::needing).
-    needing: Mutex<BTreeSet<NodeName>>,
     gaps: gaps::Gaps,
     blocks: blocks::BlockExchange,
     /// The members that leave or are to be forgotten, for as long as a node asks about them.
     given_up: Mutex<ExpiringMap<NodeName, ()>>,
     /// See [`PROCESS`].
     process: u64,
-    /// Whether the node has found its sessions on its disk.
-    is_restored: AtomicBool,
-    /// Whether a keeper's copy [outdates](Outdated::Sessions) the sessions that the node has found on its disk.
-    is_outdated: AtomicBool,
-    /// The earlier starts of this node whose copies were taken over.
-    taken_starts: Mutex<BTreeSet<ReplicaId>>,
-    /// When the node has found that neither its disk nor a copy has its earlier starts.
-    lost_at: OnceLock<Instant>,
-    settlement: Mutex<Settlement>,
-    /// The lock of the replicated sets is taken under this one.
-    awaited: Mutex<awaited_keepers::AwaitedKeepers>,
-    /// Whether the node stops or leaves. It then takes nothing of other nodes any more.
-    is_stopping: AtomicBool,
+    life: Mutex<Life>,
+    /// Held while steps of the life are carried out.
+    life_steps: Mutex<()>,
+    /// Notified when the life may need rounds of questions again.
+    has_rounds: Notify,
 }
 
 impl Copies {
@@ -123,8 +110,12 @@ impl Copies {
         heirs: Arc<Heirs>,
         handovers: Arc<Handovers>,
     ) -> Copies {
+        let (config, forget_after) = (&context.config, context.config.gossip.forget_after);
+        let times =
+            LifeTimes { join_grace: config.join_grace, announcements: config.takeover_timeout, forget_after };
         Copies {
-            keeper: Mutex::new(Keeper::new(context.config.gossip.forget_after)),
+            life: Mutex::new(Life::new(times)),
+            keeper: Mutex::new(Keeper::new(forget_after)),
             context,
             transport,
             age,
@@ -141,18 +132,12 @@ impl Copies {
             last_tick: Mutex::default(),
             questions: OpenQuestions::default(),
             answers: Default::default(),
-            needing: Mutex::default(),
             gaps: Default::default(),
             blocks: Default::default(),
             given_up: Mutex::new(ExpiringMap::new(GIVEN_UP_MAX, WhenFull::ReplaceEarliest)),
             process: getrandom::u64().unwrap_or_default(),
-            is_restored: AtomicBool::new(false),
-            is_outdated: AtomicBool::new(false),
-            taken_starts: Mutex::default(),
-            lost_at: OnceLock::new(),
-            settlement: Mutex::new(Settlement::Alone),
-            awaited: Mutex::default(),
-            is_stopping: AtomicBool::new(false),
+            life_steps: Mutex::default(),
+            has_rounds: Notify::new(),
         }
     }
 
@@ -163,29 +148,18 @@ impl Copies {
         returning.into_iter().chain([(PROCESS.to_owned(), format!("{:016x}", self.process))]).collect()
     }
 
-    /// Notes that the node has found its sessions on its disk. Call this before the node communicates with others.
-    pub fn note_restored(&self) {
-        self.is_restored.store(true, Ordering::Relaxed);
-        self.context.set_returning(true);
-    }
-
-    /// Notes that the node stops or leaves.
-    pub fn note_stopping(&self) {
-        self.is_stopping.store(true, Ordering::Release);
-    }
-
     /// Returns whether keepers get sessions, as far as this node's settings tell.
     fn have_sessions(&self) -> bool {
         self.own.lock().scope != Some(CopyScope::Wills)
     }
 
     fn settlement(&self) -> Settlement {
-        *self.settlement.lock()
+        self.life.lock().settlement()
     }
 
     /// Returns whether the node stops or leaves.
     pub fn is_stopping(&self) -> bool {
-        self.is_stopping.load(Ordering::Acquire)
+        self.context.phase() == Phase::Stopping
     }
 
     /// Handles a message of this node's keeper, or of a node whose keeper this one is.

@@ -53,7 +53,7 @@ pub async fn await_successors(copies: Arc<Copies>) {
         if !new.is_empty() {
             let answers =
                 asker.ask_all::<ReturnAnswer>(&CustodyQuestion::Returned(copies.disk_state())).await;
-            let needed = answers.sure_needs(&copies.needing.lock());
+            let needed = answers.sure_needs(&copies.life.lock().needing());
             streams.inbound().end_new(&handle_round(
                 "successors",
                 rounds.entry(me.clone()).or_default(),

@@ -1,6 +1,5 @@
 //! Continues what a copy has, and tells its node what was taken.
 
-use std::sync::atomic::Ordering;
 use std::time::{Duration, Instant};
 
 use rumormq_gossip::ReplicaId;
@@ -96,7 +95,6 @@ impl Copies {
     ) -> CustodyMessage {
         let host = &self.context.host;
         wills.iter().for_each(|(_, client, claim)| host.end_will(client, *claim));
-        self.taken_starts.lock().extend(whole.map(|_| of.clone()));
         let is_own = self.own.lock().incarnations.contains(&of);
         // This process still has its publishers, whose next rows must not overtake those that the keeper has.
         self.shared.with_backlogs(|it| it.remove_places(&shares, |key| is_own && SinkKeys::is_of_rows(key)));
@@ -111,12 +109,14 @@ impl Copies {
                 if outdated >= Outdated::Delayed {
                     host.drop_delayed(u64::MAX, true);
                 }
-                self.is_outdated.fetch_or(outdated == Outdated::Sessions, Ordering::Relaxed);
             }
             Some((through, _)) if host.restored_batches().iter().any(|(start, _)| *start == of) => {
                 host.drop_delayed(through, true);
             }
             _ => {}
+        }
+        if let Some((_, outdated)) = whole {
+            self.life.lock().handle_taken(of, if is_own { Outdated::Nothing } else { outdated });
         }
         CustodyMessage::TakenAck(copy, wills.iter().map(|(number, ..)| *number).collect(), whole.is_some())
     }

@@ -18,7 +18,7 @@ use crate::cluster::observe::Move;
 use crate::cluster::sets::Claim;
 use crate::cluster::wakeups::wait_while;
 use crate::cluster::wire::handover::{HandoverMessage, OfferMessage};
-use crate::custody::PinId;
+use crate::custody::{Phase, PinId};
 use crate::machine::clock;
 
 /// The time between two offers of a session that no node takes.
@@ -40,8 +40,9 @@ pub(super) async fn run(
     handovers.arrivals.finished(&id).await;
     // Peers drop what is relayed to them from a node that they have not met yet, and the next try takes seconds.
     let is_relayed = |peer: &Arc<Peer>| peer.is_reachable() && peer.link().is_none();
-    let lacks_link =
-        || handovers.context.is_returning() && handovers.context.peers.all().iter().any(is_relayed);
+    let lacks_link = || {
+        handovers.context.phase() == Phase::Restored && handovers.context.peers.all().iter().any(is_relayed)
+    };
     wait_while(clock::now() + LINKS_WITHIN, || {
         lacks_link() || handovers.sets.awaits_announcements(clock::now())
     })
@@ -138,7 +139,7 @@ impl Driver<'_> {
             DepartureStep::Receive { offer, mut patience, patience_if_superseded } => {
                 // Another site drops the offer of a node that it has not heard of yet, so the first ones are repeated soon.
                 if offer.is_none() {
-                    let first = match handovers.context.is_returning()
+                    let first = match handovers.context.phase() == Phase::Restored
                         && handovers.context.is_far(&self.owner.name)
                     {
                         true => OFFER_AGAIN + 2 * handovers.context.round_trip_to(&self.owner),

@@ -13,6 +13,7 @@ use super::{Handovers, Holder, STALE_SESSION_PATIENCE};
 use crate::cluster::host::{ClientAwareness, Merged};
 use crate::cluster::observe::Move;
 use crate::cluster::wire::handover::OfferMessage;
+use crate::custody::Phase;
 use crate::expiring_map::{ExpiringMap, WhenFull};
 use crate::machine::clock;
 
@@ -111,8 +112,9 @@ async fn try_merge(handovers: &Arc<Handovers>, id: &str, holder: &Holder) {
     let mut offer = Offer::new(handovers, id, holder.clone());
     let is_here = handovers.context.host.session_claim(id).is_some();
     // A node that starts may have claimed a session again while it gave it to the keeper.
-    let is_missing =
-        !is_here && handovers.context.is_returning() && handovers.sets.session_owner(id).is_some();
+    let is_missing = !is_here
+        && handovers.context.phase() == Phase::Restored
+        && handovers.sets.session_owner(id).is_some();
     if handovers.sets.owner_elsewhere(id).is_some() || !is_here && !is_missing {
         return offer.send_step(OfferMessage::Declined);
     }

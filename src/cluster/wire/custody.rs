@@ -4,7 +4,7 @@
 // Peers write what is read here, and none of them may end the node.
 #![cfg_attr(not(test), warn(clippy::expect_used, clippy::indexing_slicing, clippy::unwrap_used))]
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 use rumormq_gossip::{NodeName, ReplicaId, Stamp};
 use serde::{Deserialize, Serialize};
@@ -12,7 +12,7 @@ use serde::{Deserialize, Serialize};
 use super::forward::Publication;
 use super::held::Held;
 use crate::backlog::UnseenLosses;
-use crate::custody::{CopyEvidence, CopyId, FoundState, Outdated, Read, Reply, StreamPosition};
+use crate::custody::{Accounted, CopyEvidence, CopyId, FoundState, Outdated, Read, Reply, StreamPosition};
 use crate::message::PortableMessage;
 
 const PIECE: u8 = 15;
@@ -86,17 +86,6 @@ pub enum CustodyMessage {
     SessionsLost(NodeName),
 }
 
-/// The earlier starts of a node whose sessions it has found again.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Accounted {
-    /// Whether it has found a state on its disk. A start that has stored nothing is not named there.
-    pub is_restored: bool,
-    /// The last start that its disk has. The earlier ones count, too.
-    pub stored: Option<ReplicaId>,
-    /// The starts whose copies a keeper has taken over.
-    pub taken: BTreeSet<ReplicaId>,
-}
-
 /// The reason why a node asks all others what they hold.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum CustodyQuestion {
@@ -135,13 +124,6 @@ pub struct TakenNotice {
     pub positions: BTreeMap<ReplicaId, StreamPosition>,
     /// The places of the messages for shared subscriptions that the sender delivers now, in order.
     pub shares: Vec<std::ops::RangeInclusive<u64>>,
-}
-
-impl Accounted {
-    /// Returns whether neither the disk nor a copy has had any earlier start.
-    pub fn is_empty(&self) -> bool {
-        !self.is_restored && self.taken.is_empty()
-    }
 }
 
 impl CustodyMessage {

@@ -12,6 +12,7 @@ use crate::broker::context::Batch;
 use crate::broker::{ConnectProgress, Connected, Refused, Request, asks_for_compression};
 use crate::codec;
 use crate::codec::packet::{Connect, ProtocolVersion, ReasonCode};
+use crate::custody;
 use crate::machine::clock;
 use crate::net::pace::Pace;
 use crate::net::stop::{ConnectRefusal, Stop};
@@ -47,7 +48,8 @@ impl<T: Transport> Connection<T> {
         }
         let max_packet_size = connect.properties.maximum_packet_size.map_or(u32::MAX, |size| size.get());
         let refused = |reason| Stop::Refused(ConnectRefusal { reason, version, max_packet_size });
-        let is_going = self.broker.intake.sends_elsewhere() || self.broker.context.is_stopping();
+        let is_going =
+            self.broker.intake.sends_elsewhere() || self.broker.context.phase() == custody::Phase::Stopping;
         if self.permit.admits_consumer && self.broker.sessions.has_backlog(connect.client_id) {
             self.permit.open();
         }
@@ -80,7 +82,7 @@ impl<T: Transport> Connection<T> {
         let Phase::Pending(pending) = &mut self.phase else { return Ok(()) };
         let version = pending.version();
         // A node that stops has closed its clients' connections, and soon stores nothing any more.
-        let progress = match self.broker.context.is_stopping() {
+        let progress = match self.broker.context.phase() == custody::Phase::Stopping {
             true => Poll::Ready(Err(Refused(self.broker.intake.reason_to_go(ReasonCode::ServerBusy)))),
             false => self.broker.connector.poll_connect(pending, cx, batch),
         };
