@@ -39,10 +39,14 @@ impl Cluster {
         Ok(())
     }
 
-    /// Waits until the sessions that are on their way have moved, and the linked peers have all forwards, at most until
-    /// `deadline`. The next batch then has all forwards that are not released.
+    /// Waits until the sessions that are on their way have moved, and the linked peers have all forwards and retained
+    /// messages, at most until `deadline`. The next batch then has all forwards that are not released, and the packet
+    /// identifiers of all QoS 2 publishes.
     pub async fn finish_work(&self, deadline: Instant) {
-        wait_while(deadline, || self.handovers.has_moves() || self.context.peers.has_backlog()).await;
+        wait_while(deadline, || {
+            self.handovers.has_moves() || self.context.peers.has_backlog() || self.sets.has_retained_waiters()
+        })
+        .await;
         self.streams.save_all();
     }
 

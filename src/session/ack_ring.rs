@@ -73,11 +73,12 @@ impl AckRing {
         Slot(self.first + self.entries.len() as u64 - 1)
     }
 
-    /// Notes one confirmation for `slot`. Call [`AckRing::pop_ready`] afterwards.
-    pub fn confirm(&mut self, slot: Slot) {
-        if let Some(entry) = self.entry(slot) {
-            entry.pending = entry.pending.saturating_sub(1);
-        }
+    /// Notes one confirmation for `slot`. Call [`AckRing::pop_ready`] afterwards. Returns whether the publish has left the
+    /// [unconfirmed](AckRing::unconfirmed) ones, and gets no PUBREC for which the session would be saved.
+    pub fn confirm(&mut self, slot: Slot) -> bool {
+        let Some(entry) = self.entry(slot) else { return false };
+        entry.pending = entry.pending.saturating_sub(1);
+        !entry.wanted && entry.pending == 0 && entry.owed.qos == QoS::ExactlyOnce
     }
 
     /// Notes that the publish of `slot` is stored for the nodes that have not confirmed it.

@@ -298,7 +298,7 @@ impl Session {
 
     /// Notes one confirmation for a waiting publish.
     pub fn confirm(&mut self, slot: Slot) {
-        self.acks.allocate().confirm(slot);
+        self.has_sent_exactly_once |= self.acks.allocate().confirm(slot);
         while let Some(owed) = self.acks.allocate().pop_ready() {
             self.send_owed(owed);
         }

@@ -260,7 +260,7 @@ impl Session {
         self.window.leaps()
     }
 
-    /// Returns whether the session has sent an answer or a waiting message of QoS 2 since the last call or save.
+    /// Returns whether the session has sent a waiting message of QoS 2, or an answer has become due, since the last call or save.
     #[inline]
     pub fn take_exactly_once(&mut self) -> bool {
         std::mem::take(&mut self.has_sent_exactly_once)

@@ -152,6 +152,11 @@ impl Sets {
         self.context.config.gossip.tombstone_ttl.max(self.context.config.forward.age)
     }
 
+    /// Returns whether a publish waits until other nodes have its retained message.
+    pub(crate) fn has_retained_waiters(&self) -> bool {
+        self.replication.lock().retained_waiters.iter().any(|waiters| !waiters.is_empty())
+    }
+
     /// Confirms publishers that have waited for `puback_timeout` for other nodes to have their retained messages.
     pub(crate) fn release_retained_waiters(&self, now: Instant) {
         let patience = self.context.config.puback_timeout + 2 * self.context.round_trip();

@@ -17,6 +17,11 @@ impl RetainedWaiters {
         self.waiting.insert(sequence, (now, receipt));
     }
 
+    /// Returns whether no publisher waits.
+    pub fn is_empty(&self) -> bool {
+        self.waiting.is_empty()
+    }
+
     /// Returns the receipt for the message with this number, which all awaited nodes have now.
     pub fn settle(&mut self, sequence: u64) -> Option<Receipt> {
         self.waiting.remove(&sequence).map(|(_, receipt)| receipt)

@@ -309,6 +309,15 @@ impl<'a> Excuses<'a> {
         self.history.incidents.iter().any(|incident| overlap(&lasting(incident), time))
     }
 
+    /// Like [`Excuses::is_troubled`], without the starts and orderly ends of nodes.
+    pub fn is_disrupted(&self, time: &Range<Millis>) -> bool {
+        let is_orderly = |it: &Incident| {
+            matches!(it.fault, Fault::Stop | Fault::RollingRestart | Fault::Drain | Fault::Leave | Fault::Add)
+        };
+        self.is_split(time)
+            || self.history.incidents.iter().any(|it| !is_orderly(it) && overlap(&lasting(it), time))
+    }
+
     /// Returns whether acknowledgements may be slow in this time: a fault has just begun or ended, or slows things.
     pub fn may_stall(&self, time: &Range<Millis>, node: HostId) -> bool {
         self.history.incidents.iter().any(|incident| {

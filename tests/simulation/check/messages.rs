@@ -49,7 +49,7 @@ impl Judge<'_> {
             let is_doubled = message.qos == QoS::ExactlyOnce && arrivals.len() > 1;
             let is_doubled = is_doubled
                 && !is_uncertain(sent..last + 1)
-                && !(is_repeated && self.excuses.is_troubled(&(sent..last + 1)));
+                && !(is_repeated && self.excuses.is_disrupted(&(sent..last + 1)));
             let before = latest.entry((on, message.kind, message.qos)).or_insert((first, id));
             let (overtaken_at, overtaken) = *before;
             let is_reordered = first < overtaken_at && !is_repeated && !is_uncertain(sent..overtaken_at + 1);
