@@ -6,7 +6,7 @@ use std::time::{Duration, Instant};
 use rumormq_gossip::chitchat::StartError;
 
 use super::connections::Endpoint;
-use super::copies::{await_successors, collect_blocks, fetch_blocks};
+use super::copies::{await_successors, collect_blocks, fetch_blocks, watch_pulse};
 use super::membership::Peer;
 use super::readers::keep_reading;
 use super::sets::{ACCESS, LOCAL_RETAINED, RETAINED};
@@ -34,6 +34,7 @@ impl Cluster {
         self.transport.spawn(keep_reading(self.readers.clone()));
         self.transport.spawn(await_successors(self.copies.clone()));
         self.transport.spawn(self.streams.clone().load_runs());
+        self.transport.spawn(watch_pulse(self.copies.clone()));
         self.transport.spawn(fetch_blocks(self.copies.clone()));
         self.transport.spawn(collect_blocks(self.copies.clone()));
         Ok(())

@@ -75,6 +75,15 @@ pub struct LossesAnswer {
     pub has_taken: bool,
 }
 
+/// The answer to a node that has stood still.
+#[derive(Clone, Copy, Debug)]
+pub struct ClaimsAnswer {
+    /// Its last change in the set of claims on sessions.
+    pub last: u64,
+    /// Whether it counts the asker as alive.
+    pub reaches_asker: bool,
+}
+
 /// The answer to the order to forget a member.
 #[derive(Clone, Copy, Debug)]
 pub struct Forgotten;

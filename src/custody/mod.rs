@@ -18,6 +18,7 @@
 //! | [`Life`] | a start of a node | when it lets clients in, and when its earlier starts are accounted for |
 //! | [`Rounds`] | a node that asks others | when it asks, whom it asks again, and when it has the [`Answers`] |
 //! | [`Stopping`], [`Takeover`] | a node that stops; one that leaves or is forgotten | when it may go |
+//! | [`Pulse`], [`Waking`] | a process | whether it has stood still, and when it reads from its clients again |
 //! | [`Keeper`] | a node | what becomes of the copies that it has of other nodes |
 //! | [`Founding`] | a node | whether it has served clients outside its cluster |
 //! | [`CopyEvidence`] | a node that is lost | whether its copy had all of its state |
@@ -47,10 +48,11 @@ mod rounds;
 pub mod saver;
 mod successors;
 pub mod unsettled;
+mod waking;
 
 pub use answers::{
-    Forgotten, HeirsAnswer, Holdings, KeeperNames, LossesAnswer, NeededBlocks, NeedsAnswer, ReturnAnswer,
-    StopAnswer,
+    ClaimsAnswer, Forgotten, HeirsAnswer, Holdings, KeeperNames, LossesAnswer, NeededBlocks, NeedsAnswer,
+    ReturnAnswer, StopAnswer,
 };
 pub use copy::{Accounted, CopyHead, CopyId, CopyStage, FoundState, KeptCopy, Outdated};
 pub use floors::{Floors, Pin, PinId};
@@ -66,6 +68,7 @@ pub use reader::{Action, Progress, Reader, Sources, Step};
 pub use returning::Settlement;
 pub use rounds::{Answers, Pace, RoundStep, Rounds, Way};
 pub use successors::Successors;
+pub use waking::{Pulse, Waking};
 
 /// The rounds of questions in succession that count as evidence. A session or a run that moves during one may be in no
 /// answer.

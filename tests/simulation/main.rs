@@ -15,7 +15,7 @@
 //! | [`check`] | judges a history |
 //! | [`custody`] | has schedules that must have no finding |
 //! | [`search`] | tries random schedules |
-//! | [`script`] | lets a test say each step, as those in [`backlogs`], [`bridges`], [`edges`], [`endings`], [`kills`], [`laws`], [`mesh`], [`queues`], [`rules`], [`sinks`], [`sites`], [`timers`] and [`traps`] do |
+//! | [`script`] | lets a test say each step, as those in [`backlogs`], [`bridges`], [`edges`], [`endings`], [`interruptions`], [`kills`], [`laws`], [`mesh`], [`queues`], [`rules`], [`sinks`], [`sites`], [`timers`] and [`traps`] do |
 //! | [`worker`] | takes jobs in such tests |
 //! | [`isolation`] | runs each history in a process of its own, so that a seed repeats it |
 //!
@@ -32,6 +32,7 @@ mod endings;
 mod features;
 mod fleet;
 mod history;
+mod interruptions;
 mod isolation;
 mod journal;
 mod kills;

@@ -1,8 +1,9 @@
 //! Publishes that wait because routes of a peer are missing: this node would acknowledge them although it does not know
-//! all their subscribers.
+//! all their subscribers. All input waits here while the node is [waking](crate::custody::Waking).
 
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
+use std::time::Duration;
 
 use parking_lot::Mutex;
 
@@ -35,22 +36,36 @@ impl RouteBarrier {
         self.context.cluster().is_some_and(|cluster| cluster.sets.lacks_routes())
     }
 
-    /// Returns whether a packet has to wait until the missing routes have arrived.
+    /// Returns whether the process has stood still, and has still to learn which sessions have moved.
+    #[inline]
+    pub fn is_waking(&self) -> bool {
+        self.context.cluster().is_some_and(|cluster| cluster.context.is_waking())
+    }
+
+    /// Returns whether a connect that has waited for this long has missed its session, if the process has stood still meanwhile.
+    pub fn has_missed_move(&self, waited: Duration) -> bool {
+        self.context.cluster().is_some_and(|cluster| waited >= cluster.context.move_timeout())
+    }
+
+    /// Returns whether a packet has to wait until the node has caught up.
     #[inline(always)]
     pub fn must_wait(&self, packet: &Packet<'_>) -> bool {
-        matches!(packet, Packet::Publish(Publish { qos: QoS::AtLeastOnce | QoS::ExactlyOnce, .. }))
-            && self.lacks_routes()
+        let Packet::Publish(Publish { qos, retain, .. }) = *packet else { return false };
+        // A standstill may begin within a turn. The clock is read only for publishes that do harm if they are late.
+        qos > QoS::AtMostOnce && self.lacks_routes()
+            || (retain || qos == QoS::ExactlyOnce) && self.is_waking()
     }
 
     /// Registers a connection to be woken when the node has caught up. Returns `false` if it has.
     pub fn wait_until_caught_up(&self, signal: &Arc<Signal>) -> bool {
-        if !self.lacks_routes() {
+        let is_behind = || self.lacks_routes() || self.is_waking();
+        if !is_behind() {
             return false;
         }
         if !signal.waiting.swap(true, Ordering::AcqRel) {
             self.waiting.lock().push(signal.clone());
         }
         // The node may have caught up just before the connection was registered.
-        self.lacks_routes()
+        is_behind()
     }
 }

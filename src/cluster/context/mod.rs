@@ -8,7 +8,7 @@ mod site_routes;
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU8, AtomicU64, Ordering};
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use parking_lot::Mutex;
 use rumormq_gossip::{NodeName, ReplicaId};
@@ -23,6 +23,7 @@ use crate::cluster::sites::{SiteConfig, SiteName, WaitFor};
 use crate::cluster::stamps::wall_clock_ms;
 use crate::cluster::wire::identity_of;
 use crate::custody::Phase;
+use crate::machine::clock;
 use crate::router::PeerSet;
 pub(super) use sending::SESSION_MAX;
 use site_routes::SiteRoutes;
@@ -60,6 +61,9 @@ pub struct ClusterContext {
     longest_delay_ms: AtomicU64,
     /// The [`Phase`] of the node's life, for paths that take no lock.
     phase: AtomicU8,
+    /// The milliseconds after `created` until which the process is known not to have stood still.
+    trusted_ms: AtomicU64,
+    created: Instant,
     /// The incarnation of the sets, for tasks that must not wait for a large merge.
     me: Mutex<ReplicaId>,
 }
@@ -69,6 +73,8 @@ impl ClusterContext {
         ClusterContext {
             me: Mutex::new(config.replica.clone()),
             phase: AtomicU8::new(Phase::Starting as u8),
+            trusted_ms: AtomicU64::new(u64::MAX),
+            created: clock::now(),
             numbers: AtomicU64::new(1),
             longest_delay_ms: AtomicU64::new(0),
             answers: Arc::default(),
@@ -172,7 +178,7 @@ impl ClusterContext {
     }
 
     /// Returns the longest time for which a connect waits for a silent node. A move takes several round trips.
-    pub(super) fn move_timeout(&self) -> Duration {
+    pub(crate) fn move_timeout(&self) -> Duration {
         self.config.takeover_timeout + 8 * self.round_trip()
     }
 
@@ -186,6 +192,21 @@ impl ClusterContext {
     #[inline]
     pub fn phase(&self) -> Phase {
         Phase::ALL[usize::from(self.phase.load(Ordering::Acquire))]
+    }
+
+    /// Returns whether the process has stood still, and has still to learn which sessions have moved meanwhile.
+    #[inline]
+    pub fn is_waking(&self) -> bool {
+        let until = self.trusted_ms.load(Ordering::Acquire);
+        until < u64::MAX && clock::since(self.created).as_millis() as u64 >= until
+    }
+
+    /// See [`Pulse::trusted_until`](crate::custody::Pulse::trusted_until).
+    pub(super) fn trust_input_until(&self, until: Option<Instant>) {
+        self.trusted_ms.store(
+            until.map_or(u64::MAX, |until| (until - self.created).as_millis() as u64),
+            Ordering::Release,
+        );
     }
 
     /// Returns the current incarnation of this node.

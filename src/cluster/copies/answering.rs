@@ -9,12 +9,13 @@ use rumormq_gossip::{NodeName, Observation, ReplicaId, Status};
 
 use super::Copies;
 use crate::backlog::UnseenLosses;
+use crate::cluster::sets::SESSIONS;
 use crate::cluster::wire::custody::{CustodyMessage, CustodyQuestion};
 use crate::cluster::wire::held::{Answer, Held};
 use crate::cluster::wire::origin_of;
 use crate::custody::{
-    Forgotten, FoundState, HeirsAnswer, Holdings, KeptCopy, LossesAnswer, NeededBlocks, NeedsAnswer, Pace,
-    ReturnAnswer, Settlement, StopAnswer,
+    ClaimsAnswer, Forgotten, FoundState, HeirsAnswer, Holdings, KeptCopy, LossesAnswer, NeededBlocks,
+    NeedsAnswer, Pace, ReturnAnswer, Settlement, StopAnswer,
 };
 use crate::machine::clock;
 
@@ -58,6 +59,7 @@ impl Copies {
             CustodyQuestion::Needs(name) => self.answer_needs(asker, name).await.write(),
             CustodyQuestion::Heirs => self.answer_heirs().write(),
             CustodyQuestion::Losses(unseen) => self.answer_losses(*unseen).write(),
+            CustodyQuestion::Claims => self.answer_claims(asker).write(),
         }
     }
 
@@ -172,6 +174,11 @@ impl Copies {
             self.context.host.want_batch();
         }
         LossesAnswer { has_taken }
+    }
+
+    fn answer_claims(&self, asker: &ReplicaId) -> ClaimsAnswer {
+        let reaches_asker = self.context.is_reachable(asker) && self.context.answers(asker);
+        ClaimsAnswer { last: self.sets.last_change(SESSIONS), reaches_asker }
     }
 
     /// Returns the copies of a node for which this one answers.

@@ -8,6 +8,7 @@
 //! | a new copy is complete | keepers drop the copies with lower numbers | `kept` |
 //! | the node cannot be reached | its keeper passes the copy on to its own keeper, delivers its streams, and continues a session whose client connects elsewhere | `kept` |
 //! | it stays away | the keeper publishes its wills and takes over the rest, unless the keeper is in a minority | `kept`, `takeover` |
+//! | its process has stood still | it reads from no client until it knows which sessions have moved | `waking` |
 //! | it starts again | it tells all nodes what its disk has. Keepers drop what that covers, and offer it the rest. Until then its old routes count, and origins keep their forwards | `returning` |
 //! | no disk and no copy has a start that ends | a peer of its next start, or the node that forgets it, announces its sessions as lost | `lost_sessions` |
 //! | only an outdated copy has it | its next start, or the node that forgets it, announces a loss | `gaps` |
@@ -31,6 +32,7 @@ mod returning;
 mod separation;
 mod successors;
 mod takeover;
+mod waking;
 
 use std::sync::Arc;
 use std::time::Instant;
@@ -60,6 +62,7 @@ use questions::OpenQuestions;
 use receiving::IncomingCopies;
 use separation::Separation;
 pub use successors::await_successors;
+pub(super) use waking::watch_pulse;
 
 /// The most members that are being forgotten at one time. A cluster has fewer.
 const GIVEN_UP_MAX: usize = 1000;

@@ -187,8 +187,11 @@ impl Driver<'_> {
     }
 
     async fn read_claims(&self) -> SessionClaims {
-        // The packets that the client has sent here are handled first, above all a DISCONNECT.
-        if let Some(handled) = self.handovers.context.host.finish_received(self.id) {
+        // The packets that the client has sent here are handled first, above all a DISCONNECT. After a standstill they are
+        // older than what the client has done elsewhere.
+        if !self.handovers.context.is_waking()
+            && let Some(handled) = self.handovers.context.host.finish_received(self.id)
+        {
             let _ = timeout(self.short(), handled).await;
         }
         let owner = self.handovers.sets.owner_elsewhere(self.id);

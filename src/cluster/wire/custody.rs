@@ -106,6 +106,8 @@ pub enum CustodyQuestion {
     Heirs,
     /// The sender leaves, and the receiver shows these losses in its place.
     Losses(UnseenLosses),
+    /// The sender has stood still, and has to know all claims on sessions. Protocol 6 does not have this.
+    Claims,
 }
 
 /// The body of [`CustodyMessage::Taken`].

@@ -7,7 +7,8 @@ use rumormq_gossip::NodeName;
 use serde::{Deserialize, Serialize};
 
 use crate::custody::{
-    Forgotten, HeirsAnswer, Holdings, LossesAnswer, NeededBlocks, NeedsAnswer, ReturnAnswer, StopAnswer,
+    ClaimsAnswer, Forgotten, HeirsAnswer, Holdings, LossesAnswer, NeededBlocks, NeedsAnswer, ReturnAnswer,
+    StopAnswer,
 };
 use crate::store::KnownPeer;
 use crate::topic::SubscriptionFilter;
@@ -114,6 +115,16 @@ impl Answer for LossesAnswer {
 
     fn read(held: Held) -> LossesAnswer {
         LossesAnswer { has_taken: !held.is_busy }
+    }
+}
+
+impl Answer for ClaimsAnswer {
+    fn write(self) -> Held {
+        Held { is_busy: !self.reaches_asker, numbers: [self.last].into(), ..Held::default() }
+    }
+
+    fn read(held: Held) -> ClaimsAnswer {
+        ClaimsAnswer { last: held.numbers.last().copied().unwrap_or(0), reaches_asker: !held.is_busy }
     }
 }
 

@@ -109,7 +109,12 @@ impl<T: Transport> Connection<T> {
     /// served even if it has closed since, because it need not wait for CONNACK [MQTT-3.1.4-5].
     pub(super) fn poll_given_up(&mut self, cx: &mut Context<'_>, batch: &mut Batch) -> Result<(), Stop> {
         let is_waiting = matches!(&self.phase, Phase::Pending(pending) if !pending.awaits_auth());
-        while is_waiting && !self.has_ended && self.partial.len() < BEHIND_CONNECT_MAX {
+        if is_waiting { self.read_ahead(cx, batch) } else { Ok(()) }
+    }
+
+    /// Reads a few bytes without handling them, to see whether the end of the connection follows.
+    pub(super) fn read_ahead(&mut self, cx: &mut Context<'_>, batch: &mut Batch) -> Result<(), Stop> {
+        while !self.has_ended && self.partial.len() < BEHIND_CONNECT_MAX {
             let room = BEHIND_CONNECT_MAX - self.partial.len();
             let read = READ.with_borrow_mut(|memory| {
                 let mut buffer = ReadBuf::new(&mut memory[..room]);

@@ -156,6 +156,11 @@ impl<T: Transport> Connection<T> {
             batch.flush();
             return self.poll_closing(cx);
         }
+        if self.broker.route_barrier.is_waking()
+            && self.broker.route_barrier.wait_until_caught_up(&self.signal)
+        {
+            return self.poll_waking(cx, batch);
+        }
         if let Err(stop) = self.poll_connect(cx, batch) {
             self.end(stop, batch);
             return self.poll_closing(cx);
@@ -222,6 +227,28 @@ impl<T: Transport> Connection<T> {
         }
         wake_after_others(cx);
         Poll::Pending
+    }
+
+    /// Waits while the node learns what has happened during its standstill.
+    #[cold]
+    fn poll_waking(&mut self, cx: &mut Context<'_>, batch: &mut Batch) -> Poll<()> {
+        batch.flush();
+        let goes_on = match &self.phase {
+            // A CONNECT that its client has given up would take the session from the client's present connection.
+            Phase::Connecting => match self.read_ahead(cx, batch) {
+                Ok(()) if self.has_ended => Err(Stop::Lost),
+                read => read,
+            },
+            Phase::Pending(pending)
+                if self.broker.route_barrier.has_missed_move(clock::since(self.last_read)) =>
+            {
+                Err(Stop::refused(ReasonCode::ServerBusy, pending.version()))
+            }
+            Phase::Open(_) | Phase::Pending(_) | Phase::Closing { .. } => Ok(()),
+        };
+        let Err(stop) = goes_on else { return Poll::Pending };
+        self.end(stop, batch);
+        self.poll_closing(cx)
     }
 
     /// Sets the timer so that a publisher's matches are released when it falls silent.

@@ -354,10 +354,20 @@ impl<'a> Excuses<'a> {
     /// Returns whether a packet that was sent to a node at one time may have reached it only after another.
     pub fn arrives_after(&self, node: HostId, sent: Millis, later: Millis) -> bool {
         let delays = |it: &&Incident| {
-            it.node == node && (matches!(it.fault, Fault::Pause | Fault::Unplug) || it.fault.ends_process())
+            // A node that wakes up learns of takeovers first, from the nodes of its site that it reaches.
+            let is_unaware = || self.history.layout.is_some() || self.has_company(it);
+            it.node == node
+                && (it.fault == Fault::Pause && is_unaware()
+                    || it.fault == Fault::Unplug
+                    || it.fault.ends_process())
         };
         let mut outages = self.history.incidents.iter().filter(delays);
         outages.any(|it| overlap(&it.time, &(sent..sent + NOTICE)) && later < it.time.end + REPEAT)
+    }
+
+    /// Returns whether another fault overlaps this one.
+    fn has_company(&self, incident: &Incident) -> bool {
+        self.history.incidents.iter().filter(|it| overlap(&lasting(it), &lasting(incident))).count() > 1
     }
 
     /// Returns whether a node may have refused publishes in this time, because its disk was full or failed.

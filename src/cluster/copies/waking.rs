@@ -1,0 +1,53 @@
+//! Feeds this node's [`Pulse`], and asks the questions of its [`Waking`].
+
+use std::sync::Arc;
+
+use rumormq_gossip::ReplicaId;
+
+use super::Copies;
+use super::questions::Asker;
+use crate::cluster::sets::SESSIONS;
+use crate::cluster::wakeups;
+use crate::cluster::wire::custody::CustodyQuestion;
+use crate::custody::{Pace, Pulse, Waking};
+use crate::machine::clock;
+
+/// Watches for standstills, until the node stops. It is a task of its own, because the periodic work may wait for a large merge.
+pub(in crate::cluster) async fn watch_pulse(copies: Arc<Copies>) {
+    let mut pulse = Pulse::default();
+    loop {
+        let peers = copies.awaited_peers().into_iter().map(|peer| peer.name).collect();
+        if let Some(waking) = pulse.handle_beat(peers, clock::now()) {
+            copies.wake(waking).await;
+            pulse = Pulse::default();
+            continue;
+        }
+        copies.context.trust_input_until(pulse.trusted_until());
+        copies.context.host.handle_caught_up();
+        wakeups::sleep(copies.transport.round()).await;
+    }
+}
+
+impl Copies {
+    async fn wake(&self, mut waking: Waking) {
+        let (mut asker, began) = (Asker::new(self, Pace::PROMPT), clock::now());
+        let has_claims = |peer: &ReplicaId, last| {
+            self.sets.node().applied(SESSIONS, peer).map_or(0, |head| head.seq) >= last
+        };
+        let is_connected = |id: &str| self.context.host.connection(id).is_some_and(|(_, is_open)| is_open);
+        let has_acted = || !self.handovers.departing().iter().any(|id| is_connected(id));
+        while !waking.is_over(has_claims, has_acted, clock::now()) {
+            asker.next_round().await;
+            waking.handle_round(asker.ask(&self.awaited_peers(), &CustodyQuestion::Claims).await);
+        }
+        tracing::info!(waited = ?clock::since(began), "the process has stood still, and has asked its peers before it reads from clients again");
+        tracing::trace!(target: "rumormq::custody", machine = "pulse", state = "woken");
+    }
+
+    /// Returns the peers that can be reached, and for which clients wait.
+    fn awaited_peers(&self) -> Vec<ReplicaId> {
+        let mut peers = self.context.reachable();
+        peers.retain(|peer| self.context.is_awaited(&peer.name));
+        peers
+    }
+}
