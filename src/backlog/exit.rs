@@ -5,7 +5,7 @@
 //! | event | level | fields |
 //! |---|---|---|
 //! | a message gets a name | trace | `publish`, `topic`, and `crc32` of the payload |
-//! | messages leave a place | debug for a loss, else trace | `exit`, `reason`, `kind`, `receiver`, `messages`, `publishes` |
+//! | messages leave a place | debug for a loss, else trace | `exit`, `reason`, `kind`, `receiver`, `messages`, `publishes`, and for a loss `certain` |
 //! | a state machine reaches a state | trace | `machine`, `state` |
 
 use std::fmt;
@@ -27,6 +27,8 @@ pub enum Exit {
     End(EndReason),
     /// They will never arrive.
     Loss(LossReason),
+    /// They will not arrive from here. This node cannot know whether they were owed to anybody, or have come another way.
+    PossibleLoss(LossReason),
 }
 
 /// The reason why messages are not owed to a receiver any more.
@@ -64,7 +66,9 @@ impl Blocks {
     /// exits, `publishes` is called only if the log has the level trace. The caller may hold any lock.
     #[inline(always)]
     pub fn note_exit(&self, exit: Exit, receiver: Receiver<'_>, publishes: impl FnOnce() -> Publishes) {
-        if matches!(exit, Exit::Loss(_)) || tracing::enabled!(target: TARGET, Level::TRACE) {
+        if matches!(exit, Exit::Loss(_) | Exit::PossibleLoss(_))
+            || tracing::enabled!(target: TARGET, Level::TRACE)
+        {
             std::hint::cold_path();
             self.report_exit(exit, receiver, &publishes());
         }
@@ -77,10 +81,11 @@ impl Blocks {
             _ if messages == 0 => return,
             Exit::Receipt => ("receipt", None),
             Exit::End(reason) => ("end", Some(reason.label())),
-            Exit::Loss(reason) => {
-                self.losses.add(reason, receiver.to_string(), publishes);
+            Exit::Loss(reason) | Exit::PossibleLoss(reason) => {
+                let certain = matches!(exit, Exit::Loss(_));
+                self.losses.add((reason, certain), receiver.to_string(), publishes);
                 let (exit, reason) = ("loss", reason.label());
-                return tracing::debug!(target: TARGET, exit, reason, kind, %receiver, messages, %publishes);
+                return tracing::debug!(target: TARGET, exit, reason, certain, kind, %receiver, messages, %publishes);
             }
         };
         tracing::trace!(target: TARGET, exit, reason, kind, %receiver, messages, %publishes);

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use parking_lot::Mutex;
-use serde::{Deserialize, Serialize};
+use serde::{Deserialize, Deserializer, Serialize};
 
 use super::Publishes;
 use crate::machine::clock::Clocks;
@@ -18,7 +18,7 @@ pub enum LossReason {
     Budget,
     /// The limit that the operator has set for one queue or buffer was reached.
     Limit,
-    /// They had waited for a node or a client for longer than the operator allows, or that node was forgotten.
+    /// They had waited for a node or a client for longer than the operator allows.
     Abandoned,
     /// Their block is damaged on all nodes, or was only on a node that is lost.
     Damage,
@@ -45,6 +45,8 @@ pub enum LossReason {
 pub struct Loss {
     /// The reason.
     pub reason: LossReason,
+    /// Whether the loss is more than [possible](super::Exit::PossibleLoss).
+    pub is_certain: bool,
     /// The client or the node. `None` stands for several.
     pub receiver: Option<String>,
     /// The messages.
@@ -58,6 +60,13 @@ pub struct UnseenLosses {
     pub messages: u64,
     /// The time of the last loss, in milliseconds since 1970.
     pub last_ms: u64,
+    /// The number of those messages that are only possibly lost. 0.1.1 ends before this field, and ignores it.
+    #[serde(deserialize_with = "zero_at_end")]
+    pub possible: u64,
+}
+
+fn zero_at_end<'de, D: Deserializer<'de>>(from: D) -> Result<u64, D::Error> {
+    Ok(u64::deserialize(from).unwrap_or(0))
 }
 
 /// The losses of a node. No other lock is taken under its own.
@@ -66,7 +75,7 @@ pub struct Losses(Mutex<Ledger>);
 
 #[derive(Debug, Default)]
 struct Ledger {
-    new: BTreeMap<(LossReason, Option<String>), Publishes>,
+    new: BTreeMap<((LossReason, bool), Option<String>), Publishes>,
     unseen: UnseenLosses,
     is_unsaved: bool,
 }
@@ -138,11 +147,17 @@ impl LossReason {
 }
 
 impl Losses {
-    /// Counts a loss. Only [`Blocks::note_exit`](super::Blocks::note_exit) calls this.
-    pub(super) fn add(&self, reason: LossReason, receiver: String, publishes: &Publishes) {
+    /// Counts a loss, with whether it is certain. Only [`Blocks::note_exit`](super::Blocks::note_exit) calls this.
+    pub(super) fn add(
+        &self,
+        reason @ (_, is_certain): (LossReason, bool),
+        receiver: String,
+        publishes: &Publishes,
+    ) {
         // The batch that stores the loss also stores that it is unseen.
         let Ledger { new, unseen, is_unsaved } = &mut *self.0.lock();
         unseen.messages = unseen.messages.saturating_add(publishes.count());
+        unseen.possible = unseen.possible.saturating_add(if is_certain { 0 } else { publishes.count() });
         unseen.last_ms = Clocks::read().wall_ms;
         *is_unsaved = true;
         let named = (reason, Some(receiver));
@@ -152,7 +167,8 @@ impl Losses {
 
     /// Takes the losses that are still to be announced.
     pub fn take_new(&self) -> Vec<Loss> {
-        let loss = |((reason, receiver), publishes)| Loss { reason, receiver, publishes };
+        let loss =
+            |(((reason, is_certain), receiver), publishes)| Loss { reason, is_certain, receiver, publishes };
         std::mem::take(&mut self.0.lock().new).into_iter().map(loss).collect()
     }
 
@@ -171,6 +187,7 @@ impl Losses {
     pub fn inherit(&self, other: UnseenLosses) {
         let Ledger { unseen, is_unsaved, .. } = &mut *self.0.lock();
         unseen.messages = unseen.messages.saturating_add(other.messages);
+        unseen.possible = unseen.possible.saturating_add(other.possible.min(other.messages));
         unseen.last_ms = unseen.last_ms.max(other.last_ms);
         *is_unsaved = true;
     }
@@ -179,5 +196,17 @@ impl Losses {
     pub fn take_unsaved(&self) -> Option<UnseenLosses> {
         let mut ledger = self.0.lock();
         std::mem::take(&mut ledger.is_unsaved).then_some(ledger.unseen)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn unseen_losses_are_read_from_and_by_the_release_before() {
+        assert_eq!(postcard::from_bytes(&[5, 9]), Ok(UnseenLosses { messages: 5, last_ms: 9, possible: 0 }));
+        let written = postcard::to_stdvec(&UnseenLosses { messages: 5, last_ms: 9, possible: 2 }).unwrap();
+        assert_eq!(postcard::from_bytes(&written), Ok((5_u64, 9_u64)));
     }
 }

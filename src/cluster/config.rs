@@ -32,6 +32,8 @@ pub struct ClusterConfig {
     pub known: Vec<KnownPeer>,
     /// When the cluster of its earlier starts was founded, in milliseconds since 1970.
     pub founded: Option<u64>,
+    /// Whether all other members had left that cluster.
+    pub was_last: bool,
     /// The keys that protect the traffic between nodes. `None` on loopback.
     pub keys: Option<ClusterKeys>,
     /// Certificates for links. `None` if only the cookie protects them.

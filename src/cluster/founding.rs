@@ -63,7 +63,7 @@ impl ClusterAge {
             let receiver = Receiver::Node(members[member].name.as_str());
             context
                 .blocks()
-                .note_exit(Exit::Loss(LossReason::Unjoined), receiver, || Publishes::unnamed(count));
+                .note_exit(Exit::PossibleLoss(LossReason::Unjoined), receiver, || Publishes::unnamed(count));
         }
         if let Some(founded) = founded.filter(|_| founded != before || !transport.has_announced(FOUNDED)) {
             transport.announce(FOUNDED, founded.to_string());

@@ -111,6 +111,12 @@ impl Accounted {
         Some(start) > self.stored.as_ref() && !self.taken.contains(start)
     }
 
+    /// Returns whether the disk has a later start than this one, and not this one. That later start has begun without it, and
+    /// has ended before it had accounted for it.
+    pub fn skips(&self, start: &ReplicaId, disk: &FoundState) -> bool {
+        Some(start) < self.stored.as_ref() && disk.batch_of(start).is_none() && !self.taken.contains(start)
+    }
+
     /// Returns whether neither the disk nor a copy has had any earlier start.
     pub fn is_empty(&self) -> bool {
         !self.is_restored && self.taken.is_empty()

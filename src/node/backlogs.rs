@@ -69,6 +69,7 @@ pub(super) fn list(broker: &Broker, cluster: &Cluster, sinks: &Sinks, limit: usi
         memory: view(usage.memory, budget.memory),
         disk: budget.disk.map(|disk| view(usage.disk, disk)),
         unseen_losses: unseen.messages,
+        possible_losses: unseen.possible,
         last_loss_ms: (unseen.messages > 0).then_some(unseen.last_ms),
         backlogs,
     }

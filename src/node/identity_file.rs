@@ -69,6 +69,7 @@ impl Start {
 
     fn identity(node: NodeName, former: Option<StoredIdentity>) -> StoredIdentity {
         let founded_ms = former.as_ref().and_then(|former| former.founded_ms);
+        let is_last = former.as_ref().is_some_and(|former| former.is_last);
         let (last, peers) = former.map_or((0, Vec::new()), |former| (former.incarnation.0, former.peers));
         // If the clock was set back, the incarnation must not be one that was used before.
         let now = wall_clock_ms();
@@ -79,7 +80,7 @@ impl Start {
                 "the clock is behind this node's last start, and the node goes on as if it were later: check the clock (NTP)"
             );
         }
-        StoredIdentity { node, incarnation, peers, founded_ms }
+        StoredIdentity { node, incarnation, peers, founded_ms, is_last }
     }
 }
 
@@ -157,7 +158,7 @@ impl Book {
                     if let Ok(last) = asked {
                         let mut present = self.present();
                         if last == Last::Incarnation {
-                            (present.peers, present.founded_ms) = (Vec::new(), None);
+                            (present.peers, present.founded_ms, present.is_last) = (Vec::new(), None, false);
                         }
                         self.write(present).await;
                     }
@@ -178,6 +179,7 @@ impl Book {
             incarnation: me.incarnation,
             peers: self.cluster.transport.known_peers(),
             founded_ms: self.cluster.age.founded(),
+            is_last: self.cluster.transport.is_last(),
         }
     }
 

@@ -710,6 +710,7 @@ fn cluster_config(
         seeds: config.join.iter().map(ToString::to_string).collect(),
         known: start.peers.clone(),
         founded: start.founded_ms,
+        was_last: start.is_last,
         keys,
         tls: tls.map(Arc::new),
         gossip: rumormq_gossip::Config {

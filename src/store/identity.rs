@@ -24,6 +24,9 @@ pub struct StoredIdentity {
     /// for a node that has never been in one.
     #[serde(default = "long_ago")]
     pub founded_ms: Option<u64>,
+    /// Whether all other members that it has met have left, or were forgotten.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_last: bool,
 }
 
 /// Another member, as last known.

@@ -48,6 +48,7 @@ fn identity(incarnation: u64) -> StoredIdentity {
         incarnation: Incarnation(incarnation),
         peers: (1..4).map(peer).collect(),
         founded_ms: Some(0),
+        is_last: false,
     }
 }
 

@@ -35,6 +35,8 @@ pub struct Exit {
     /// `receipt`, `end` or `loss`.
     pub exit: String,
     pub reason: String,
+    /// Whether a loss is reported as more than possible.
+    pub is_certain: bool,
     /// The kind of the receiver, such as `client`, `group`, `sink` or `node`.
     pub kind: String,
     pub receiver: String,
@@ -78,7 +80,8 @@ impl Journal {
             let (reason, kind, receiver) = (take("reason"), take("kind"), take("receiver"));
             let messages = take("messages").parse().expect("a count");
             let publishes = names_in(&take("publishes")).collect();
-            self.exits.push(Exit { at, node, exit, reason, kind, receiver, messages, publishes });
+            let is_certain = take("certain") == "true";
+            self.exits.push(Exit { at, node, exit, reason, is_certain, kind, receiver, messages, publishes });
         }
     }
 }

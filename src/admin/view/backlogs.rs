@@ -15,6 +15,9 @@ pub struct BacklogsView {
     pub disk: Option<BudgetView>,
     /// Acknowledged messages that are lost, as far as no operator has said to have seen that.
     pub unseen_losses: u64,
+    /// Those of them that are only possibly lost.
+    #[serde(default)]
+    pub possible_losses: u64,
     /// The time of the last of these losses, in milliseconds since 1970; null if there is none.
     pub last_loss_ms: Option<u64>,
     /// The largest backlogs, at most as many as `limit` says. The largest is the first.

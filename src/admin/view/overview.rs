@@ -96,6 +96,9 @@ pub struct NodeReport {
     pub refusing: Option<String>,
     /// Acknowledged messages that are lost, as far as no operator has seen that.
     pub unseen_losses: u64,
+    /// Those of them that are only possibly lost.
+    #[serde(default)]
+    pub possible_losses: u64,
     /// The messages that it has dropped in the last hour, by reason.
     pub dropped: BTreeMap<String, u64>,
     /// Its sinks that fail, or have dead letters.

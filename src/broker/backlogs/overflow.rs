@@ -196,7 +196,8 @@ impl BudgetWatch {
         if let Some((node, dropped)) =
             cluster.filter(|_| bytes > 0).and_then(|it| it.streams.drop_from_largest(bytes))
         {
-            blocks.note_exit(Exit::Loss(LossReason::Budget), Receiver::Node(node.as_str()), || dropped);
+            blocks
+                .note_exit(Exit::PossibleLoss(LossReason::Budget), Receiver::Node(node.as_str()), || dropped);
         }
     }
 
@@ -267,7 +268,8 @@ impl BudgetWatch {
     /// Announces the losses since the last call. Returns whether there were any.
     fn announce_losses(&self) -> bool {
         let losses = self.context.blocks.losses.take_new();
-        for Loss { reason, receiver, publishes } in &losses {
+        let doubt = |is_certain| if is_certain { "" } else { "it is possible that " };
+        for Loss { reason, is_certain, receiver, publishes } in &losses {
             let (messages, publishes) = (publishes.count(), format!("{publishes:.RANGES_MAX$}"));
             self.context.metrics.messages_lost.with_label_values(&[reason.label()]).inc_by(messages);
             let (receiver, cause) = (receiver.as_deref(), reason.label());
@@ -276,13 +278,18 @@ impl BudgetWatch {
                 messages,
                 cause,
                 publishes,
-                "acknowledged messages are lost: {}",
+                "{}acknowledged messages are lost: {}",
+                doubt(*is_certain),
                 reason.advice()
             );
         }
         let messages: u64 = losses.iter().map(|loss| loss.publishes.count()).sum();
         if let Some(first) = losses.first() {
-            self.note_event(format!("{messages} acknowledged messages are lost: {}", first.reason.advice()));
+            let doubt = doubt(losses.iter().all(|loss| loss.is_certain));
+            self.note_event(format!(
+                "{doubt}{messages} acknowledged messages are lost: {}",
+                first.reason.advice()
+            ));
         }
         messages > 0
     }

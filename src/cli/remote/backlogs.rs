@@ -62,8 +62,12 @@ fn budgets(view: &BacklogsView) -> TextTable {
 
 /// Returns the row that tells of the losses which no operator has seen, if there are any.
 pub(super) fn losses(view: &BacklogsView) -> Option<Vec<String>> {
+    let doubt = match view.possible_losses {
+        0 => String::new(),
+        possible => format!(", {possible} of them only possibly"),
+    };
     let text = format!(
-        "{} acknowledged messages: see the log, then say `rumormq backlogs --seen`",
+        "{} acknowledged messages{doubt}: see the log, then say `rumormq backlogs --seen`",
         view.unseen_losses
     );
     (view.unseen_losses > 0).then(|| vec!["LOST".to_owned(), text])

@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use futures_util::FutureExt;
 use parking_lot::Mutex;
-use rumormq_gossip::{NodeName, Observation, ReplicaId, Status};
+use rumormq_gossip::{Incarnation, NodeName, Observation, ReplicaId, Status};
 
 use super::Copies;
 use crate::backlog::UnseenLosses;
@@ -127,13 +127,15 @@ impl Copies {
 
     fn answer_forget(&self, name: &NodeName) -> Forgotten {
         if self.sets.member_answers(name) == Some(false) {
-            if let Some(replica) = self.sets.starts_of(name).pop() {
-                let (left, now) = (
-                    Observation { replica, alive: false, status: Status::Left, heads: Vec::new() },
-                    clock::now(),
-                );
-                self.sets.with_replication(now, |it| it.node.handle_observation(left, now));
-            }
+            // After a restart, only a copy may tell of a start. Without any, the name has left.
+            let copied = || self.copies_of(name).into_iter().map(|copy| copy.head.of).max();
+            let any = || ReplicaId { name: name.clone(), incarnation: Incarnation(1) };
+            let replica = self.sets.starts_of(name).pop().or_else(copied).unwrap_or_else(any);
+            let (left, now) = (
+                Observation { replica, alive: false, status: Status::Left, heads: Vec::new() },
+                clock::now(),
+            );
+            self.sets.with_replication(now, |it| it.node.handle_observation(left, now));
             self.transport.forget_member(name);
         }
         Forgotten

@@ -51,6 +51,11 @@ impl Gaps {
         })
     }
 
+    /// Returns whether any node has told of a copy of a member.
+    pub fn knows_copy_of(&self, name: &NodeName) -> bool {
+        self.evidence.lock().contains_key(name)
+    }
+
     pub fn note(&self, of: NodeName, evidence: CopyEvidence) {
         self.evidence.lock().entry(of).and_modify(|it| *it = evidence.max(*it)).or_insert(evidence);
     }

@@ -9,7 +9,7 @@ use crate::cluster::context::ClusterContext;
 use crate::cluster::forward::Streams;
 use crate::cluster::sets::Sets;
 use crate::cluster::wire::custody::CustodyMessage;
-use crate::custody::Accounted;
+use crate::custody::{Accounted, FoundState};
 
 /// The most claims in one message.
 const CLAIMS_MAX: usize = 100;
@@ -31,9 +31,24 @@ pub(super) fn announce_before(context: &ClusterContext, sets: &Sets, start: &Rep
     }
 }
 
+/// Announces the sessions of this node's [skipped](Accounted::skips) starts that no other start has claimed.
+pub(super) fn announce_skipped(context: &ClusterContext, sets: &Sets, found: &Accounted, disk: &FoundState) {
+    for start in sets.starts_of(context.name_of_node()).iter().filter(|start| found.skips(start, disk)) {
+        let is_unclaimed = |client: &str| {
+            context.host.session_claim(client).is_none()
+                && sets.session_owner(client).is_some_and(|claim| claim.owner == *start)
+        };
+        let claims = sets.lasting_sessions_of(start);
+        claims
+            .iter()
+            .filter(|(client, _)| is_unclaimed(client))
+            .for_each(|(client, _)| announce_one(context, client));
+    }
+}
+
 /// Announces that a part of a node's state is lost. It counts as one message.
 pub(super) fn announce_node(context: &ClusterContext, name: &NodeName) {
-    let (exit, receiver) = (Exit::Loss(LossReason::Session), Receiver::Node(name.as_str()));
+    let (exit, receiver) = (Exit::PossibleLoss(LossReason::Session), Receiver::Node(name.as_str()));
     context.blocks().note_exit(exit, receiver, || Publishes::unnamed(1));
 }
 
@@ -55,9 +70,10 @@ pub(super) fn tell_origins(context: &ClusterContext, sets: &Sets, streams: &Stre
     announce_kept(sets, streams, of, &context.me());
 }
 
-/// Announces the messages for such a node, if a start of it other than `teller` has had a lasting session.
+/// Announces the messages for such a node, if no start of it is known, or one other than `teller` has had a lasting session.
 pub(super) fn announce_kept(sets: &Sets, streams: &Streams, of: &NodeName, teller: &ReplicaId) {
-    if sets.starts_of(of).iter().any(|start| start != teller && !sets.lasting_sessions_of(start).is_empty()) {
+    let had_session = |start: &ReplicaId| start != teller && !sets.lasting_sessions_of(start).is_empty();
+    if sets.unheard_members().contains(of) || sets.starts_of(of).iter().any(had_session) {
         streams.announce_kept_for(of);
     }
 }
@@ -96,6 +112,6 @@ fn claims_of(sets: &Sets, starts: &[ReplicaId]) -> BTreeMap<String, Stamp> {
 }
 
 fn announce_one(context: &ClusterContext, client: &str) {
-    let exit = Exit::Loss(LossReason::Session);
+    let exit = Exit::PossibleLoss(LossReason::Session);
     context.blocks().note_exit(exit, Receiver::Client(client), || Publishes::unnamed(1));
 }

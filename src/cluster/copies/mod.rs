@@ -207,7 +207,7 @@ impl Copies {
             CustodyMessage::SessionsLost(of) => {
                 let mut lost = self.sets.starts_of(&of);
                 lost.retain(|start| start != from);
-                if self.gaps.is_news(&lost) {
+                if self.gaps.is_news(&lost) || self.sets.unheard_members().contains(&of) {
                     lost_sessions::announce_kept(&self.sets, &self.streams, &of, from)
                 }
             }

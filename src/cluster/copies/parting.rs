@@ -95,7 +95,8 @@ impl Copies {
         // Otherwise sessions from the copy may still be offered to their owners, and read what was kept.
         if !had_copy {
             let is_any_replaced = lost_sessions::tell_owners(context, sets, &starts);
-            if is_any_lost || is_any_replaced {
+            let is_unknown = starts.is_empty() && !self.gaps.knows_copy_of(name);
+            if is_any_lost || is_any_replaced || is_unknown {
                 lost_sessions::tell_origins(context, sets, &self.streams, name);
             }
         }

@@ -199,6 +199,7 @@ impl Copies {
     fn announce_lost_sessions(&self, found: Accounted, has_earlier_start: bool) {
         let (me, Copies { context, sets, transport, .. }) = (self.context.me(), self);
         self.gaps.announce(context, &me.name, found.stored.as_ref().map(|start| start.incarnation));
+        lost_sessions::announce_skipped(context, sets, &found, &self.disk_state());
         if let Some(stored) = found.stored.as_ref().filter(|_| !has_earlier_start) {
             transport
                 .announce(LAST_FOUND, found.taken.iter().fold(stored, Ord::max).incarnation.0.to_string());

@@ -70,9 +70,11 @@ impl Streams {
         for (_, stream) in self.inherited.lock().streams.iter().filter(|(name, _)| name.to == *to) {
             kept.add(&stream.log.publishes(0..=u64::MAX));
         }
-        self.context
-            .blocks()
-            .note_exit(Exit::Loss(LossReason::Session), Receiver::Node(to.as_str()), || kept);
+        self.context.blocks().note_exit(
+            Exit::PossibleLoss(LossReason::Session),
+            Receiver::Node(to.as_str()),
+            || kept,
+        );
     }
 
     /// Returns the origins whose forwards this node has inherited.
@@ -256,7 +258,7 @@ impl Streams {
         drop(inherited);
         self.context.peers.find(&name.to).inspect(|peer| peer.counters.dropped_age.inc_by(lost.count()));
         self.context.blocks().note_exit(
-            Exit::Loss(LossReason::Abandoned),
+            Exit::PossibleLoss(LossReason::Abandoned),
             Receiver::Node(name.to.as_str()),
             || lost,
         );

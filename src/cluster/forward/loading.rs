@@ -15,7 +15,11 @@ use crate::machine::clock::{self, Clocks};
 async fn load_own(blocks: Arc<Blocks>, peer: Arc<Peer>, run: Run) {
     let (forwards, lost) = blocks.load(run.clone()).await.entries(Clocks::read());
     if peer.handle_loaded(&run, forwards, clock::now()) {
-        blocks.note_exit(Exit::Loss(LossReason::Damage), Receiver::Node(peer.name().as_str()), || lost);
+        blocks.note_exit(
+            Exit::PossibleLoss(LossReason::Damage),
+            Receiver::Node(peer.name().as_str()),
+            || lost,
+        );
     }
 }
 
@@ -27,7 +31,11 @@ impl Streams {
         if let Some(stream) = self.inherited.lock().streams.get_mut(name)
             && stream.log.backlog.handle_loaded(&run, forwards)
         {
-            blocks.note_exit(Exit::Loss(LossReason::Damage), Receiver::Node(name.to.as_str()), || lost);
+            blocks.note_exit(
+                Exit::PossibleLoss(LossReason::Damage),
+                Receiver::Node(name.to.as_str()),
+                || lost,
+            );
         }
     }
 

@@ -84,6 +84,11 @@ impl KnownPeers {
         self.removed.contains(name)
     }
 
+    /// Returns whether any member was removed, and has not been met since.
+    pub fn has_removed(&self) -> bool {
+        !self.removed.is_empty()
+    }
+
     /// Removes members that were not met for too long. Returns `true` if there were any.
     pub fn expire(&mut self, now: Instant) -> bool {
         let before = self.peers.len();

@@ -101,7 +101,9 @@ impl Replication {
         tracing::info!(node = %self.node.me(), "other nodes have forgotten this node, so it begins a new incarnation");
         if self.routes_of(self.node.me()).next().is_some() {
             let receiver = Receiver::Node(self.node.me().name.as_str());
-            context.blocks().note_exit(Exit::Loss(LossReason::Abandoned), receiver, || Publishes::unnamed(1));
+            context
+                .blocks()
+                .note_exit(Exit::PossibleLoss(LossReason::Abandoned), receiver, || Publishes::unnamed(1));
         }
     }
 
@@ -170,7 +172,7 @@ impl Sets {
         let dropped = self.streams.abandon_buffer(&self.context.me(), peer, (has_left, !is_lost), now);
         if is_lost {
             let receiver = Receiver::Node(peer.name().as_str());
-            self.context.blocks().note_exit(Exit::Loss(LossReason::Abandoned), receiver, || dropped);
+            self.context.blocks().note_exit(Exit::PossibleLoss(LossReason::Abandoned), receiver, || dropped);
         }
     }
 }

@@ -68,7 +68,11 @@ impl Scan {
                 return self.found.pop_first().map(|(_, entry)| entry);
             };
             let (forwards, lost) = blocks.load(run).await.entries(Clocks::read());
-            blocks.note_exit(Exit::Loss(LossReason::Damage), Receiver::Node(self.asker.as_str()), || lost);
+            blocks.note_exit(
+                Exit::PossibleLoss(LossReason::Damage),
+                Receiver::Node(self.asker.as_str()),
+                || lost,
+            );
             forwards.into_iter().for_each(|forward| self.consider(forward, stream));
             tokio::task::coop::consume_budget().await;
         }

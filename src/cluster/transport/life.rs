@@ -261,7 +261,13 @@ impl ClusterTransport {
                 && self.context.peers.all().is_empty()
                 && self.recent_members(crate::machine::clock::now()).is_empty()
         };
-        !self.context.config.seeds.is_empty() && !self.dialer.is_alone() && knows_none()
+        !self.context.config.seeds.is_empty() && !self.dialer.is_alone() && knows_none() && !self.is_last()
+    }
+
+    /// Returns whether all other members that the node has met have left, or were forgotten.
+    pub fn is_last(&self) -> bool {
+        let known = self.known_peers.lock();
+        known.addresses().next().is_none() && (known.has_removed() || self.context.config.was_last)
     }
 
     /// Warns if the node has found none of its seeds. It would otherwise seem to be fine.

@@ -247,12 +247,15 @@ impl<'a> Findings<'a> {
     }
 
     fn losses(&mut self) {
-        if let Some((lost, nodes)) = self.sum(|it| it.unseen_losses) {
+        let certain =
+            self.sum(|it| it.unseen_losses.saturating_sub(it.possible_losses)).map(|sum| ("Lost", sum));
+        let possible = self.sum(|it| it.possible_losses).map(|sum| ("Possibly lost", sum));
+        for (verdict, (lost, nodes)) in certain.into_iter().chain(possible) {
             let advice = "The log there names the receivers and the cause. `rumormq backlogs --seen` ends this warning.";
             self.add(
                 true,
                 "losses",
-                format!("Lost on {nodes}: {}.", counted(lost, "acknowledged message")),
+                format!("{verdict} on {nodes}: {}.", counted(lost, "acknowledged message")),
                 advice,
             );
         }

@@ -179,6 +179,7 @@ impl Inspector {
                 .max(share(usage.memory, budget.memory)),
             lacks_disk: broker.storage.lacks_disk(),
             unseen_losses: blocks.losses.unseen().messages,
+            possible_losses: blocks.losses.unseen().possible,
             dropped: self.recent_drops(),
             sinks,
             queues: queues::in_trouble(broker),

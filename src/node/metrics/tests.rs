@@ -22,7 +22,13 @@ fn a_scrape_of_a_hundred_peers_and_a_million_routes_takes_less_than_50_ms() {
     const ROUTES: usize = 1_000_000;
     let config = Config::default();
     let node = NodeName::parse("n@127.0.0.1").expect("a name");
-    let start = StoredIdentity { node, incarnation: Incarnation(1), peers: Vec::new(), founded_ms: None };
+    let start = StoredIdentity {
+        node,
+        incarnation: Incarnation(1),
+        peers: Vec::new(),
+        founded_ms: None,
+        is_last: false,
+    };
     let address = "127.0.0.1:7883".parse().expect("an address");
     let broker = Arc::new(Broker::new(Limits::default()));
     let cluster =

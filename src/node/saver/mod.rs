@@ -148,9 +148,9 @@ async fn load(
         let restored = to.restore(&state, || configuration.update(None))?;
         for damage in state.damage() {
             tracing::error!(%damage, "the data directory is damaged, and the node goes on without what was hit: check the disk");
-            to.context
-                .blocks
-                .note_exit(Exit::Loss(LossReason::Damage), Receiver::Unknown, || Publishes::unnamed(1));
+            to.context.blocks.note_exit(Exit::PossibleLoss(LossReason::Damage), Receiver::Unknown, || {
+                Publishes::unnamed(1)
+            });
         }
         if restored.unreadable > 0 {
             tracing::error!(

@@ -182,6 +182,38 @@ impl Judge<'_> {
         })
     }
 
+    /// Judges the losses that nodes are certain of. Only after a fault can a message come from a place that a node does not know.
+    pub(super) fn false_alarms(&mut self) {
+        let history = self.history;
+        for (id, message) in history.messages.iter().enumerate().filter(|(_, it)| it.sent.len() == 1) {
+            for loss in Vec::from_iter(self.exits.with(&history.payload(id)).filter(|it| it.is_certain)) {
+                let mut devices = 0..history.devices.len();
+                let arrivals: Option<Vec<Millis>> = match &*loss.kind {
+                    "client" => devices
+                        .find(|it| {
+                            history.client_id(*it) == loss.receiver && history.devices[*it] != Habit::Twin
+                        })
+                        .and_then(|it| Some(vec![*history.arrivals(message, it).first()?])),
+                    "node" => devices
+                        .filter(|it| history.is_for(message.kind, *it))
+                        .map(|it| history.arrivals(message, it).first().copied())
+                        .collect(),
+                    _ => message.delivered.first().map(|(at, _)| vec![*at]),
+                };
+                let Some(last) = arrivals.map(|all| all.into_iter().fold(loss.at, Millis::max)) else {
+                    continue;
+                };
+                if loss.kind == "node" || !self.excuses.is_disrupted(&(message.sent[0].0..last + 1)) {
+                    self.find(
+                        Broken::FalseAlarm,
+                        message.from,
+                        format!("{loss}: {}", history.message(id, message.from)),
+                    );
+                }
+            }
+        }
+    }
+
     /// Judges the losses that nodes have announced: each needs a cause, and the operator has to see it.
     pub(super) fn announcements(&mut self) {
         let history = self.history;

@@ -79,6 +79,13 @@ fn the_checker_notices_each_broken_promise() {
             it.room = Room::Default;
         };
         assert_eq!(broken(&without_cause), [Broken::Announced]);
+        let arrived = |it: &mut History| {
+            let delivered = first(it).delivered.clone();
+            lose(it, "d0", 0);
+            first(it).delivered = delivered;
+            it.journal.exits.last_mut().into_iter().for_each(|it| it.is_certain = true);
+        };
+        assert_eq!(broken(&arrived), [Broken::FalseAlarm]);
         let not_shown = |it: &mut History| {
             lose(it, "d0", 0);
             it.journal.exits.last_mut().into_iter().for_each(|it| (it.at, it.node, it.messages) = (1, 1, 1));

@@ -7,7 +7,6 @@ use crate::device::{CREW, ORDERS};
 use crate::features::Feature;
 use crate::history::{DeviceId, History, Incident};
 use crate::journal::Exit;
-use crate::nodes::name_of;
 use crate::operator::Fault;
 use crate::scenario::Room;
 use crate::world::{HostId, Millis};
@@ -232,11 +231,7 @@ impl<'a> Excuses<'a> {
                     || history.room == Room::Tight
                         && [QUEUE_GROUP, ORDERS].iter().any(|it| loss.receiver.starts_with(it))
             }
-            "abandoned" => {
-                let is_forgotten =
-                    |it: &Incident| it.fault == Fault::Forget && name_of(it.node).as_str() == loss.receiver;
-                history.incidents.iter().any(is_forgotten) || self.may_forget(&before)
-            }
+            "abandoned" => self.may_forget(&before),
             // A keeper without room declines blocks.
             "damage" => self.may_forget(&before) || self.is_damaged(&before) || history.room == Room::Tight,
             "no_member" => loss.receiver == CREW || self.may_forget(&before),

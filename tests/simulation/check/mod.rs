@@ -25,6 +25,8 @@ pub enum Broken {
     Lost,
     /// A node has announced a loss without a cause, or does not show it to the operator.
     Announced,
+    /// A node has announced the loss of a message that has arrived or was owed to nobody, and could have known that.
+    FalseAlarm,
     /// A good job is a dead letter.
     Condemned,
     /// A QoS 2 message has arrived more than once.
@@ -111,6 +113,7 @@ pub fn findings(history: &History) -> Vec<Finding> {
     }
     judge.balance();
     judge.announcements();
+    judge.false_alarms();
     judge.local_messages();
     judge.jobs();
     judge.acknowledgements();

@@ -62,7 +62,7 @@ impl ForwardStream {
     /// Announces the forwards that were dropped for a limit or their age as lost to the node `to`.
     pub fn note_loss(&mut self, reason: LossReason, to: &str) {
         let dropped = std::mem::take(&mut self.dropped);
-        self.charge.budget().blocks().note_exit(Exit::Loss(reason), Receiver::Node(to), || dropped);
+        self.charge.budget().blocks().note_exit(Exit::PossibleLoss(reason), Receiver::Node(to), || dropped);
     }
 
     /// Returns the bytes of all forwards, accepted or not.

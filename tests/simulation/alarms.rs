@@ -1,0 +1,92 @@
+//! A loss is reported if one is possible, and not otherwise.
+
+use crate::isolation::isolated;
+use crate::laws::{gets, leave_session, lost, publish, status, stop};
+use crate::rules::lasting;
+use crate::script::{SOON, Script};
+use crate::world::{Contents, HostId};
+
+fn restart(script: &mut Script, node: HostId) {
+    stop(script, node);
+    script.start(node);
+}
+
+/// Of two nodes one dies, the other restarts and takes 150 messages, and the operator has the first forgotten.
+fn forget_after_a_restart(script: &mut Script) {
+    leave_session(script, 1, "d", "wanted");
+    script.nodes.world.power_off(1);
+    script.nodes.world.run(SOON);
+    restart(script, 2);
+    publish(script, 2, "wanted", 0..100);
+    publish(script, 2, "unwanted", 0..50);
+    assert!(script.nodes.forget(1));
+    script.nodes.world.run(4 * SOON);
+}
+
+#[test]
+fn forgetting_a_node_whose_sessions_go_on_is_no_loss() {
+    isolated(|seed| {
+        let script = &mut Script::new(seed, 2, |_| {});
+        forget_after_a_restart(script);
+        let client = script.connect(2, lasting("d"));
+        gets(script, &client, 0..100, SOON);
+        assert_eq!((lost(script, ""), status(script, 2, "config")), (0, vec![]));
+        assert_eq!(script.nodes.metric(2, "backlog_bytes"), Some(0.0));
+        restart(script, 2);
+        script.nodes.world.skip(8 * 86_400_000);
+        script.nodes.world.run(2 * SOON);
+        assert_eq!((lost(script, ""), status(script, 2, "config")), (0, vec![]));
+    });
+}
+
+#[test]
+fn messages_for_unknown_sessions_without_a_copy_are_possibly_lost() {
+    isolated(|seed| {
+        let script = &mut Script::new(seed, 2, |config| config.session_copies = 1);
+        forget_after_a_restart(script);
+        restart(script, 2);
+        assert_eq!(
+            status(script, 2, "losses"),
+            ["Possibly lost on n2@127.0.1.2: 150 acknowledged messages."]
+        );
+    });
+}
+
+#[test]
+fn an_old_disk_that_knows_a_former_member_causes_no_report() {
+    isolated(|seed| {
+        let script = &mut Script::new(seed, 3, |_| {});
+        leave_session(script, 3, "d", "t");
+        let old = script.nodes.world.disk(1).snapshot();
+        assert!(script.nodes.leave(3, true));
+        script.awaits("it leaves", 10 * SOON, |script| !script.nodes.world.is_running(3));
+        script.nodes.remove(3);
+        restart(script, 2);
+        stop(script, 1);
+        script.nodes.world.disk(1).restore(old);
+        script.start(1);
+        publish(script, 1, "t", 0..10);
+        script.nodes.world.run(20 * SOON);
+        let client = script.connect(2, lasting("d"));
+        gets(script, &client, 0..10, SOON);
+        assert_eq!(lost(script, ""), 0);
+    });
+}
+
+#[test]
+fn a_lost_session_is_reported_although_the_empty_start_has_ended_before_it_could_ask() {
+    isolated(|seed| {
+        let script = &mut Script::new(seed, 2, |config| config.session_copies = 1);
+        leave_session(script, 1, "d", "t");
+        script.nodes.world.kill(1);
+        script.nodes.world.disk(1).restore(Contents::default());
+        script.separate(&[1], &[2], true);
+        script.start(1);
+        leave_session(script, 1, "e", "t");
+        stop(script, 1);
+        script.separate(&[1], &[2], false);
+        script.start(1);
+        script.nodes.world.run(4 * SOON);
+        assert_eq!(lost(script, "session"), 1);
+    });
+}
