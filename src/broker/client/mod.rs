@@ -57,6 +57,8 @@ pub struct Client {
     is_asleep: AtomicBool,
     /// Whether it is in the list of [`Sleepers::pop_unsealed`].
     is_listed: AtomicBool,
+    /// Whether a former holding on this node may have still to be merged into the session. Until then it does not move.
+    pub(super) awaits_former: AtomicBool,
     state: Mutex<guard::Form>,
 }
 
@@ -118,6 +120,7 @@ impl Client {
             subscriptions: Mutex::default(),
             is_asleep: AtomicBool::new(false),
             is_listed: AtomicBool::new(false),
+            awaits_former: AtomicBool::new(false),
             state: Mutex::new(guard::Form::Awake(Box::new(ClientState::new(session, record)))),
         }
     }

@@ -1,6 +1,7 @@
 //! Gives up a session that moves to another node.
 
 use std::collections::BTreeSet;
+use std::sync::atomic::Ordering;
 use std::sync::{Arc, Weak};
 
 use parking_lot::Mutex;
@@ -146,7 +147,7 @@ impl Departing for DepartingSession {
     }
 
     fn is_acknowledged(&self) -> bool {
-        self.client.lock().session.unacknowledged() == 0
+        self.client.lock().session.unacknowledged() == 0 && !self.client.awaits_former.load(Ordering::Acquire)
     }
 
     fn claim(&self) -> u64 {
@@ -174,7 +175,10 @@ impl Departing for DepartingSession {
         is_far: bool,
     ) -> Option<Vec<u8>> {
         let mut state = self.client.lock();
-        if state.record.ended || state.epoch != self.epoch {
+        if state.record.ended
+            || state.epoch != self.epoch
+            || self.client.awaits_former.load(Ordering::Acquire)
+        {
             return None;
         }
         state.record.shipped = true;

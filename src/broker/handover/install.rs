@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
+use std::sync::atomic::Ordering;
 use std::time::{Duration, Instant};
 
 use rumormq_gossip::Stamp;
@@ -162,6 +163,7 @@ impl Installer {
         self.context.page_backlog(client, &mut state);
         let is_restricted = state.record.subscriptions.values().any(|subscription| subscription.restricted);
         drop(state);
+        client.awaits_former.store(true, Ordering::Release);
         let former = self.sessions.registry().replace_if(client.clone(), |former| is_older(former, claim));
         let former = former.map_err(|_| MalformedSession)?;
         match &former {
@@ -169,6 +171,7 @@ impl Installer {
             None if is_restored => self.routing.restore_exclusive(client, head.exclusive, claim, now),
             None => self.routing.adopt_exclusive(client, now),
         }
+        client.awaits_former.store(false, Ordering::Release);
         // A restored session sleeps by now, and its lock would wake it.
         if is_restricted || former.is_some() {
             self.subscriptions.remove_unreadable_after_move(client, now);

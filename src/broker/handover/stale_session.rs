@@ -13,7 +13,7 @@ use std::sync::Arc;
 use std::time::Instant;
 
 use super::Installer;
-use crate::backlog::Item;
+use crate::backlog::{EndReason, Exit, Item, LossReason, Receiver};
 use crate::broker::client::{Client, ClientState, Subscriber};
 use crate::broker::context::Batch;
 use crate::broker::record::{Ancestry, Fresh, PortableRecord, SessionImage, SessionRecord};
@@ -59,7 +59,18 @@ impl Installer {
             return Err(MalformedSession); // The session's next owner is offered it.
         }
         if client.lock().record.identity != stale.identity {
-            return Ok(Merged::All); // Another user never gets these messages.
+            // Another user never gets these messages.
+            let name = |(_, item): (u64, Item<QueuedMessage>)| match item {
+                Item::Loose(queued) => queued.message.publish,
+                Item::Stub(stub) => stub.publish,
+            };
+            let owed = || image.body.into_undelivered(clock::now()).map(name).collect();
+            self.context.blocks.note_exit(
+                Exit::PossibleLoss(LossReason::OtherUser),
+                Receiver::Client(client.id()),
+                owed,
+            );
+            return Ok(Merged::All);
         }
         let mut batch = Batch::new(clock::now());
         let has_version = image.ancestry.version.is_known();
@@ -96,7 +107,11 @@ impl Installer {
     ) {
         let mut batch = Batch::new(now);
         let identity = client.lock().record.identity.clone();
-        let mut state = former.lock();
+        let (blocks, receiver, mut state) =
+            (&self.context.blocks, Receiver::Client(client.id()), former.lock());
+        if state.record.identity != identity && !state.record.expiry.is_zero() {
+            blocks.note_exit(Exit::PossibleLoss(LossReason::OtherUser), receiver, || state.session.owed());
+        }
         if state.record.was_shipped && !has_notes || state.record.identity != identity {
             state.record.will = None;
             drop(state);
@@ -120,10 +135,19 @@ impl Installer {
             let mut image = state.export(former, &mut SessionPart::default(), &[], now);
             discount_unknown(&state.record, &mut image.ancestry);
             image.ancestry.fresh = fresh;
+            let owed = state.session.owed();
             (state.session, state.record.will) = (Session::new(self.context.limits().session.clone()), None);
             self.endings.end_session(former, state, &mut batch);
-            // If the session moves or ends just now, these messages are lost.
-            let _ = self.merge_messages(client, image, routed_by.map(|_| filters), &mut batch);
+            // The session does not move before this, see `Client::awaits_former`.
+            if self.merge_messages(client, image, routed_by.map(|_| filters), &mut batch).is_err() {
+                let has_ended = client.lock().record.ended;
+                let exit = if has_ended {
+                    Exit::End(EndReason::SessionEnded)
+                } else {
+                    Exit::PossibleLoss(LossReason::Damage)
+                };
+                blocks.note_exit(exit, receiver, || owed);
+            }
             batch.touch(client);
         }
         batch.finish(&self.context.metrics);

@@ -3,6 +3,7 @@
 use rumormq_gossip::{ReplicaId, Stamp};
 
 use super::ClusterContext;
+use crate::backlog::{Exit, LossReason, Publishes, Receiver};
 use crate::cluster::host::Copied;
 
 impl ClusterContext {
@@ -19,6 +20,9 @@ impl ClusterContext {
     pub(crate) fn continue_session(&self, copied: &Copied, claim: Stamp, client: &str) -> bool {
         self.host.revive(copied, claim, client).unwrap_or_else(|_| {
             tracing::warn!(client, "the session is lost, for its copy cannot be used; report it");
+            self.blocks().note_exit(Exit::PossibleLoss(LossReason::Damage), Receiver::Client(client), || {
+                Publishes::unnamed(1)
+            });
             false
         })
     }
