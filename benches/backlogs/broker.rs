@@ -107,12 +107,20 @@ impl Broker {
 
     /// Returns the most memory that it has had.
     pub fn peak_mib(&self) -> u64 {
+        self.earlier_peak.max(self.status_mib("VmHWM:"))
+    }
+
+    pub fn memory_mib(&self) -> u64 {
+        self.status_mib("VmRSS:")
+    }
+
+    fn status_mib(&self, key: &str) -> u64 {
         let status =
             fs::read_to_string(format!("/proc/{}/status", self.child.id())).expect("the broker runs");
         let kib = status
             .lines()
-            .find_map(|line| line.strip_prefix("VmHWM:")?.strip_suffix("kB")?.trim().parse::<u64>().ok());
-        self.earlier_peak.max(kib.expect("a size") >> 10)
+            .find_map(|line| line.strip_prefix(key)?.strip_suffix("kB")?.trim().parse::<u64>().ok());
+        kib.expect("a size") >> 10
     }
 
     pub fn disk_mib(&self) -> u64 {

@@ -1,7 +1,7 @@
 //! Fills and empties backlogs on real nodes with default settings, and beside other brokers.
 //!
 //! ```text
-//! cargo bench --profile dist --bench backlogs -- [slow] [cut] [split] [away] [group] [large] [rates]
+//! cargo bench --profile dist --bench backlogs -- [slow] [cut] [split] [away] [group] [crowd] [large] [rates]
 //! ```
 //!
 //! Without a name, it runs the first four. `large` needs 20 GB in the temporary directory. It fails if a message is missing.
@@ -42,6 +42,7 @@ fn main() {
             "split" => split(400_000, LARGE),
             "away" => away(400_000),
             "group" => group(400_000),
+            "crowd" => crowd(20, 50_000),
             "large" => away(4_000_000),
             "rates" => rates(2_000_000),
             _ => panic!("there is no such case"),
@@ -95,6 +96,24 @@ fn group(count: u64) {
     crash(&mut nodes[1]);
     let consumer = timed("CONNACK on another node", || Client::connect(nodes[2].port, "consumer", true));
     finish(&nodes, count, timed("delivered", || consumer.consume(count, Duration::ZERO)));
+}
+
+/// Several consumers have been away, and fetch the same messages from one node at the same time.
+fn crowd(consumers: usize, count: u64) {
+    let nodes = cluster(1);
+    let (node, port) = (&nodes[0], nodes[0].port);
+    let connect = move |number| Client::connect(port, &format!("consumer{number}"), true);
+    (0..consumers).for_each(|number| drop(connect(number).subscribe()));
+    println!("  memory before: {} MiB", node.memory_mib());
+    timed("published", || Client::connect(port, "publisher", false).publish(count, SMALL));
+    let fewest = timed("delivered", || {
+        let fetch = |number| std::thread::spawn(move || connect(number).consume(count, Duration::ZERO));
+        let threads: Vec<_> = (0..consumers).map(fetch).collect();
+        threads.into_iter().map(|thread| thread.join().expect("the consumer ends")).min()
+    });
+    std::thread::sleep(Duration::from_secs(60));
+    println!("  memory a minute later: {} MiB", node.memory_mib());
+    finish(&nodes, count, fewest.expect("a consumer"));
 }
 
 fn crash(node: &mut Broker) {

@@ -33,6 +33,7 @@ pub struct Blocks {
     pub(super) loose: AtomicUsize,
     /// Whether a budget was used up at the last check.
     is_full: AtomicBool,
+    pub(super) reads: super::reading::ReadPermits,
     /// Wakes the readers when a missing block has arrived or is given up.
     pub(super) settled: Notify,
     /// Wakes the task that fetches missing blocks.

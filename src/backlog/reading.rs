@@ -5,6 +5,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
+use tokio::sync::Semaphore;
 use tokio::time::timeout;
 
 use super::blocks::Place;
@@ -16,6 +17,19 @@ use crate::store::StoreError;
 
 /// The time after which a block is read again that the system has refused to read.
 const READ_AGAIN: Duration = Duration::from_secs(1);
+
+/// The most blocks that are read at a time. Each read takes a thread, and the allocator keeps memory for each thread.
+const READS_MAX: usize = 4;
+
+/// The permits to read a block from the disk.
+#[derive(Debug)]
+pub(super) struct ReadPermits(Semaphore);
+
+impl Default for ReadPermits {
+    fn default() -> ReadPermits {
+        ReadPermits(Semaphore::new(READS_MAX))
+    }
+}
 
 /// A run with the bytes of its blocks. `None` stands for a block that no node has.
 #[derive(Debug)]
@@ -78,7 +92,7 @@ impl Blocks {
     /// Returns the bytes of a block if this node has it.
     pub async fn read_here(self: &Arc<Self>, name: u64) -> Option<Bytes> {
         let (Place::Disk | Place::Unreadable, None) = self.place(name) else { return self.read_now(name) };
-        let blocks = self.clone();
+        let (blocks, _permit) = (self.clone(), self.reads.0.acquire().await.ok()?);
         spawn_blocking(move || blocks.read_now(name)).await.ok()?
     }
 

@@ -1,5 +1,5 @@
-//! Messages that several arriving sessions have. Each session arrives with copies of its own, but they need the memory
-//! only once.
+//! Messages that several sessions have. Each session arrives with copies of its own, and loads its own from a block. They
+//! need the memory, and their place on the disk, only once.
 
 use std::collections::HashMap;
 use std::hash::{BuildHasher, RandomState};
@@ -12,7 +12,7 @@ use crate::backlog::Run;
 use crate::message::{DeliveryToken, Message, PortableToken};
 use crate::session::image::Accept;
 
-/// Messages of sessions that have arrived, by the hash of their content.
+/// Messages of sessions, by the hash of their names or their content.
 #[derive(Debug, Default)]
 pub(crate) struct MessageInterner {
     hasher: RandomState,
@@ -24,8 +24,11 @@ const CLEAN_FROM: usize = 1024;
 
 impl MessageInterner {
     /// Returns the message, or an earlier one with the same content.
-    fn share(&self, message: Message) -> Arc<Message> {
-        let hash = self.hasher.hash_one((message.publish, message.topic(), message.payload()));
+    pub fn share(&self, message: Arc<Message>) -> Arc<Message> {
+        let hash = match message.publish {
+            Some(name) => self.hasher.hash_one(name),
+            None => self.hasher.hash_one((message.topic(), message.payload())),
+        };
         let mut messages = self.messages.lock();
         if let Some(known) =
             messages.get(&hash).and_then(Weak::upgrade).filter(|known| known.is_same(&message))
@@ -34,8 +37,10 @@ impl MessageInterner {
         }
         if messages.len() >= CLEAN_FROM && messages.len() == messages.capacity() {
             messages.retain(|_, message| message.strong_count() > 0);
+            let left = messages.len();
+            messages.shrink_to(2 * left);
+            messages.reserve(left);
         }
-        let message = Arc::new(message);
         messages.insert(hash, Arc::downgrade(&message));
         message
     }
@@ -54,7 +59,7 @@ impl Accept for BrokerContext {
     }
 
     fn accept_message(&self, message: Message) -> Arc<Message> {
-        self.message_interner.share(message)
+        self.message_interner.share(Arc::new(message))
     }
 }
 
@@ -66,12 +71,12 @@ mod tests {
     #[test]
     fn sessions_share_the_messages_that_they_have_in_common() {
         let common = MessageInterner::default();
-        let message = |payload: &str| Message::new(Topic::new("t").expect("a topic"), payload);
+        let message = |payload: &str| Arc::new(Message::new(Topic::new("t").expect("a topic"), payload));
         let first = common.share(message("a"));
         assert!(Arc::ptr_eq(&first, &common.share(message("a"))));
         assert!(!Arc::ptr_eq(&first, &common.share(message("b"))));
         let mut retained = message("a");
-        retained.retain = true;
+        Arc::make_mut(&mut retained).retain = true;
         assert!(!Arc::ptr_eq(&first, &common.share(retained)));
         for number in 0..10 * CLEAN_FROM {
             common.share(message(&number.to_string()));

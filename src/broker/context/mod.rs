@@ -62,7 +62,7 @@ pub struct BrokerContext {
     pub blocks: Arc<Blocks>,
     /// The runs that clients wait for.
     pub loads: LoadRequests,
-    message_interner: MessageInterner,
+    pub(super) message_interner: MessageInterner,
 }
 
 impl BrokerContext {

@@ -57,6 +57,9 @@ impl Deliverer {
     pub fn handle_loaded(&self, client: &Arc<Client>, loaded: &LoadedRun) {
         let clocks = Clocks::read();
         let (mut messages, lost) = loaded.entries::<QueuedMessage>(clocks);
+        messages
+            .iter_mut()
+            .for_each(|it| it.message = self.context.message_interner.share(it.message.clone()));
         let automatic = if loaded.run.is_doubtful() {
             self.routing.automatic_filters(client)
         } else {
