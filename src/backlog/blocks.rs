@@ -406,6 +406,11 @@ impl Blocks {
     /// Returns the blocks that are here and to which nothing refers. They count for no budget from now on.
     pub fn unused(&self) -> Vec<UnusedBlock> {
         let table = &mut *self.table.lock();
+        debug_assert_eq!(
+            [table.total, table.in_memory, table.unwritten],
+            [0, 1, 2].map(|kind| table.slots.values().map(|slot| slot.sizes()[kind]).sum::<usize>()),
+            "the sums of the blocks are wrong"
+        );
         table.unused_names.extend(std::mem::take(&mut *table.released.lock()));
         table.unused_names.retain(|name| {
             let Some(slot) = table.slots.get(name).filter(|slot| !slot.is_used()) else { return false };

@@ -57,6 +57,7 @@ pub struct Backlog<T> {
     /// Messages of loaded runs with lower numbers are gone.
     floor: u64,
     revision: u64,
+    was_refunded: bool,
     pub(super) charge: Option<Charge>,
 }
 
@@ -119,6 +120,7 @@ impl<T> Backlog<T> {
             unloaded: (0, 0),
             floor: 0,
             revision: 0,
+            was_refunded: false,
             charge: None,
         }
     }
@@ -314,6 +316,7 @@ impl<T: Entry> Backlog<T> {
         self.loose_bytes -= entry.size();
         if self.loose.is_empty() {
             self.fresh_bytes = 0;
+            self.refund();
             if self.loose.capacity() > T::IDLE_CAPACITY {
                 self.loose = VecDeque::new();
             }
@@ -345,6 +348,7 @@ impl<T: Entry> Backlog<T> {
             std::mem::take(&mut self.loose).into_iter().partition(|it| take(it));
         self.loose = left.into();
         self.loose_bytes -= taken.iter().map(T::size).sum::<usize>();
+        self.refund();
         let loaded: Vec<u64> = taken.iter().filter(|it| it.is_loaded()).map(T::number).collect();
         if let Some((first, last)) = loaded.first().zip(loaded.last()) {
             let is_hit = |run: &Run| run.first() <= *last && *first <= run.last();
@@ -383,6 +387,7 @@ impl<T: Entry> Backlog<T> {
         );
         let loose = self.loose.split_off(self.index_of(number));
         self.loose_bytes -= loose.iter().map(T::size).sum::<usize>();
+        self.refund();
         let runs = Run::of(split).into_iter().chain(runs.into_iter().rev()).collect();
         interleave(loose.into_iter().filter(|entry| !entry.is_loaded()), runs)
     }
@@ -416,6 +421,17 @@ impl<T: Entry> Backlog<T> {
             self.loose_bytes -= if goes { entry.size() } else { 0 };
             !goes
         });
+        self.refund();
+    }
+
+    /// Gives the budget back what the loose entries no longer take. An idle backlog is not charged again.
+    #[inline]
+    pub(super) fn refund(&mut self) {
+        debug_assert!(!self.loose.is_empty() || self.loose_bytes == 0, "an empty backlog counts bytes");
+        if let Some(charge) = self.charge.as_mut().filter(|charge| charge.1 > self.loose_bytes) {
+            charge.set(self.loose_bytes);
+            self.was_refunded = true;
+        }
     }
 
     fn insert_slot(&mut self, at: usize, slot: Slot) {
@@ -516,6 +532,7 @@ impl<T: Entry> Backlog<T> {
     /// Tells the node's budget how much memory the loose entries take.
     #[inline]
     pub fn charge(&mut self, blocks: &Arc<Blocks>) {
+        self.was_refunded = false;
         self.charge.get_or_insert_with(|| Charge::new(blocks)).set(self.loose_bytes);
     }
 
@@ -540,10 +557,10 @@ impl<T: Entry> Backlog<T> {
         }
     }
 
-    /// Returns whether the backlog has messages, or the budget has still to learn that it has none.
+    /// Returns whether the backlog has messages, or has had any since it was last charged.
     #[inline]
     pub fn is_in_use(&self) -> bool {
-        !self.is_empty() || self.charge.as_ref().is_some_and(|charge| charge.1 > 0)
+        !self.is_empty() || self.was_refunded
     }
 }
 

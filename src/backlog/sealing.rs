@@ -113,6 +113,7 @@ impl<T: Entry> Backlog<T> {
             }
         }
         self.loose_bytes -= sealed.iter().map(T::size).sum::<usize>();
+        self.refund();
         let (mut rest, run_bytes) = (&sealed[..], blocks.budget().run_bytes());
         while let Some(first) = rest.first() {
             let (end, mut bytes) = (self.run_from(first.number()).map_or(u64::MAX, Run::first), 0);

@@ -192,6 +192,19 @@ impl Scenario {
             history.copies.extend((!is_alone).then_some((node, copies as u64)));
             history.shown_losses.insert(node, (nodes.world.now(), shown as u64));
         }
+        let leaks = |nodes: &mut Nodes| {
+            let views = nodes
+                .members()
+                .into_iter()
+                .filter_map(|node| Some((node, nodes.ask(node, |view| view.backlogs(1))?)));
+            let views: Vec<_> = views.collect();
+            let is_idle = views.iter().all(|(_, view)| view.backlogs.is_empty());
+            Vec::from_iter(
+                views.iter().filter(|(_, view)| is_idle && view.memory.used > 0).map(|(node, _)| *node),
+            )
+        };
+        nodes.run_until(20_000, |nodes| leaks(nodes).is_empty());
+        plant.lock().history.leaks = leaks(nodes);
         if self.features.contains(&Feature::FlawedWorkers) {
             let shown = nodes
                 .inspect(nodes.members()[0], |it| it.act_on_queue("orders".to_owned(), QueueAction::Show));

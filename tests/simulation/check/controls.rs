@@ -109,6 +109,7 @@ fn the_checker_notices_each_broken_promise() {
         assert_eq!(broken(&leaks), [Broken::Leaked]);
         assert_eq!(broken(&|it| it.copies.extend([(1, 1)])), [Broken::NoCopy]);
         assert_eq!(broken(&|it| it.unsettled.push(1)), [Broken::Unsettled]);
+        assert_eq!(broken(&|it| it.leaks.push(1)), [Broken::Accounting]);
     });
 }
 

@@ -53,6 +53,8 @@ pub enum Broken {
     NoCopy,
     /// A node still keeps the routes of an earlier start of a member at the end.
     Unsettled,
+    /// A node counts bytes of backlogs at the end, although nothing waits.
+    Accounting,
 }
 
 #[derive(Debug)]
@@ -126,6 +128,10 @@ pub fn findings(history: &History) -> Vec<Finding> {
     for node in &history.unsettled {
         let text = format!("n{node} has two starts of one member");
         judge.findings.push(Finding { broken: Broken::Unsettled, device: None, text });
+    }
+    for node in &history.leaks {
+        let text = format!("n{node} counts memory for backlogs");
+        judge.findings.push(Finding { broken: Broken::Accounting, device: None, text });
     }
     judge.findings
 }
