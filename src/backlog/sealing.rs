@@ -3,6 +3,8 @@
 use std::collections::{BTreeMap, HashSet};
 use std::sync::Arc;
 
+use serde::Serialize;
+
 use super::packed::LOOSE_MAX;
 use super::run::Times;
 use super::{Backlog, BlockRef, Blocks, Entry, Run, Stub};
@@ -53,7 +55,7 @@ impl<'a> SharedBlock<'a> {
     /// Creates the block. Keep the reference until the backlogs are sealed.
     pub fn finish(self, clocks: Clocks) -> Option<BlockRef> {
         let bodies: Vec<_> =
-            self.messages.iter().map(|it| Some(PortableMessage::of(it, clocks.now))).collect();
+            self.messages.iter().map(|it| Some(PortableMessage::borrowed(it, clocks.now))).collect();
         let block = create_block(&bodies, self.blocks, true, clocks)?;
         self.messages.iter().zip(0..).for_each(|(message, index)| message.in_block.set(block.name(), index));
         Some(block)
@@ -75,7 +77,7 @@ fn body_bytes(message: &Message) -> usize {
 }
 
 fn create_block(
-    bodies: &[Option<PortableMessage>],
+    bodies: &[Option<impl Serialize>],
     blocks: &Blocks,
     is_shared: bool,
     clocks: Clocks,
@@ -132,7 +134,7 @@ impl<T: Entry> Backlog<T> {
 }
 
 /// Returns the stubs of entries. The bodies that are in no suitable block yet go into a new one.
-fn stubs_of<T: Entry>(entries: &[T], blocks: &Blocks, is_shared: bool, clocks: Clocks) -> Vec<Stub> {
+fn stubs_of<'a, T: Entry>(entries: &'a [T], blocks: &Blocks, is_shared: bool, clocks: Clocks) -> Vec<Stub> {
     let messages = || entries.iter().filter_map(|entry| Some((entry, &**entry.sealable()?)));
     let mut used: BTreeMap<u64, usize> = BTreeMap::new();
     for (_, message) in messages() {
@@ -146,12 +148,12 @@ fn stubs_of<T: Entry>(entries: &[T], blocks: &Blocks, is_shared: bool, clocks: C
     };
     let known: BTreeMap<u64, BlockRef> = used.into_iter().filter_map(is_worth_it).collect();
     let (mut bodies, mut taken) = (Vec::new(), HashSet::new());
-    let place = |(_, message): (&T, &Message)| {
+    let place = |(_, message): (&T, &'a Message)| {
         // A message that is here twice gets a second body, because loading takes each once.
         let found =
             message.in_block.get().filter(|place| known.contains_key(&place.0) && taken.insert(*place));
         found.map(|(name, index)| (known.get(&name), index)).unwrap_or_else(|| {
-            bodies.push(Some(PortableMessage::of(message, clocks.now)));
+            bodies.push(Some(PortableMessage::borrowed(message, clocks.now)));
             (None, bodies.len() as u32 - 1)
         })
     };

@@ -8,6 +8,9 @@ use crate::backlog::{Backlog, Blocks, ClockSteps, Item, Publishes, Run, Stub, UN
 use crate::machine::clock::Clocks;
 use crate::message::QueuedMessage;
 
+/// The part of a run that is worth a block, in a queue that is long already.
+const BURSTS_A_RUN: usize = 8;
+
 impl Session {
     /// Returns the queued messages.
     #[inline]
@@ -33,6 +36,14 @@ impl Session {
         let budget = blocks.budget();
         let window = if self.negotiated.is_some() { budget.window_bytes() } else { 0 };
         self.queue.has_run_to_seal(window, budget.run_bytes())
+    }
+
+    /// Returns whether so many messages have come for a client that is away that they are cheaper to store as a block.
+    pub fn has_burst_to_seal(&self, blocks: &Blocks) -> bool {
+        let new = self.queue.loose().iter().rev().take_while(|queued| queued.saved == 0);
+        self.negotiated.is_none()
+            && self.queue.has_runs()
+            && new.map(QueuedMessage::size).sum::<usize>() >= blocks.budget().run_bytes() / BURSTS_A_RUN
     }
 
     /// Seals the queued messages, but for the next `window` bytes if the client is connected. `is_shared` says whether

@@ -363,10 +363,14 @@ fn compare(client: &Arc<Client>, how: Collecting, context: &BrokerContext) -> Op
             None => guard.wake(),
         },
     };
-    if has_messages && state.is_awaited() && state.session.has_run_to_seal(&context.blocks) {
+    let has_burst = has_messages && state.session.has_burst_to_seal(&context.blocks);
+    if has_burst || has_messages && state.is_awaited() && state.session.has_run_to_seal(&context.blocks) {
         // This batch has the messages anyway, so that the seal asks for no further one.
         state.stored_copy.as_mut()?.needs_messages = true;
         state.note_stored_form();
+        if has_burst {
+            context.seal(0, &mut state);
+        }
         context.page_backlog(client, &mut state);
     }
     let mut copy = state.stored_copy.take()?;
