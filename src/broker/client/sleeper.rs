@@ -117,6 +117,14 @@ impl Sleeper {
         Some((head.number, NewMessages { messages, progress }))
     }
 
+    /// Returns the identity, and the encoded [`PackedRecord`].
+    pub(super) fn record(&self) -> (&Identity, &[u8]) {
+        (
+            &self.identity,
+            postcard::take_from_bytes::<Head>(&self.head).expect("a packed head can be decoded").1,
+        )
+    }
+
     pub(super) fn wake(self) -> Box<ClientState> {
         let (has_new, counts) = (self.has_new(), self.counts(0));
         let Sleeper { sleepers, client, identity, head, queue } = self;

@@ -1,11 +1,12 @@
 //! Clients as operators see them.
 
+use std::net::SocketAddr;
 use std::time::{Duration, Instant};
 
 use super::Client;
-use crate::broker::record::ConnectionRecord;
+use crate::broker::record::{ConnectionRecord, PackedRecord};
 use crate::router::MatchOptions;
-use crate::topic::SubscriptionFilter;
+use crate::topic::{SubscriptionFilter, TopicFilter};
 
 /// The backlog of a connected client.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -74,6 +75,29 @@ impl Client {
         let state = self.lock();
         if state.record.is_here() {
             state.record.subscriptions.iter().for_each(|(filter, subscription)| visit(filter, subscription));
+        }
+    }
+
+    /// Returns whether the client's user name, its last address or any of its filters passes its test. It wakes no session.
+    pub fn has_any(
+        &self,
+        user: impl Fn(&str) -> bool,
+        address: impl Fn(SocketAddr) -> bool,
+        filter: impl Fn(&TopicFilter) -> bool,
+    ) -> bool {
+        match self.lock_as_it_is() {
+            Ok(state) => {
+                state.record.identity.username().is_some_and(user)
+                    || state.record.connection.as_ref().and_then(|it| it.peer).is_some_and(address)
+                    || state.record.subscriptions.keys().any(|it| filter(&it.filter))
+            }
+            Err(mut asleep) => {
+                let (identity, record) = asleep.sleeper().record();
+                let (mut filters, peer) = PackedRecord::peek(record);
+                identity.username().is_some_and(user)
+                    || peer.is_some_and(address)
+                    || filters.any(|it| filter(&it))
+            }
         }
     }
 

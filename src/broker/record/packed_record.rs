@@ -17,9 +17,10 @@ use crate::topic::TopicFilter;
 const SUBSCRIPTIONS_MAX: usize = 64;
 
 /// A [`SessionRecord`] without its identity. The fields that other nodes do not get stand beside their structs.
+/// [`PackedRecord::peek`] relies on the order of the first three.
 #[derive(Serialize, Deserialize)]
 pub struct PackedRecord {
-    subscriptions: Vec<(TopicFilter, MatchOptions, bool)>,
+    subscriptions: PackedSubscriptions,
     asked_at: Option<Offset>,
     connection: Option<PackedConnection>,
     expiry: Duration,
@@ -32,6 +33,7 @@ pub struct PackedRecord {
     fresh: Option<(Option<Offset>, bool)>,
 }
 
+type PackedSubscriptions = Vec<(TopicFilter, MatchOptions, bool)>;
 type PackedConnection =
     (Option<SocketAddr>, Option<std::sync::Arc<str>>, Option<u16>, u8, bool, u16, [u64; 3]);
 
@@ -102,6 +104,13 @@ impl SessionRecord {
 }
 
 impl PackedRecord {
+    /// Returns the filters and the client's last address in an encoded record. It decodes no more than those.
+    pub fn peek(bytes: &[u8]) -> (impl Iterator<Item = TopicFilter>, Option<SocketAddr>) {
+        let (subscriptions, _, peer): (PackedSubscriptions, Option<Offset>, Option<_>) =
+            postcard::from_bytes(bytes).expect("a packed record can be decoded");
+        (subscriptions.into_iter().map(|(filter, ..)| filter), peer.flatten())
+    }
+
     /// Returns the record that was packed with this `zero`.
     pub fn unpack(self, identity: Identity, zero: Instant) -> SessionRecord {
         let (mut ancestry, instant) = (self.ancestry, |offset: Offset| offset.instant(zero));

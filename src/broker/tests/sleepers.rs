@@ -104,6 +104,8 @@ fn a_sleeper_is_shown_kicked_and_expires_like_any_session() {
     let summary = clients[0].summary().expect("it is here");
     assert_eq!((summary.subscriptions, summary.expiry.as_secs()), (2, 100));
     assert_eq!(summary.connection.map(|it| (it.version, it.clean_start)), Some((VERSION, false)));
+    let has_filter = |text| clients[0].has_any(|_| true, |_| true, |filter| filter.as_str() == text);
+    assert_eq!(["0", "1"].map(has_filter), [true, false]);
     assert!(clients[0].is_asleep() && broker.endings.kick("0", Kick::Session));
     broker.handle_tick(Instant::now());
     assert_eq!(counts(&broker), [1, 2, 0]);

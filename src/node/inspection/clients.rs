@@ -24,8 +24,9 @@ const PAYLOAD_MAX: usize = 2048;
 /// Returns the first clients that match a text. It reads each session briefly.
 pub(super) fn search(broker: &Broker, node: &str, text: &str, limit: usize) -> ClientsPage {
     let mut first = FirstEntries::of(&PageRange { after: None, limit: limit.min(MAX_LIMIT) });
+    let matches = matcher(text);
     for client in broker.sessions.clients() {
-        if first.admits(client.id()) && matches(&client, text) {
+        if first.admits(client.id()) && matches(&client) {
             first.insert(client.id().to_owned(), client);
         }
     }
@@ -37,29 +38,23 @@ pub(super) fn search(broker: &Broker, node: &str, text: &str, limit: usize) -> C
     }
 }
 
-/// Returns whether the identifier or the user name has the text in any letter case, the address or a filter begins with it, or a
+/// Returns the test whether the identifier or the user name has the text in any letter case, the address or a filter begins with it, or a
 /// filter matches it as a topic. A text without a slash is taken for a name, so that it does not find all subscribers of `#`.
-fn matches(client: &Client, text: &str) -> bool {
-    let has = |name: &str| {
+fn matcher(text: &str) -> impl Fn(&Client) -> bool {
+    let has = move |name: &str| {
         text.is_empty()
             || name.as_bytes().windows(text.len()).any(|part| part.eq_ignore_ascii_case(text.as_bytes()))
     };
-    if has(client.id()) {
-        return true;
+    let topic = Topic::new(text).ok().filter(|_| text.contains('/'));
+    let address = text.contains(['.', ':']).then(|| text.trim_start_matches('['));
+    move |client| {
+        has(client.id())
+            || client.has_any(
+                has,
+                |peer| address.is_some_and(|it| peer.to_string().trim_start_matches('[').starts_with(it)),
+                |filter| filter.as_str().starts_with(text) || topic.is_some_and(|it| filter.matches(it)),
+            )
     }
-    let (record, topic) = (&client.lock().record, Topic::new(text).ok().filter(|_| text.contains('/')));
-    let peer = record
-        .connection
-        .as_ref()
-        .and_then(|connection| connection.peer)
-        .filter(|_| text.contains(['.', ':']));
-    record.identity.username().is_some_and(has)
-        || peer.is_some_and(|peer| {
-            peer.to_string().trim_start_matches('[').starts_with(text.trim_start_matches('['))
-        })
-        || record.subscriptions.keys().any(|it| {
-            it.filter.as_str().starts_with(text) || topic.is_some_and(|topic| it.filter.matches(topic))
-        })
 }
 
 pub(super) fn diagnose(broker: &Broker, cluster: &Cluster, id: &str, topic: Option<&str>) -> DiagnosisView {
