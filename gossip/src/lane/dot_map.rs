@@ -4,6 +4,7 @@
 //! its memory unused. This map fills a run of elements completely before it begins the next one.
 
 use std::collections::BTreeMap;
+use std::sync::Arc;
 
 use crate::element::Element;
 
@@ -14,7 +15,7 @@ const RUN: usize = 32;
 #[derive(Clone, Debug, Default)]
 pub(super) struct DotMap {
     /// Each run is sorted and not empty. Its dots are at least its key, and below the key of the next run.
-    runs: BTreeMap<u64, Vec<(u64, Element)>>,
+    runs: BTreeMap<u64, Arc<Vec<(u64, Element)>>>,
     len: usize,
 }
 
@@ -34,11 +35,13 @@ impl DotMap {
             && last.get().last().is_some_and(|(highest, _)| *highest < dot)
         {
             if last.get().len() < RUN {
-                last.get_mut().push((dot, element));
+                Arc::make_mut(last.get_mut()).push((dot, element));
             } else {
-                self.runs.entry(dot).or_insert(Vec::with_capacity(RUN)).push((dot, element));
+                Arc::make_mut(self.runs.entry(dot).or_insert(Vec::with_capacity(RUN).into()))
+                    .push((dot, element));
             }
         } else if let Some((_, run)) = self.runs.range_mut(..=dot).next_back() {
+            let run = Arc::make_mut(run);
             match position(run, dot) {
                 Ok(at) => return Some(std::mem::replace(&mut run[at].1, element)),
                 Err(at) => run.insert(at, (dot, element)),
@@ -46,10 +49,10 @@ impl DotMap {
             if run.len() > RUN {
                 let upper = run.split_off(RUN / 2);
                 run.shrink_to_fit();
-                self.runs.insert(upper[0].0, upper);
+                self.runs.insert(upper[0].0, upper.into());
             }
         } else {
-            self.runs.insert(0, vec![(dot, element)]);
+            self.runs.insert(0, vec![(dot, element)].into());
         }
         self.len += 1;
         None
@@ -66,9 +69,20 @@ impl DotMap {
         }
     }
 
+    /// Frees the full runs around these dots that `other` has, too, and uses those of `other` until either changes them.
+    pub fn share_runs(&mut self, other: &DotMap, after: u64, last: u64) {
+        let first = self.runs.range(..=after).next_back().map_or(0, |(key, _)| *key);
+        for (key, run) in self.runs.range_mut(first..).take_while(|(key, _)| **key <= last) {
+            if let Some(same) = other.runs.get(key).filter(|same| same.len() == RUN && *same == run) {
+                *run = same.clone();
+            }
+        }
+    }
+
     pub fn remove(&mut self, dot: u64) -> Option<Element> {
         let (&key, run) = self.runs.range_mut(..=dot).next_back()?;
-        let (_, element) = run.remove(position(run, dot).ok()?);
+        let (at, run) = (position(run, dot).ok()?, Arc::make_mut(run));
+        let (_, element) = run.remove(at);
         if run.is_empty() {
             self.runs.remove(&key);
         } else if run.len() < run.capacity() / 2 {
@@ -80,7 +94,7 @@ impl DotMap {
 
     /// Returns all dots with their elements, ascending.
     pub fn iter(&self) -> impl ExactSizeIterator<Item = (u64, &Element)> {
-        let mut all = self.runs.values().flatten().map(|(dot, element)| (*dot, element));
+        let mut all = self.runs.values().flat_map(|run| &**run).map(|(dot, element)| (*dot, element));
         (0..self.len).map(move |_| all.next().expect("the runs have `len` elements"))
     }
 
@@ -95,7 +109,7 @@ impl DotMap {
 
     /// Returns all dots with their elements, ascending, and releases each run that is done.
     pub fn into_elements(self) -> impl Iterator<Item = (u64, Element)> {
-        self.runs.into_values().flatten()
+        self.runs.into_values().flat_map(Arc::unwrap_or_clone)
     }
 }
 
@@ -115,7 +129,7 @@ mod tests {
         for dot in 1..=100 * RUN as u64 {
             map.insert(dot, Element::new(b"k", b""));
         }
-        assert_eq!(map.runs.values().map(Vec::capacity).sum::<usize>(), map.len());
+        assert_eq!(map.runs.values().map(|run| run.capacity()).sum::<usize>(), map.len());
     }
 
     proptest! {

@@ -44,6 +44,7 @@ impl Lane {
             .splice(..0, piece.removed.iter().filter_map(|dot| Some((dot, early.get(dot)?.clone()))));
         change.removed.iter().for_each(|(dot, _)| _ = early.remove(*dot));
         change.added.iter().for_each(|(dot, element)| _ = early.insert(*dot, element.clone()));
+        early.share_runs(&staged.added, piece.from.covered, piece.to.covered);
         self.without_withdrawn(change)
     }
 
