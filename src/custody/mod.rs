@@ -47,6 +47,8 @@ mod returning;
 mod rounds;
 pub mod saver;
 mod successors;
+#[cfg(test)]
+mod tests;
 pub mod unsettled;
 mod waking;
 

@@ -1,0 +1,127 @@
+//! One node of the model. Its state is a set of messages, which it writes at once.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::time::{Duration, Instant};
+
+use rumormq_gossip::ReplicaId;
+
+use crate::custody::{
+    CopyHead, CopyId, CopyStage, FoundState, Keeper, KeptCopy, Life, LifeTimes, Outdated, Pace, ReturnAnswer,
+    Rounds,
+};
+
+const TIMES: LifeTimes = LifeTimes {
+    join_grace: Duration::from_secs(10),
+    announcements: Duration::from_secs(2),
+    forget_after: Duration::from_secs(7 * 86_400),
+};
+
+/// One start of a node, with its disk.
+pub struct Node {
+    pub me: ReplicaId,
+    pub process: Process,
+    pub disk: Disk,
+    pub found: FoundState,
+    /// The messages that it has only because it found them on its disk.
+    pub restored: BTreeSet<u32>,
+    pub life: Life,
+    pub rounds: Rounds<ReturnAnswer>,
+    pub keeper: Keeper,
+    /// The keeper that takes its batches, and the copy there.
+    pub own_copy: Option<(ReplicaId, CopyId)>,
+    /// Whether it keeps its publishes for the sessions of its earlier starts.
+    pub keeps_publishes: bool,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Process {
+    Runs,
+    /// It has started empty beside another such node, and the two take themselves for a cluster.
+    Strays,
+    /// The others know that it stops. It answers pings, and is asked nothing.
+    Stops,
+    Down,
+    Forgotten,
+}
+
+#[derive(Default)]
+pub struct Disk {
+    pub state: State,
+    pub copies: BTreeMap<CopyId, Copy>,
+}
+
+#[derive(Clone, Default)]
+pub struct State {
+    pub messages: BTreeSet<u32>,
+    /// The last batch of each start from which it descends.
+    pub batches: BTreeMap<ReplicaId, u64>,
+}
+
+pub struct Copy {
+    pub kept: KeptCopy,
+    pub state: State,
+}
+
+impl Node {
+    pub fn start(me: ReplicaId, disk: Disk, now: Instant) -> Node {
+        let (mut life, batches) = (Life::new(TIMES), Vec::from_iter(disk.state.batches.clone()));
+        if !batches.is_empty() {
+            life.handle_restored();
+        }
+        Node {
+            me,
+            process: Process::Runs,
+            found: FoundState { is_restored: life.is_restored(), batches },
+            restored: disk.state.messages.clone(),
+            disk,
+            life,
+            rounds: Rounds::new(Pace::PROMPT, now),
+            keeper: Keeper::new(TIMES.forget_after),
+            own_copy: None,
+            keeps_publishes: false,
+        }
+    }
+
+    pub fn copies(&self) -> Vec<KeptCopy> {
+        self.disk.copies.values().map(|copy| copy.kept.clone()).collect()
+    }
+
+    pub fn has(&self, message: u32) -> bool {
+        self.disk.state.messages.contains(&message)
+    }
+}
+
+impl Copy {
+    pub fn new(id: CopyId, of: &ReplicaId, state: State) -> Copy {
+        let head = CopyHead {
+            of: of.clone(),
+            series: id,
+            parent: None,
+            is_arriving: false,
+            is_complete: true,
+            stage: CopyStage::Intact,
+            delayed_through: 0,
+            taken_shares: Vec::new(),
+            has_to_report: false,
+            is_partial: false,
+        };
+        let kept = KeptCopy {
+            id,
+            head,
+            nodes: vec![of.clone()],
+            batch: state.batches.get(of).copied(),
+            is_passed_on: false,
+            sessions: 0,
+            has_wills: false,
+            has_published: false,
+            has_declined: false,
+            has_followed: true,
+        };
+        Copy { kept, state }
+    }
+
+    pub fn outdates(&self, last: Option<&(ReplicaId, u64)>) -> Outdated {
+        let descends = last.is_none_or(|(start, batch)| self.state.batches.get(start) >= Some(batch));
+        if descends { Outdated::Sessions } else { Outdated::Nothing }
+    }
+}
