@@ -6,15 +6,17 @@
 // Clients write what is read here, and none of them may end the node.
 #![cfg_attr(not(test), warn(clippy::expect_used, clippy::indexing_slicing, clippy::unwrap_used))]
 
+mod announced;
+mod packing;
 mod schema;
+mod value;
 mod witness;
 
-use std::collections::HashMap;
+use std::io::{self, Write};
 
-use prost::Message;
-use serde::Serialize;
-
-use schema::{Metric, Payload};
+use announced::Announced;
+use packing::decode;
+use schema::Payload;
 pub use witness::BirthWitness;
 
 /// The beginning of the topics of certificates. The topic of the birth follows.
@@ -22,7 +24,7 @@ pub const CERTIFICATES: &str = "$sparkplug/certificates/";
 /// The user property with which data that crosses the link of an edge names its birth, by [`birth_id`]. It is empty if the
 /// birth is not known.
 pub const BIRTH_MARK: &str = "rumormq-birth";
-/// The most bytes of a payload that is decoded. Its metrics may take a hundred times as much memory.
+/// The most bytes of a payload that is decoded, also after it is unpacked. Its metrics may take a hundred times as much memory.
 const PAYLOAD_MAX: usize = 4 << 20;
 
 /// The topic of a message of an edge node or a device. A mountpoint or the prefix of an edge may stand before it.
@@ -72,98 +74,57 @@ pub fn birth_id(payload: &[u8]) -> String {
 pub struct Birth {
     /// Its [`birth_id`].
     pub id: String,
-    names: HashMap<u64, String>,
-    types: HashMap<String, u32>,
+    /// Its size, after it is unpacked.
+    pub bytes: usize,
+    metrics: Announced,
 }
 
 impl Birth {
     /// Reads a birth. One that cannot be read has no metrics.
     pub fn read(payload: &[u8]) -> Birth {
-        let mut birth = Birth { id: birth_id(payload), ..Birth::default() };
-        for Metric { name, alias, datatype, .. } in decode(payload).unwrap_or_default().metrics {
-            birth.names.extend(alias.zip(name.clone()));
-            birth.types.extend(name.zip(datatype));
-        }
-        birth
+        let (birth, bytes) = decode(payload, PAYLOAD_MAX).unwrap_or_default();
+        Birth { id: birth_id(payload), bytes, metrics: Announced::of(birth.metrics, Vec::new()) }
     }
-}
-
-/// A payload with the names of Sparkplug's schema, and with one name for the value of each metric.
-#[derive(Serialize)]
-struct Shown<'a> {
-    #[serde(flatten)]
-    rest: &'a Payload,
-    metrics: Vec<ShownMetric<'a>>,
-}
-
-#[derive(Serialize)]
-struct ShownMetric<'a> {
-    #[serde(flatten)]
-    metric: &'a Metric,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    value: Option<Scalar<'a>>,
-}
-
-#[derive(Serialize)]
-#[serde(untagged)]
-enum Scalar<'a> {
-    Signed(i64),
-    Unsigned(u64),
-    Float(f32),
-    Double(f64),
-    Truth(bool),
-    Text(&'a str),
 }
 
 /// Returns a payload as JSON. Its metrics get the names and the types that they lack from the birth.
 ///
 /// # Errors
-/// It is no such payload, or the names would make it longer than `most` bytes.
+/// It is no such payload, a value cannot be read, or the JSON would be longer than `most` bytes.
 pub fn to_json(payload: &[u8], birth: Option<&Birth>, most: usize) -> Result<String, String> {
-    let mut rest = decode(payload)?;
-    let (mut metrics, mut added) = (std::mem::take(&mut rest.metrics), 0);
-    for (metric, birth) in metrics.iter_mut().filter_map(|metric| Some((metric, birth?))) {
-        if metric.name.as_ref().is_none_or(String::is_empty) {
-            metric.name = metric.alias.and_then(|alias| birth.names.get(&alias)).cloned();
-            added += metric.name.as_ref().map_or(0, String::len);
-        }
-        metric.datatype =
-            metric.datatype.filter(|it| *it != 0).or_else(|| birth.types.get(metric.name.as_ref()?).copied());
-        if added > most {
-            return Err("the names of its metrics are too long".to_owned());
-        }
-    }
-    let metrics = metrics.iter().map(|metric| ShownMetric { metric, value: value(metric) }).collect();
-    serde_json::to_string(&Shown { rest: &rest, metrics }).map_err(|error| error.to_string())
+    let (mut payload, _) = decode(payload, PAYLOAD_MAX)?;
+    let unknown = Announced::default();
+    birth.map_or(&unknown, |birth| &birth.metrics).complete(&mut payload.metrics, &mut { most })?;
+    written(&payload, most)
 }
 
 /// Returns a payload as JSON for people, if its topic is one of Sparkplug and it has at most so many bytes.
 pub fn shown(topic: &str, payload: &[u8], payload_max: usize) -> Option<String> {
     SparkplugTopic::parse(topic).filter(|_| (1..=payload_max).contains(&payload.len()))?;
-    to_json(payload, None, 0).ok()
+    let unpacked_max = payload_max.saturating_mul(16).min(PAYLOAD_MAX);
+    written(&decode(payload, unpacked_max).ok()?.0, 16 * unpacked_max).ok()
 }
 
-fn decode(payload: &[u8]) -> Result<Payload, String> {
-    match payload.len() {
-        ..=PAYLOAD_MAX => Payload::decode(payload).map_err(|_| "it is no payload of Sparkplug B".to_owned()),
-        _ => Err(format!("it has more than {} MiB", PAYLOAD_MAX >> 20)),
+fn written(payload: &Payload, most: usize) -> Result<String, String> {
+    let mut json = BoundedText(Vec::new(), most);
+    serde_json::to_writer(&mut json, payload).map_err(|error| error.to_string())?;
+    String::from_utf8(json.0).map_err(|error| error.to_string())
+}
+
+/// A text, and the most bytes that it may have.
+struct BoundedText(Vec<u8>, usize);
+
+impl Write for BoundedText {
+    fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
+        match self.0.len() + bytes.len() <= self.1 {
+            true => self.0.write(bytes),
+            false => Err(io::Error::other(format!("as JSON it has more than {} bytes", self.1))),
+        }
     }
-}
 
-/// Returns the value of a metric that is a number, a truth or a text. Signed numbers travel as unsigned ones.
-fn value(metric: &Metric) -> Option<Scalar<'_>> {
-    let whole = metric.long_value.or(metric.int_value.map(u64::from)).map(|bits| match metric.datatype {
-        Some(1) => Scalar::Signed((bits as i8).into()),
-        Some(2) => Scalar::Signed((bits as i16).into()),
-        Some(3) => Scalar::Signed((bits as i32).into()),
-        Some(4) => Scalar::Signed(bits as i64),
-        _ => Scalar::Unsigned(bits),
-    });
-    let number = whole.or(metric.float_value.map(Scalar::Float)).or(metric.double_value.map(Scalar::Double));
-    let any = number
-        .or(metric.boolean_value.map(Scalar::Truth))
-        .or(metric.string_value.as_deref().map(Scalar::Text));
-    any.filter(|_| metric.is_null != Some(true))
+    fn flush(&mut self) -> io::Result<()> {
+        Ok(())
+    }
 }
 
 /// Reads any bytes as a topic, and as a birth that names its own metrics.
@@ -201,7 +162,49 @@ mod tests {
         let birth = Birth::read(b"\x12\x07\x0a\x01t\x10\x07\x20\x02");
         let data = b"\x12\x06\x10\x07\x50\xfe\xff\x03\x12\x07\x10\x08\x65\xcd\xcc\xcc\x3d\x18\x01";
         let metrics = r#"{"name":"t","alias":7,"datatype":2,"int_value":65534,"value":-2},{"alias":8,"float_value":0.1,"value":0.1}"#;
-        assert_eq!(to_json(data, Some(&birth), 1), Ok(format!(r#"{{"seq":1,"metrics":[{metrics}]}}"#)));
-        assert!(to_json(data, Some(&birth), 0).is_err() && to_json(b"{}", None, 0).is_err());
+        assert_eq!(to_json(data, Some(&birth), 200), Ok(format!(r#"{{"metrics":[{metrics}],"seq":1}}"#)));
+        assert!(to_json(data, Some(&birth), 100).is_err() && to_json(b"{}", None, 200).is_err());
+    }
+
+    fn with_metric(metric: schema::Metric) -> Vec<u8> {
+        prost::Message::encode_to_vec(&Payload { metrics: vec![metric], ..Payload::default() })
+    }
+
+    fn packed(algorithm: &str, plain: &[u8]) -> Vec<u8> {
+        let mut body = flate2::write::GzEncoder::new(Vec::new(), flate2::Compression::fast());
+        body.write_all(plain).unwrap();
+        let (name, string_value) = (Some("algorithm".to_owned()), Some(algorithm.to_owned()));
+        prost::Message::encode_to_vec(&Payload {
+            uuid: Some("SPBV1.0_COMPRESSED".to_owned()),
+            metrics: vec![schema::Metric { name, string_value, ..Default::default() }],
+            body: Some(body.finish().unwrap()),
+            ..Payload::default()
+        })
+    }
+
+    #[test]
+    fn a_value_that_cannot_be_read_is_an_error() {
+        let array = |datatype, bytes: &[u8]| {
+            with_metric(schema::Metric {
+                datatype: Some(datatype),
+                bytes_value: Some(bytes.to_vec()),
+                ..Default::default()
+            })
+        };
+        let untyped = |bits| with_metric(schema::Metric { int_value: Some(bits), ..Default::default() });
+        assert!(to_json(&packed("gzip", &untyped(5)), None, 200).is_ok_and(|it| it.contains(r#""value":5"#)));
+        for (payload, reason) in [
+            (array(24, b"\x01\x02\x03"), "an array is cut short"),
+            (array(32, b"\x09\0\0\0\xff"), "an array is cut short"),
+            (array(33, b"a\0\xff\0"), "not UTF-8"),
+            (untyped(-5_i32 as u32), "has no type"),
+            (packed("LZ4", &untyped(5)), "neither GZIP nor DEFLATE"),
+            (packed("DEFLATE", &untyped(5)), "cannot be unpacked"),
+            (packed("GZIP", &packed("GZIP", &untyped(5))), "compressed twice"),
+            (packed("GZIP", &vec![0; PAYLOAD_MAX + 1]), "more than 4096 KiB"),
+        ] {
+            let error = to_json(&payload, None, 1000).unwrap_err();
+            assert!(error.contains(reason), "{error}");
+        }
     }
 }

@@ -4,6 +4,8 @@
 use base64::prelude::{BASE64_STANDARD, Engine};
 use serde::{Serialize, Serializer};
 
+use super::value::{with_cells, with_values};
+
 /// Declares messages. Fields that a message lacks are left out of its JSON.
 macro_rules! messages {
     ($($name:ident { $($(#[$more:meta])* $field:ident: $kind:ty = ($($encoding:tt)*),)* })*) => {$(
@@ -14,14 +16,27 @@ macro_rules! messages {
     )*};
 }
 
+/// The whole message. Its JSON always has `metrics`.
+#[derive(Clone, PartialEq, prost::Message, Serialize)]
+pub(super) struct Payload {
+    #[prost(uint64, optional, tag = "1")]
+    #[serde(skip_serializing_if = "is_missing")]
+    pub timestamp: Option<u64>,
+    #[prost(message, repeated, tag = "2")]
+    #[serde(serialize_with = "with_values")]
+    pub metrics: Vec<Metric>,
+    #[prost(uint64, optional, tag = "3")]
+    #[serde(skip_serializing_if = "is_missing")]
+    pub seq: Option<u64>,
+    #[prost(string, optional, tag = "4")]
+    #[serde(skip_serializing_if = "is_missing")]
+    pub uuid: Option<String>,
+    #[prost(bytes = "vec", optional, tag = "5")]
+    #[serde(skip_serializing_if = "is_missing", serialize_with = "as_base64")]
+    pub body: Option<Vec<u8>>,
+}
+
 messages! {
-    Payload {
-        timestamp: Option<u64> = (uint64, optional, tag = "1"),
-        metrics: Vec<Metric> = (message, repeated, tag = "2"),
-        seq: Option<u64> = (uint64, optional, tag = "3"),
-        uuid: Option<String> = (string, optional, tag = "4"),
-        #[serde(serialize_with = "as_base64")] body: Option<Vec<u8>> = (bytes = "vec", optional, tag = "5"),
-    }
     Metric {
         name: Option<String> = (string, optional, tag = "1"),
         alias: Option<u64> = (uint64, optional, tag = "2"),
@@ -39,7 +54,7 @@ messages! {
         boolean_value: Option<bool> = (bool, optional, tag = "14"),
         string_value: Option<String> = (string, optional, tag = "15"),
         #[serde(serialize_with = "as_base64")] bytes_value: Option<Vec<u8>> = (bytes = "vec", optional, tag = "16"),
-        dataset_value: Option<Box<DataSet>> = (message, optional, boxed, tag = "17"),
+        #[serde(serialize_with = "with_cells")] dataset_value: Option<Box<DataSet>> = (message, optional, boxed, tag = "17"),
         template_value: Option<Box<Template>> = (message, optional, boxed, tag = "18"),
     }
     MetaData {
@@ -54,7 +69,7 @@ messages! {
     }
     PropertySet {
         keys: Vec<String> = (string, repeated, tag = "1"),
-        values: Vec<PropertyValue> = (message, repeated, tag = "2"),
+        #[serde(serialize_with = "with_values")] values: Vec<PropertyValue> = (message, repeated, tag = "2"),
     }
     PropertySetList {
         propertyset: Vec<PropertySet> = (message, repeated, tag = "1"),
@@ -75,7 +90,7 @@ messages! {
         num_of_columns: Option<u64> = (uint64, optional, tag = "1"),
         columns: Vec<String> = (string, repeated, tag = "2"),
         types: Vec<u32> = (uint32, repeated, tag = "3"),
-        rows: Vec<DataSetRow> = (message, repeated, tag = "4"),
+        #[serde(skip)] rows: Vec<DataSetRow> = (message, repeated, tag = "4"),
     }
     DataSetRow {
         elements: Vec<DataSetValue> = (message, repeated, tag = "1"),
@@ -90,8 +105,8 @@ messages! {
     }
     Template {
         version: Option<String> = (string, optional, tag = "1"),
-        metrics: Vec<Metric> = (message, repeated, tag = "2"),
-        parameters: Vec<Parameter> = (message, repeated, tag = "3"),
+        #[serde(serialize_with = "with_values")] metrics: Vec<Metric> = (message, repeated, tag = "2"),
+        #[serde(serialize_with = "with_values")] parameters: Vec<Parameter> = (message, repeated, tag = "3"),
         template_ref: Option<String> = (string, optional, tag = "4"),
         is_definition: Option<bool> = (bool, optional, tag = "5"),
     }

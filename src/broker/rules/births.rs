@@ -56,14 +56,12 @@ impl Certificates {
         if let Some(known) = self.remembered.lock().births.get(topic).filter(|it| it.0 == entry.stamp()) {
             return Some(known.clone());
         }
-        let (birth, bytes) = value::with_application(&entry, None, |it| {
-            (Arc::new(Birth::read(it.payload)), it.payload.len())
-        })?;
+        let birth = value::with_application(&entry, None, |it| Arc::new(Birth::read(it.payload)))?;
         let mut remembered = self.remembered.lock();
         if remembered.bytes > REMEMBERED_MAX {
             *remembered = Remembered::default();
         }
-        remembered.bytes += 2 * (ENTRY_BYTES + topic.len()) + bytes;
+        remembered.bytes += 2 * (ENTRY_BYTES + topic.len()) + birth.bytes;
         if let Some((_, former)) = remembered.births.insert(topic.to_owned(), (entry.stamp(), birth.clone()))
             && former.id != birth.id
         {
