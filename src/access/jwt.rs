@@ -294,7 +294,7 @@ impl TokenFault {
     pub(super) fn advice(self) -> &'static str {
         match self {
             TokenFault::Malformed => "have it send the token as its issuer gave it out",
-            TokenFault::Key => "add the issuer's key to jwt_key_file, and send SIGHUP, or check jwt_key_url",
+            TokenFault::Key => "add the issuer's key to jwt_key_file, or check jwt_key_url",
             TokenFault::Algorithm => "have tokens signed with an algorithm of the issuer's key",
             TokenFault::Signature => "check that jwt_key_file or jwt_key_url has the key of the issuer",
             TokenFault::Expired => "have it get a new token before it connects",

@@ -264,6 +264,9 @@ fn endpoints() -> Vec<ApiEndpoint> {
             .in_path("id", "The name of the queue.")
             .answers::<PurgedQueueView>(OK, "It is done on all nodes but the missing ones.")
             .refuses(NOT_FOUND, "There is no such queue."),
+        ApiEndpoint::post("/api/v1/reload", "reload", "Has the node read its settings and files again, as SIGHUP does.", super::handlers::reload::reload)
+            .answers::<super::view::ReloadedView>(OK, "They are read.")
+            .refuses(StatusCode::CONFLICT, "They have a mistake, and nothing has changed."),
         ApiEndpoint::get("/api/v1/leave", "leaving", "How far a node is that is drained.", leaving::leaving)
             .answers::<LeavingView>(OK, "How far."),
         ApiEndpoint::post("/api/v1/leave", "leave", "Has the node leave its cluster for good, and end.", leaving::leave)

@@ -8,9 +8,10 @@ use tokio::sync::watch;
 
 use super::view::{
     BackupList, BackupPage, BanView, BansPage, ClientView, ClientsPage, ClusterView, EventKind, EventView,
-    HeadView, LeavingView, LinkKind, MatchView, MemberState, MemberView, NodeStats, RestoredView,
-    RetainedPage, RetainedView, RouteView, RoutesPage, SetView, SlowSubscriberView, SlowSubscribersPage,
-    SubscriptionView, SubscriptionsPage, TargetGroup, UserView, UsersPage,
+    HeadView, LeavingView, LinkKind, MatchView, MemberState, MemberView, NodeStats, ReloadAnswer,
+    ReloadedView, RestoredView, RetainedPage, RetainedView, RouteView, RoutesPage, SetView,
+    SlowSubscriberView, SlowSubscribersPage, SubscriptionView, SubscriptionsPage, TargetGroup, UserView,
+    UsersPage,
 };
 use super::{
     Answers, Ban, BanTarget, BansFull, ClientsQuery, FirstEntries, ForgetRefused, Later, LeaveRefused,
@@ -144,6 +145,11 @@ fn client(node: &str, id: &str) -> ClientView {
 impl NodeView for FakeNode {
     fn name(&self) -> String {
         self.name.to_owned()
+    }
+
+    fn reload(&self) -> Later<Option<ReloadAnswer>> {
+        let changes = vec!["max_inflight: 10, was 20".to_owned()];
+        Box::pin(async { Some(Ok(ReloadedView { changes, needs_restart: false })) })
     }
 
     fn cluster(&self) -> ClusterView {

@@ -217,6 +217,11 @@ pub trait NodeView: Send + Sync + 'static {
     fn inspection(&self) -> Option<std::sync::Arc<dyn Inspection>> {
         None
     }
+    /// Has the node read its settings and files again. The result is `None` if it does not know their sources, or starts or stops.
+    #[doc(hidden)]
+    fn reload(&self) -> Later<Option<view::ReloadAnswer>> {
+        Box::pin(async { None })
+    }
     /// Sends a question to all other nodes, which [`answer`] answers there.
     #[doc(hidden)]
     fn ask_members(&self, question: Vec<u8>) -> Later<Answers>;

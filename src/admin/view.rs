@@ -19,6 +19,7 @@ mod mesh;
 mod overview;
 mod publish;
 mod queues;
+mod reload;
 mod sinks;
 mod sites;
 mod slow;
@@ -58,6 +59,7 @@ pub use queues::{
     JobView, PurgedQueueView, QueueActedView, QueueAction, QueueRequest, QueueStateView, QueueStatesView,
     QueueView, QueuesView,
 };
+pub use reload::{ReloadAnswer, ReloadedView};
 pub use sinks::{RuleView, SinkActedView, SinkAction, SinkErrorView, SinkRequest, SinkView, SinksView};
 pub use sites::{LineView, SiteView, SitesView};
 pub use slow::{SlowSubscriberView, SlowSubscribersPage};

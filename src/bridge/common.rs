@@ -6,7 +6,7 @@ use tokio::sync::{mpsc, watch};
 use tokio::task::JoinSet;
 
 use super::local::LocalSession;
-use super::{BridgeConfig, Node, UrgentFilters, WAIT_MAX, run};
+use super::{BridgeConfig, Node, OptionsByBridge, WAIT_MAX, run};
 use crate::access::lane::Lane;
 use crate::broker::BRIDGE_CLIENTS;
 
@@ -35,8 +35,8 @@ impl CommonBridges {
     }
 
     /// Runs these bridges and no others. Returns when their sessions keep messages, with the reasons why some do not run.
-    pub async fn run_only(&mut self, configs: &[&BridgeConfig], urgent: &UrgentFilters) -> Vec<String> {
-        let show = |config: &BridgeConfig| format!("{config:?} {:?}", urgent.get(&config.name));
+    pub async fn run_only(&mut self, configs: &[&BridgeConfig], options: &OptionsByBridge) -> Vec<String> {
+        let show = |config: &BridgeConfig| format!("{config:?} {:?}", options.get(&config.name));
         let stays = |name: &str, running: &mut RunningBridge| {
             running.task.try_join_next().is_none()
                 && configs.iter().any(|it| it.name == name && show(it) == running.shown)
@@ -51,7 +51,7 @@ impl CommonBridges {
             if self.running.contains_key(&config.name) {
                 continue;
             }
-            match run::Bridge::new((*config).clone(), urgent, self.node.clone()) {
+            match run::Bridge::new((*config).clone(), options, self.node.clone()) {
                 Ok(bridge) => {
                     tracing::info!(bridge = config.name, "a bridge of the cluster runs on this node");
                     let ((_stopping, stopping), mut task) = (watch::channel(false), JoinSet::new());

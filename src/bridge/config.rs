@@ -6,9 +6,12 @@ use std::time::Duration;
 
 use serde::Deserialize;
 
+use super::topics::TopicMapping;
 use crate::access::lane::check_urgent;
+use crate::broker::bridge_state_name;
 use crate::codec::packet::{ProtocolVersion, QoS};
-use crate::topic::{TopicFilter, discouraged_character};
+use crate::pki::ServerCheck;
+use crate::topic::{Topic, TopicFilter, discouraged_character};
 
 /// A bridge.
 #[derive(Clone, Debug, Deserialize)]
@@ -35,15 +38,54 @@ pub struct BridgeConfig {
     pub topics: Vec<BridgeTopic>,
 }
 
-/// The urgent filters of bridges, by the names of these.
-pub type UrgentFilters = BTreeMap<String, Vec<TopicFilter>>;
+/// The settings of a bridge beyond its [`BridgeConfig`]. Start from the default, and change what you need.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct BridgeOptions {
+    /// The topics whose messages overtake the backlog, as this side names them.
+    pub urgent: Vec<TopicFilter>,
+    /// Single topics that have another name on the other side.
+    pub renamed: Vec<RenamedTopic>,
+    /// Whether the other broker ends the bridge's session with its connection, and so keeps no messages for it.
+    pub clean_session: bool,
+    /// Whether this node keeps no messages for the other broker while the bridge is down.
+    pub local_clean_session: bool,
+    /// Whether messages lose their retain flag on the way out, for a broker that refuses it.
+    pub without_retain: bool,
+    /// A topic on this side, whose retained message is `1` while the bridge is connected, and `0` otherwise.
+    pub local_state_topic: Option<String>,
+    /// Like `local_state_topic`, on the other broker.
+    pub remote_state_topic: Option<String>,
+    /// The way in which the other broker's certificate is checked against [`BridgeTls::ca_file`].
+    pub tls_check: ServerCheck,
+    /// The application protocol that the TLS handshake names (ALPN).
+    pub tls_alpn: Option<String>,
+}
+
+/// The options of bridges, by the names of these.
+pub type OptionsByBridge = BTreeMap<String, BridgeOptions>;
+
+/// A topic that is shared with the other broker under another name.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct RenamedTopic {
+    /// The name on this side.
+    pub local: String,
+    /// The name on the other side.
+    pub remote: String,
+    /// Whether messages of this side go to the other.
+    pub out: bool,
+    /// Whether messages of the other side come to this one.
+    pub into: bool,
+    /// Highest QoS.
+    pub qos: QoS,
+}
 
 /// A table `[[bridge]]`. Programs write a [`BridgeConfig`] with all its fields, so that type cannot get another.
 #[derive(Deserialize)]
 #[serde(try_from = "Fields")]
 pub(crate) struct BridgeTable {
     pub config: BridgeConfig,
-    pub urgent: Vec<TopicFilter>,
+    pub options: BridgeOptions,
 }
 
 /// The certificates for TLS.
@@ -85,6 +127,20 @@ struct Fields {
     tls_ca_file: Option<PathBuf>,
     tls_certificate_file: Option<PathBuf>,
     tls_key_file: Option<PathBuf>,
+    tls_pinned_file: Option<PathBuf>,
+    #[serde(default)]
+    tls_common_name: bool,
+    #[serde(default)]
+    tls_insecure: bool,
+    tls_alpn: Option<String>,
+    #[serde(default)]
+    clean_session: bool,
+    #[serde(default)]
+    local_clean_session: bool,
+    #[serde(default)]
+    without_retain: bool,
+    local_state_topic: Option<String>,
+    remote_state_topic: Option<String>,
     #[serde(default = "minute")]
     keep_alive_secs: u16,
     topics: Vec<TopicFields>,
@@ -95,7 +151,7 @@ struct Fields {
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 struct TopicFields {
-    filter: String,
+    filter: Option<String>,
     direction: Direction,
     #[serde(default)]
     qos: u8,
@@ -103,6 +159,8 @@ struct TopicFields {
     local_prefix: String,
     #[serde(default)]
     remote_prefix: String,
+    local_topic: Option<String>,
+    remote_topic: Option<String>,
 }
 
 #[derive(Deserialize, PartialEq)]
@@ -121,15 +179,57 @@ fn minute() -> u16 {
     60
 }
 
-impl BridgeConfig {
-    /// Checks that the bridge can have these urgent filters.
-    pub(crate) fn check_urgent(&self, urgent: &[TopicFilter]) -> Result<(), String> {
-        let parse = |text: String| TopicFilter::parse(&text).map_err(|error| error.to_string());
-        let sides = self.topics.iter().map(|it| Ok((parse(it.local())?, parse(it.remote())?)));
+impl BridgeOptions {
+    /// Checks that a bridge can have these options.
+    pub(crate) fn check(&self, bridge: &BridgeConfig) -> Result<(), String> {
+        let renamed = self.renamed.iter().flat_map(|topic| [&topic.local, &topic.remote]);
+        for name in renamed.chain(&self.local_state_topic).chain(&self.remote_state_topic) {
+            if Topic::new(name).is_err()
+                || discouraged_character(name).is_some()
+                || name.starts_with("$share/")
+            {
+                return Err(format!("{name:?} is not the name of a topic"));
+            }
+        }
+        if self
+            .local_state_topic
+            .as_ref()
+            .is_some_and(|it| it.starts_with('$') && bridge_state_name(it).is_none())
+        {
+            return Err(
+                "a local_state_topic with $ is of the form $SYS/broker/connection/NAME/state".to_owned()
+            );
+        }
+        if bridge.tls.is_none() && (self.tls_check != ServerCheck::Standard || self.tls_alpn.is_some()) {
+            return Err("tls_common_name, tls_insecure and tls_alpn need tls_ca_file".to_owned());
+        }
+        if self.tls_alpn.as_ref().is_some_and(|name| !(1..=255).contains(&name.len())) {
+            return Err("tls_alpn has 1 to 255 bytes".to_owned());
+        }
+        match (self.urgent.is_empty(), self.local_clean_session) {
+            (true, _) => Ok(()),
+            (false, true) => Err("urgent cannot be combined with local_clean_session".to_owned()),
+            (false, false) => self.check_urgent(&self.mappings(bridge)),
+        }
+    }
+
+    /// Returns all topics of a bridge with these options. A renamed topic comes first, so that no filter takes it.
+    pub(super) fn mappings(&self, bridge: &BridgeConfig) -> Vec<TopicMapping> {
+        self.renamed
+            .iter()
+            .map(TopicMapping::from)
+            .chain(bridge.topics.iter().map(TopicMapping::from))
+            .collect()
+    }
+
+    fn check_urgent(&self, topics: &[TopicMapping]) -> Result<(), String> {
+        let (urgent, parse) =
+            (&self.urgent, |text: &str| TopicFilter::parse(text).map_err(|error| error.to_string()));
+        let sides = topics.iter().map(|it| Ok((parse(&it.local.filter)?, parse(&it.remote.filter)?)));
         let (local, remote): (Vec<_>, Vec<_>) = sides.collect::<Result<_, String>>()?;
         check_urgent(urgent, &local)?;
         // The other broker cannot leave topics out of a subscription, so it would send them on both connections.
-        for (_, incoming) in self.topics.iter().zip(&remote).filter(|(topic, _)| topic.into) {
+        for (_, incoming) in topics.iter().zip(&remote).filter(|(topic, _)| topic.into) {
             let related = || local.iter().zip(&remote).filter(|it| it.1.overlaps(incoming)).map(|it| it.0);
             if related().any(|filter| urgent.iter().any(|it| it.overlaps(filter)))
                 && !related().all(|filter| urgent.iter().any(|it| it.covers(filter)))
@@ -144,27 +244,24 @@ impl BridgeConfig {
     }
 }
 
-impl TryFrom<Fields> for BridgeTable {
-    type Error = String;
-
-    fn try_from(mut fields: Fields) -> Result<BridgeTable, String> {
-        let (urgent, config) = (std::mem::take(&mut fields.urgent), BridgeConfig::try_from(fields)?);
-        if !urgent.is_empty() {
-            config.check_urgent(&urgent)?;
-        }
-        Ok(BridgeTable { config, urgent })
-    }
-}
-
 impl TryFrom<Fields> for BridgeConfig {
     type Error = String;
 
     fn try_from(fields: Fields) -> Result<BridgeConfig, String> {
-        if !fields.urgent.is_empty() {
-            return Err(
-                "a BridgeConfig has no urgent: put these filters into Config::bridge_urgent".to_owned()
-            );
+        match BridgeTable::try_from(fields)? {
+            BridgeTable { config, options } if options == BridgeOptions::default() => Ok(config),
+            _ => Err(
+                "a BridgeConfig cannot hold all of these keys: put the others into Config::bridge_options"
+                    .to_owned(),
+            ),
         }
+    }
+}
+
+impl TryFrom<Fields> for BridgeTable {
+    type Error = String;
+
+    fn try_from(fields: Fields) -> Result<BridgeTable, String> {
         let name_fits = |byte: u8| byte.is_ascii_alphanumeric() || b"-_.".contains(&byte);
         if fields.name.is_empty() || fields.name.len() > 64 || !fields.name.bytes().all(name_fits) {
             return Err(format!("name {:?} is not 1 to 64 letters, digits, -, _ and .", fields.name));
@@ -189,7 +286,20 @@ impl TryFrom<Fields> for BridgeConfig {
             (None, None) => None,
             _ => return Err("tls_certificate_file and tls_key_file go together".to_owned()),
         };
-        let tls = match (fields.tls_ca_file, identity) {
+        let tls_check = match (fields.tls_pinned_file.is_some(), fields.tls_insecure, fields.tls_common_name)
+        {
+            (true, false, false) if fields.tls_ca_file.is_none() => ServerCheck::Pinned,
+            (true, ..) => {
+                return Err(
+                    "tls_pinned_file takes the place of tls_ca_file, tls_common_name and tls_insecure"
+                        .to_owned(),
+                );
+            }
+            (false, true, _) => ServerCheck::AnyName,
+            (false, false, true) => ServerCheck::CommonName,
+            (false, false, false) => ServerCheck::Standard,
+        };
+        let tls = match (fields.tls_ca_file.or(fields.tls_pinned_file), identity) {
             (Some(ca_file), identity) => Some(BridgeTls { ca_file, identity }),
             (None, None) => None,
             (None, Some(_)) => return Err("tls_certificate_file needs tls_ca_file".to_owned()),
@@ -200,7 +310,9 @@ impl TryFrom<Fields> for BridgeConfig {
         if fields.topics.is_empty() {
             return Err("topics is empty: nothing would be bridged".to_owned());
         }
-        Ok(BridgeConfig {
+        let (renamed, filtered): (Vec<_>, Vec<_>) =
+            fields.topics.into_iter().partition(|it| it.filter.is_none());
+        let config = BridgeConfig {
             name: fields.name,
             address: fields.address,
             version,
@@ -209,7 +321,40 @@ impl TryFrom<Fields> for BridgeConfig {
             password_file: fields.password_file,
             tls,
             keep_alive: Duration::from_secs(fields.keep_alive_secs.into()),
-            topics: fields.topics.into_iter().map(BridgeTopic::try_from).collect::<Result<_, _>>()?,
+            topics: filtered.into_iter().map(BridgeTopic::try_from).collect::<Result<_, _>>()?,
+        };
+        let options = BridgeOptions {
+            urgent: fields.urgent,
+            renamed: renamed.into_iter().map(RenamedTopic::try_from).collect::<Result<_, _>>()?,
+            clean_session: fields.clean_session,
+            local_clean_session: fields.local_clean_session,
+            without_retain: fields.without_retain,
+            local_state_topic: fields.local_state_topic,
+            remote_state_topic: fields.remote_state_topic,
+            tls_check,
+            tls_alpn: fields.tls_alpn,
+        };
+        options.check(&config)?;
+        Ok(BridgeTable { config, options })
+    }
+}
+
+const EITHER_FORM: &str =
+    "a topic has either a filter, with or without prefixes, or local_topic and remote_topic";
+
+impl TryFrom<TopicFields> for RenamedTopic {
+    type Error = String;
+
+    fn try_from(fields: TopicFields) -> Result<RenamedTopic, String> {
+        let has_no_prefix = fields.local_prefix.is_empty() && fields.remote_prefix.is_empty();
+        let (local, remote) =
+            fields.local_topic.zip(fields.remote_topic).filter(|_| has_no_prefix).ok_or(EITHER_FORM)?;
+        Ok(RenamedTopic {
+            local,
+            remote,
+            out: fields.direction != Direction::In,
+            into: fields.direction != Direction::Out,
+            qos: QoS::from_bits(fields.qos).ok_or("qos is 0, 1 or 2")?,
         })
     }
 }
@@ -218,8 +363,9 @@ impl TryFrom<TopicFields> for BridgeTopic {
     type Error = String;
 
     fn try_from(fields: TopicFields) -> Result<BridgeTopic, String> {
-        let filter = TopicFilter::parse(&fields.filter)
-            .map_err(|error| format!("filter {:?}: {error}", fields.filter))?;
+        let has_no_name = fields.local_topic.is_none() && fields.remote_topic.is_none();
+        let text = fields.filter.filter(|_| has_no_name).ok_or(EITHER_FORM)?;
+        let filter = TopicFilter::parse(&text).map_err(|error| format!("filter {text:?}: {error}"))?;
         let topic = BridgeTopic {
             filter,
             out: fields.direction != Direction::In,

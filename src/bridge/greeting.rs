@@ -8,7 +8,8 @@ use super::subscriptions::Options;
 use crate::broker::BRIDGE_MARK;
 use crate::codec;
 use crate::codec::packet::{
-    ConnAck, Packet, PacketId, PropertySet, ProtocolVersion, QoS, Subscribe, SubscriptionOptions,
+    ConnAck, Disconnect, Packet, PacketId, Properties, PropertySet, ProtocolVersion, QoS, ReasonCode,
+    Subscribe, SubscriptionOptions,
 };
 
 /// The number of unacknowledged messages for a broker that does not state its limit.
@@ -79,6 +80,14 @@ pub fn mark<'a>(connack: &ConnAck<'a>) -> Option<&'a str> {
     users.iter().find(|(name, _)| *name == BRIDGE_MARK).map(|(_, cluster)| *cluster)
 }
 
+/// Returns a DISCONNECT after which no will is published.
+pub fn goodbye(version: ProtocolVersion) -> Vec<u8> {
+    codec::encoded(
+        &Packet::Disconnect(Disconnect { reason: ReasonCode::Success, properties: Properties::NONE }),
+        version,
+    )
+}
+
 /// Returns a SUBSCRIBE for one filter. Messages keep their retain flag.
 pub fn subscribe(packet_id: PacketId, filter: &str, qos: QoS, options: Options) -> Vec<u8> {
     let Options { version, maximum_qos, retain_handling, identifier } = options;
@@ -101,7 +110,7 @@ mod tests {
     fn a_connack_without_properties_has_defaults() {
         let connack = ConnAck {
             session_present: false,
-            reason: crate::codec::packet::ReasonCode::Success,
+            reason: ReasonCode::Success,
             properties: PropertySet::EMPTY.into(),
         };
         let accepted = Accepted::of(&connack, ProtocolVersion::V311, Duration::from_secs(9), NonZeroU16::MAX);

@@ -9,9 +9,10 @@ use std::time::Duration;
 use super::greeting::subscribe;
 use super::relay::LOCAL_VERSION;
 use super::retained::{Digest, NONE, Near, digest};
+use super::state_topic;
 use super::subscriptions::Options;
 use crate::access::lane::Lane;
-use crate::broker::{BRIDGE_CLIENTS, Broker, KEEP_ORDER, Kick};
+use crate::broker::{BRIDGE_CLIENTS, Broker, Capabilities, KEEP_ORDER, Kick};
 use crate::codec;
 use crate::codec::encoded;
 use crate::codec::packet::{
@@ -37,6 +38,8 @@ pub struct LocalSession {
     pub filters: Vec<(String, QoS)>,
     /// The filters that it leaves to the urgent session.
     pub diverted: Vec<String>,
+    /// The topic that tells whether the bridge is connected.
+    pub state_topic: Option<String>,
 }
 
 /// The reason why the session cannot be used.
@@ -61,6 +64,7 @@ impl LocalSession {
             id: lane.session(&format!("{BRIDGE_CLIENTS}{name}/{node}")),
             filters: Vec::new(),
             diverted: Vec::new(),
+            state_topic: None,
         }
     }
 
@@ -129,15 +133,49 @@ impl LocalSession {
         }
     }
 
+    /// Replaces the session by one without subscriptions and messages.
+    pub async fn begin_anew(&self) -> Result<(), LocalError> {
+        close(self.open(NonZeroU16::MIN, true).await?.0).await;
+        Ok(())
+    }
+
+    /// Forgets the packet identifiers of the other broker's QoS 2 messages. Its new session uses them for new messages.
+    pub fn forget_received(&self) {
+        self.broker.sessions.forget_received(&self.id);
+    }
+
+    /// Adds the message for the state topic to the output.
+    pub fn report_connected(&self, stream: &mut PacketStream) {
+        let retain = self.broker.context.limits().capabilities.retain_available;
+        stream.output.extend_from_slice(&state_topic::connected(
+            self.state_topic.as_deref(),
+            retain,
+            LOCAL_VERSION,
+        ));
+    }
+
     /// Opens a connection, up to CONNACK. Returns it, and whether the session was present.
     pub async fn connect(&self, receive_maximum: NonZeroU16) -> Result<(PacketStream, bool), LocalError> {
+        self.open(receive_maximum, false).await
+    }
+
+    async fn open(
+        &self,
+        receive_maximum: NonZeroU16,
+        clean_start: bool,
+    ) -> Result<(PacketStream, bool), LocalError> {
+        let Capabilities { max_qos, retain_available, .. } = self.broker.context.limits().capabilities;
         let mut stream = PacketStream::new(Box::new(pipe::connect(&self.broker)), u32::MAX);
         let connect = Connect {
             version: LOCAL_VERSION,
-            clean_start: false,
+            clean_start,
             keep_alive_secs: 0,
             client_id: &self.id,
-            will: None,
+            will: state_topic::will(
+                self.state_topic.as_deref(),
+                max_qos.min(QoS::AtLeastOnce),
+                retain_available,
+            ),
             username: None,
             password: None,
             properties: PropertySet {
@@ -239,9 +277,10 @@ fn is_system(topic: &str) -> bool {
     topic.starts_with("$SYS/")
 }
 
-/// Ends a connection after this node has handled its output. Messages that come meanwhile are sent again on the next.
+/// Ends a connection after this node has handled its output, and has its will published. Messages that come meanwhile are sent
+/// again on the next.
 pub async fn close(mut stream: PacketStream) {
-    let goodbye = Disconnect { reason: ReasonCode::Success, properties: Properties::NONE };
+    let goodbye = Disconnect { reason: ReasonCode::DisconnectWithWill, properties: Properties::NONE };
     stream.output.extend_from_slice(&encoded(&Packet::Disconnect(goodbye), LOCAL_VERSION));
     let closed = async { while stream.ask(&[]).await.is_ok() {} };
     let _ = tokio::time::timeout(CLOSE_MAX, closed).await;

@@ -8,9 +8,10 @@ use std::time::{Duration, Instant};
 use serde::{Deserialize, Serialize};
 use tokio::task::JoinHandle;
 
-use super::config::{BridgeConfig, BridgeTopic};
+use super::config::BridgeConfig;
 use super::exchange::Lasting;
 use super::retained::RetainedEntry;
+use super::topics::TopicMapping;
 use crate::access::lane::{Lane, LaneTopics};
 use crate::machine::{clock, spawn_blocking};
 use crate::store::DataDir;
@@ -53,18 +54,18 @@ impl Memory {
     pub async fn open(
         dir: Arc<DataDir>,
         config: &BridgeConfig,
+        mappings: &[TopicMapping],
         topics: &LaneTopics,
         client_id: &str,
     ) -> (Memory, Saved) {
-        let describe = |topic: &BridgeTopic| {
+        let describe = |topic: &TopicMapping| {
             let (into, out) = (if topic.into { "<" } else { "" }, if topic.out { ">" } else { "" });
-            format!("{} {into}-{out} {}", topic.local(), topic.remote())
+            format!("{} {into}-{out} {}", topic.local.filter, topic.remote.filter)
         };
         let head = Saved {
             address: config.address.clone(),
             client_id: client_id.to_owned(),
-            topics: config
-                .topics
+            topics: mappings
                 .iter()
                 .map(describe)
                 .chain(topics.urgent.iter().map(|it| format!("urgent {it}")))

@@ -27,6 +27,7 @@ mod remote;
 mod retained;
 mod run;
 mod send_window;
+mod state_topic;
 mod subscriptions;
 mod suspects;
 mod topics;
@@ -43,7 +44,7 @@ use tokio::task::JoinHandle;
 
 pub use common::CommonBridges;
 pub(crate) use config::BridgeTable;
-pub use config::{BridgeConfig, BridgeTls, BridgeTopic, UrgentFilters};
+pub use config::{BridgeConfig, BridgeOptions, BridgeTls, BridgeTopic, OptionsByBridge, RenamedTopic};
 pub use remote::RemoteError;
 
 use crate::access::lane::Lane;
@@ -102,14 +103,14 @@ impl Bridges {
     pub fn new(
         broker: &Arc<Broker>,
         configs: &[BridgeConfig],
-        urgent: &UrgentFilters,
+        options: &OptionsByBridge,
         name: &str,
         cluster: &str,
     ) -> Result<(Bridges, CommonBridges, BridgeStates), RemoteError> {
         let metrics = Metrics::new(&broker.context.metrics.registry);
         let (name, cluster) = (name.to_owned(), cluster.to_owned());
         let node = Node { broker: broker.clone(), name, cluster, is_common: false, metrics };
-        let prepare = |config: &BridgeConfig| run::Bridge::new(config.clone(), urgent, node.clone());
+        let prepare = |config: &BridgeConfig| run::Bridge::new(config.clone(), options, node.clone());
         let (mut bridges, common) = (Bridges::default(), CommonBridges::new(&node));
         bridges.prepared = configs.iter().map(prepare).collect::<Result<_, _>>()?;
         bridges.node = Some(node.clone());
@@ -179,9 +180,8 @@ impl Bridges {
 }
 
 /// Checks whether the files of a bridge can be used.
-pub fn check(config: &BridgeConfig) -> Result<(), RemoteError> {
-    run::password(config)?;
-    remote::Remote::new(config).map(drop)
+pub fn check(config: &BridgeConfig, options: Option<&BridgeOptions>) -> Result<(), RemoteError> {
+    remote::Remote::new(config, &options.cloned().unwrap_or_default()).map(drop)
 }
 
 impl BridgeStates {

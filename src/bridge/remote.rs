@@ -1,4 +1,4 @@
-//! The connection to the other broker: TCP, with TLS if configured.
+//! The connection to the other broker: TCP, with TLS if configured, and the secrets from the bridge's files.
 
 use std::io;
 use std::path::PathBuf;
@@ -7,10 +7,11 @@ use std::sync::Arc;
 use tokio_rustls::TlsConnector;
 use tokio_rustls::rustls::pki_types::ServerName;
 
-use super::config::{BridgeConfig, BridgeTls};
-use crate::machine::socket;
+use super::config::{BridgeConfig, BridgeOptions, BridgeTls};
+use crate::machine::{socket, spawn_blocking};
 use crate::net::packet_stream::Stream;
-use crate::pki::{ClientTlsError, FileError, client_config, explain_to_client};
+use crate::pki::{ClientTlsError, FileError, checking_client_config, explain_to_bridge};
+use crate::text_file;
 
 /// The reason why a bridge cannot be set up. The operator must correct all of these.
 #[derive(Debug, thiserror::Error)]
@@ -48,20 +49,42 @@ pub enum RemoteError {
     Edge(String),
 }
 
-/// The address of the other broker, and the configuration of TLS.
+/// The address of the other broker, the configuration of TLS, and the password.
 #[derive(Clone)]
 pub struct Remote {
     address: String,
     /// It chooses the first of the addresses of a name.
     turn: usize,
     tls: Option<(TlsConnector, ServerName<'static>)>,
+    pub password: Option<Vec<u8>>,
 }
 
 impl Remote {
-    /// Reads the files for TLS.
-    pub fn new(config: &BridgeConfig) -> Result<Remote, RemoteError> {
-        let tls = config.tls.as_ref().map(|tls| connector(config, tls)).transpose()?;
-        Ok(Remote { address: config.address.clone(), turn: 0, tls })
+    /// Reads the files of a bridge. It blocks.
+    pub fn new(config: &BridgeConfig, options: &BridgeOptions) -> Result<Remote, RemoteError> {
+        let tls = config.tls.as_ref().map(|tls| connector(config, tls, options)).transpose()?;
+        let read = |path: &PathBuf| {
+            let failed =
+                |error| RemoteError::Password { bridge: config.name.clone(), path: path.clone(), error };
+            text_file::read_first_line(path).map_err(failed)
+        };
+        let password = config.password_file.as_ref().map(read).transpose()?;
+        Ok(Remote { address: config.address.clone(), turn: 0, tls, password })
+    }
+
+    /// Reads the files again, which may have been renewed. After an error the former content stays in use.
+    pub async fn read_again(&mut self, config: &BridgeConfig, options: &BridgeOptions) {
+        if self.tls.is_none() && self.password.is_none() {
+            return;
+        }
+        let (config, options) = (config.clone(), options.clone());
+        match spawn_blocking(move || Remote::new(&config, &options)).await {
+            Ok(Ok(read)) => *self = Remote { turn: self.turn, ..read },
+            Ok(Err(error)) => {
+                tracing::warn!("{error}; the bridge goes on with what it has read before: correct the file")
+            }
+            Err(_) => {}
+        }
     }
 
     /// Has later connections begin with another address of the name.
@@ -79,7 +102,7 @@ impl Remote {
             None => Ok(Box::new(stream)),
             Some((connector, name)) => match connector.connect(name.clone(), stream).await {
                 Ok(stream) => Ok(Box::new(stream)),
-                Err(error) => Err(explain_to_client(&error, "tls_ca_file")),
+                Err(error) => Err(explain_to_bridge(&error)),
             },
         }
     }
@@ -88,6 +111,7 @@ impl Remote {
 fn connector(
     config: &BridgeConfig,
     tls: &BridgeTls,
+    options: &BridgeOptions,
 ) -> Result<(TlsConnector, ServerName<'static>), RemoteError> {
     let pem = |error| RemoteError::Pem { bridge: config.name.clone(), error };
     let unfit = |reason: String| RemoteError::Tls {
@@ -95,10 +119,14 @@ fn connector(
         address: config.address.clone(),
         reason,
     };
-    let client = client_config(Some(&tls.ca_file), tls.identity.as_ref()).map_err(|error| match error {
-        ClientTlsError::File(error) => pem(error),
-        ClientTlsError::Unfit(error) => unfit(error.to_string()),
-    })?;
+    let mut client =
+        checking_client_config(&tls.ca_file, options.tls_check, tls.identity.as_ref()).map_err(|error| {
+            match error {
+                ClientTlsError::File(error) => pem(error),
+                ClientTlsError::Unfit(error) => unfit(error.to_string()),
+            }
+        })?;
+    client.alpn_protocols.extend(options.tls_alpn.clone().map(String::into_bytes));
     let host = config.address.rsplit_once(':').map_or(config.address.as_str(), |(host, _)| host);
     let host = host.trim_start_matches('[').trim_end_matches(']').to_owned();
     let name = ServerName::try_from(host).map_err(|error| unfit(error.to_string()))?;

@@ -576,14 +576,15 @@ mod tests {
 
     #[test]
     fn a_value_that_has_waited_and_is_cleared_here_is_cleared_there_afterwards() {
-        let topics = [BridgeTopic {
+        let topics = [(&BridgeTopic {
             filter: TopicFilter::parse("t/#").unwrap(),
             out: true,
             into: false,
             qos: QoS::AtLeastOnce,
             local_prefix: String::new(),
             remote_prefix: "r/".to_owned(),
-        }];
+        })
+            .into()];
         let ways = (BridgedTopics::outward(&topics), BridgedTopics::inward(&topics));
         let (mut ledger, near) = (Ledger::default(), Cleared::default());
         let mut catch_up = CatchUp::new(&mut ledger, ways, Vec::new(), true, Instant::now());

@@ -1,5 +1,6 @@
 //! One lane of a bridge. It opens both connections, and relays packets between them. `lanes` runs the lanes of a bridge.
 
+mod dialing;
 mod hub;
 mod lanes;
 
@@ -15,59 +16,52 @@ use self::hub::Batcher;
 pub use self::lanes::Bridge;
 use self::lanes::{LaneShare, LaneStates};
 use super::Node;
-use super::config::BridgeConfig;
+use super::config::{BridgeConfig, BridgeOptions};
 use super::exchange::{BridgeExchange, Lasting};
 use super::gate::{Gate, GateWindow};
-use super::greeting::{Accepted, mark};
+use super::greeting::Accepted;
 use super::local::{self, LocalError, LocalSession};
 use super::memory::{Memory, Saved};
 use super::relay::{BridgeRelay, Here, RelayCounts, RelayError};
 use super::remote::{Remote, RemoteError};
 use super::retained::{CatchUp, Ledger, Near};
 use super::send_window::SendWindow;
+use super::state_topic;
 use super::subscriptions::{Options, Subscriptions};
 use super::suspects::{Cause, Suspects};
-use super::topics::BridgedTopics;
+use super::topics::{BridgedTopics, TopicMapping};
 use super::watchdog::Watchdog;
 use crate::access::lane::{Lane, LaneTopics};
-use crate::broker::{BRIDGE_MARK, Capabilities, KEEP_ORDER};
-use crate::codec::encoded;
-use crate::codec::packet::{
-    Connect, Disconnect, Packet, Properties, PropertySet, ProtocolVersion, QoS, ReasonCode, RetainHandling,
-};
+use crate::broker::Capabilities;
+use crate::codec::packet::{QoS, ReasonCode, RetainHandling};
 use crate::codec::{self, DecodeError};
 use crate::edge::Uplink;
 use crate::machine::{clock, spawn_blocking};
 use crate::net::packet_stream::{PacketStream, StreamProgress};
 use crate::store::DataDir;
-use crate::text_file;
 
-/// Longest time for the other broker to accept the connection and to answer CONNECT.
-const CONNECT_MAX: Duration = Duration::from_secs(10);
-/// Longest time for the other broker to answer whether it is a RumorMQ.
-const QUESTION_MAX: Duration = Duration::from_secs(3);
 /// Most bytes that wait for one side. Above it the other side is not read.
 const BACKLOG_MAX: usize = 256 << 10;
 /// Most bytes of messages that this node has not accepted yet. Above it the other broker is not read.
 const UNACCEPTED_MAX: usize = 32 << 20;
-/// How long the other broker keeps the session of the bridge, in seconds.
-const SESSION_SECS: u32 = 7 * 24 * 3600;
 
 /// One lane of a bridge. It passes on messages of all bridged topics, because they may have waited since before a change.
 struct BridgeLane {
     config: BridgeConfig,
+    options: BridgeOptions,
+    /// All bridged topics.
+    mappings: Vec<TopicMapping>,
     /// The topics for which it gets new messages.
     topics: LaneTopics,
     node: Node,
     remote: Remote,
-    password: Option<Vec<u8>>,
     /// The client identifier at the other broker.
     client_id: String,
     local: LocalSession,
     /// The mark of messages if both clusters have the same name.
     own_mark: String,
-    /// Whether the other broker accepts the bridge bit, as far as is known.
-    bridge_bit: bool,
+    /// Whether the last attempt has connected without the bridge bit.
+    lacks_bridge_bit: bool,
     /// Whether the session on this node is new, and has not been used with the other broker.
     is_new: bool,
     /// Whether the other broker had too much when the last connection ended.
@@ -95,7 +89,10 @@ enum RunError {
     )]
     NoEdge,
     #[error("the other broker does not know the bridge bit of 3.1.1")]
-    NoBridgeBit,
+    NoBridgeBit {
+        /// Whether it has said so. Otherwise it has only closed the connection.
+        is_certain: bool,
+    },
     #[error("the other broker did not answer CONNECT with CONNACK")]
     NoConnAck,
     #[error(
@@ -140,27 +137,19 @@ impl RunError {
     }
 }
 
-/// Returns the password from the bridge's file, if it has one.
-pub(super) fn password(config: &BridgeConfig) -> Result<Option<Vec<u8>>, RemoteError> {
-    let Some(path) = &config.password_file else { return Ok(None) };
-    let password = text_file::read_first_line(path).map_err(|error| {
-        let (bridge, path) = (config.name.clone(), path.clone());
-        RemoteError::Password { bridge, path, error }
-    })?;
-    Ok(Some(password))
-}
-
 impl BridgeLane {
     /// Creates the ordinary lane of a bridge. It reads files.
-    fn ordinary(config: BridgeConfig, node: Node) -> Result<BridgeLane, RemoteError> {
-        let (remote, password) = (Remote::new(&config)?, password(&config)?);
-        Ok(BridgeLane::new(Lane::Ordinary, config, node, remote, password))
+    fn ordinary(config: BridgeConfig, options: BridgeOptions, node: Node) -> Result<BridgeLane, RemoteError> {
+        let remote = Remote::new(&config, &options)?;
+        Ok(BridgeLane::new(Lane::Ordinary, config, options, node, remote))
     }
 
-    /// Creates the urgent lane beside this one.
+    /// Creates the urgent lane beside this one. The state topics belong to the ordinary lane, which connects last.
     fn urgent(&self) -> BridgeLane {
         let (config, node) = (self.config.clone(), self.node.clone());
-        let lane = BridgeLane::new(Lane::Urgent, config, node, self.remote.clone(), self.password.clone());
+        let options =
+            BridgeOptions { local_state_topic: None, remote_state_topic: None, ..self.options.clone() };
+        let lane = BridgeLane::new(Lane::Urgent, config, options, node, self.remote.clone());
         BridgeLane {
             client_id: format!("{}-urgent", self.client_id),
             own_mark: self.own_mark.clone(),
@@ -171,20 +160,22 @@ impl BridgeLane {
     fn new(
         lane: Lane,
         config: BridgeConfig,
+        options: BridgeOptions,
         node: Node,
         remote: Remote,
-        password: Option<Vec<u8>>,
     ) -> BridgeLane {
+        let mut local = LocalSession::new(node.broker.clone(), &config.name, &node.name, lane);
+        local.state_topic.clone_from(&options.local_state_topic);
         let plain = |name: &str| name.replace(|c: char| !c.is_ascii_alphanumeric() && !"-.".contains(c), "-");
         let default_id = || format!("bridge-{}-{}", config.name, plain(&node.name));
         BridgeLane {
             topics: LaneTopics { lane, urgent: Vec::new() },
+            mappings: Vec::new(),
             remote,
-            password,
             client_id: config.client_id.clone().unwrap_or_else(default_id),
-            local: LocalSession::new(node.broker.clone(), &config.name, &node.name, lane),
+            local,
             own_mark: format!("{}/{:016x}", node.cluster, random()),
-            bridge_bit: config.version == ProtocolVersion::V311,
+            lacks_bridge_bit: false,
             is_new: true,
             was_overloaded: false,
             retries_soon: false,
@@ -197,6 +188,7 @@ impl BridgeLane {
             watchdog: Watchdog::default(),
             was_connected: false,
             config,
+            options,
             node,
         }
     }
@@ -209,13 +201,14 @@ impl BridgeLane {
     /// Takes over what an earlier start has left, as far as it agrees with the configuration.
     async fn prepare(&mut self, own: &LaneShare, other: &LaneShare, dir: Option<Arc<DataDir>>) {
         self.local.filters.clone_from(&own.outward);
-        let (name, outward) = (&self.config.name, BridgedTopics::outward(&self.config.topics));
+        let (name, outward) = (&self.config.name, BridgedTopics::outward(&self.mappings));
         let prepared = self.local.prepare(|topic| outward.qos(topic).is_some()).await;
         let (was_present, dropped) = prepared.unwrap_or_else(|error| {
             tracing::error!(bridge = name, "{error}: raise the limit in this message, and restart the node");
             (false, 0)
         });
         self.is_new = !was_present;
+        self.clean_up().await;
         if dropped > 0 {
             let dropped = dropped as u64;
             self.node
@@ -229,7 +222,8 @@ impl BridgeLane {
         }
         let mut saved = Saved::default();
         if let Some(dir) = dir {
-            let (memory, content) = Memory::open(dir, &self.config, &self.topics, &self.client_id).await;
+            let (memory, content) =
+                Memory::open(dir, &self.config, &self.mappings, &self.topics, &self.client_id).await;
             (self.memory, saved) = (Some(memory), content);
         }
         // A node that has lost the session may have lost its retained messages, too. That must not clear them there.
@@ -239,6 +233,18 @@ impl BridgeLane {
         saved.filters.extend(other.inward.iter().map(|(filter, _)| filter.clone()));
         self.lasting.subscriptions = Subscriptions::new(own.inward.clone(), saved.filters);
         self.flush().await;
+    }
+
+    /// Empties the session on this node, if it is to keep nothing while the bridge is down.
+    async fn clean_up(&self) {
+        if self.options.local_clean_session
+            && let Err(error) = self.local.begin_anew().await
+        {
+            tracing::warn!(
+                bridge = self.config.name,
+                "{error}; messages wait for the bridge despite local_clean_session: check this node's limits"
+            );
+        }
     }
 
     async fn flush(&mut self) {
@@ -253,14 +259,9 @@ impl BridgeLane {
         uplink: Option<&mut Uplink>,
         states: LaneStates,
     ) -> Result<(PacketStream, Accepted), RunError> {
-        if let Some(uplink) = uplink {
-            return self.connect_hub(uplink, states).await;
-        }
-        loop {
-            match tokio::time::timeout(CONNECT_MAX, self.connect_remote()).await {
-                Ok(Err(RunError::NoBridgeBit)) => self.bridge_bit = false,
-                opened => return opened.unwrap_or(Err(RunError::Silent)),
-            }
+        match uplink {
+            Some(uplink) => self.connect_hub(uplink, states).await,
+            None => self.connect_remote().await,
         }
     }
 
@@ -274,7 +275,13 @@ impl BridgeLane {
         self.lasting.subscriptions.keeps_former = !states.borrow().may_unsubscribe(self.topics.lane);
         self.is_new = false;
         let (mut local, _) = self.local.connect(accepted.receive_maximum).await?;
+        if !accepted.session_present {
+            self.local.forget_received();
+        }
         self.local.subscribe(&mut local, accepted.peer.maximum_qos);
+        self.local.report_connected(&mut local);
+        let (topic, peer) = (self.options.remote_state_topic.as_deref(), &accepted.peer);
+        remote.output.extend_from_slice(&state_topic::connected(topic, peer.retain, peer.version));
         let keep_alive = accepted.keep_alive;
         let mut exchange = self.begin_exchange(accepted).await;
         // The ordinary lane connects last.
@@ -299,6 +306,7 @@ impl BridgeLane {
         } else {
             self.retries_soon = exchange.handle_break(cause, &mut self.lasting, &self.local, ended);
         }
+        self.clean_up().await;
         result
     }
 
@@ -317,7 +325,7 @@ impl BridgeLane {
         self.lasting.subscriptions.handle_connected(options, session_present);
 
         let (outward, inward) =
-            (BridgedTopics::outward(&self.config.topics), BridgedTopics::inward(&self.config.topics));
+            (BridgedTopics::outward(&self.mappings), BridgedTopics::inward(&self.mappings));
         let (backlog, local) = (self.local.backlog(), self.local.clone());
         let topics = match peer.is_hub {
             true => Vec::new(),
@@ -353,104 +361,6 @@ impl BridgeLane {
             identifier,
             backlog,
         )
-    }
-
-    /// Opens the connection to the other broker, up to CONNACK.
-    async fn connect_remote(&self) -> Result<(PacketStream, Accepted), RunError> {
-        let limits = self.node.broker.context.limits();
-        let version = self.version().await.map_err(RunError::Unreachable)?;
-        let stream =
-            self.remote.connect(!self.topics.urgent.is_empty()).await.map_err(RunError::Unreachable)?;
-        let mut remote = PacketStream::new(stream, limits.max_packet_size);
-        let connect = Connect {
-            version,
-            // The other broker may have packet identifiers of a session that is gone, and would take new messages for
-            // repetitions. But messages that wait there for the bridge must not be lost.
-            clean_start: self.is_new && !self.config.topics.iter().any(|topic| topic.into),
-            keep_alive_secs: u16::try_from(self.config.keep_alive.as_secs()).unwrap_or(u16::MAX),
-            client_id: &self.client_id,
-            will: None,
-            username: self.config.username.as_deref(),
-            password: self.password.as_deref(),
-            properties: PropertySet {
-                session_expiry_interval_secs: Some(SESSION_SECS),
-                receive_maximum: Some(limits.session.receive_maximum),
-                // No Maximum Packet Size: the other broker would drop larger messages without a word [MQTT-3.1.2-25].
-                user_properties: vec![(BRIDGE_MARK, &self.node.cluster), KEEP_ORDER],
-                ..PropertySet::EMPTY
-            }
-            .into(),
-        };
-        let mut frame = encoded(&Packet::Connect(Box::new(connect)), version);
-        let has_bit = self.bridge_bit && version != ProtocolVersion::V500;
-        if has_bit {
-            codec::set_bridge_bit(&mut frame);
-        }
-        // Some brokers refuse the bit, others close the connection.
-        let or_bit = |error| if has_bit { RunError::NoBridgeBit } else { error };
-        let answer = remote.ask(&frame).await.map_err(|error| or_bit(RunError::Unreachable(error)))?;
-        let Ok(Packet::ConnAck(connack)) = codec::decode(&answer, version) else {
-            return Err(or_bit(RunError::NoConnAck));
-        };
-        match connack.reason {
-            ReasonCode::Success => {}
-            reason @ ReasonCode::UnsupportedProtocolVersion => return Err(or_bit(RunError::Refused(reason))),
-            reason => return Err(RunError::Refused(reason)),
-        }
-        let mut accepted =
-            Accepted::of(&connack, version, self.config.keep_alive, limits.session.max_inflight);
-        if self.config.topics.iter().any(|topic| topic.out && topic.qos == QoS::ExactlyOnce) {
-            accepted.expect_exactly_once();
-        }
-        // If 3.1.1 is configured, both clusters may have the same name.
-        let must_differ = self.config.version == ProtocolVersion::V500;
-        match accepted.peer.cluster.as_ref().filter(|name| must_differ && **name == self.node.cluster) {
-            Some(name) => Err(RunError::SameCluster(name.clone())),
-            None => Ok((remote, accepted)),
-        }
-    }
-
-    /// Returns the protocol version for the other broker. Another RumorMQ gets 5.0 even if 3.1.1 is configured, because
-    /// only 5.0 messages carry the marks that end loops.
-    ///
-    /// It is an error if the broker cannot be reached: it may be a RumorMQ that listens a moment later.
-    async fn version(&self) -> io::Result<ProtocolVersion> {
-        if self.config.version == ProtocolVersion::V500 {
-            return Ok(ProtocolVersion::V500);
-        }
-        let question = async {
-            let max_packet_size = self.node.broker.context.limits().max_packet_size;
-            let remote = PacketStream::new(self.remote.connect(false).await?, max_packet_size);
-            // A broker without 5.0 may close the connection.
-            io::Result::Ok(self.is_rumormq(remote).await.unwrap_or(false))
-        };
-        let is_rumormq = tokio::time::timeout(QUESTION_MAX, question).await.unwrap_or(Ok(false))?;
-        Ok(if is_rumormq { ProtocolVersion::V500 } else { self.config.version })
-    }
-
-    /// Asks the other broker whether it is a RumorMQ. This uses 5.0 on a separate connection without a session.
-    async fn is_rumormq(&self, mut remote: PacketStream) -> io::Result<bool> {
-        let version = ProtocolVersion::V500;
-        let users = vec![(BRIDGE_MARK, self.node.cluster.as_str())];
-        let connect = Connect {
-            version,
-            clean_start: true,
-            keep_alive_secs: 0,
-            client_id: "",
-            will: None,
-            username: self.config.username.as_deref(),
-            password: self.password.as_deref(),
-            properties: PropertySet { user_properties: users, ..PropertySet::EMPTY }.into(),
-        };
-        let answer = remote.ask(&encoded(&Packet::Connect(Box::new(connect)), version)).await?;
-        let goodbye = Disconnect { reason: ReasonCode::Success, properties: Properties::NONE };
-        remote.output.extend_from_slice(&encoded(&Packet::Disconnect(goodbye), version));
-        // A broker without 5.0 may answer anything. That means no.
-        let says_so =
-            |packet: Packet<'_>| matches!(packet, Packet::ConnAck(connack) if mark(&connack).is_some());
-        let is_rumormq = codec::decode(&answer, version).is_ok_and(says_so);
-        remote.progress(false).await?;
-        Ok(is_rumormq)
     }
 
     /// Passes packets on until a connection breaks, or until the lane is no longer needed.

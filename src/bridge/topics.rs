@@ -1,9 +1,32 @@
 //! Translates topics between the two sides of a bridge.
 
-use super::config::BridgeTopic;
+use super::config::{BridgeTopic, RenamedTopic};
 use crate::access::lane::LaneTopics;
 use crate::codec::packet::QoS;
 use crate::topic::{Topic, TopicFilter};
+
+/// The first levels of the topics that are more than names to a node or to Mosquitto.
+const SPECIAL_LEVELS: [&str; 6] = ["$SYS", "$CONTROL", "$delayed", "$sparkplug", "$share", "$queue"];
+
+/// Topics that cross the bridge. One side's prefix is replaced by the other's.
+#[derive(Clone, Debug)]
+pub struct TopicMapping {
+    pub local: MappedSide,
+    pub remote: MappedSide,
+    /// Whether messages of this side go to the other.
+    pub out: bool,
+    /// Whether messages of the other side come to this one.
+    pub into: bool,
+    pub qos: QoS,
+}
+
+/// The topics of a mapping on one side.
+#[derive(Clone, Debug)]
+pub struct MappedSide {
+    /// The whole filter, with the prefix.
+    pub filter: String,
+    prefix: String,
+}
 
 /// The topics in one direction.
 #[derive(Clone, Default)]
@@ -17,34 +40,50 @@ pub struct BridgedTopics {
 #[derive(Clone)]
 struct Rule {
     qos: QoS,
+    from: RuleSide,
+    to: RuleSide,
+}
+
+#[derive(Clone)]
+struct RuleSide {
     filter: TopicFilter,
-    from_prefix: String,
-    to_prefix: String,
+    prefix: String,
+}
+
+impl From<&BridgeTopic> for TopicMapping {
+    fn from(topic: &BridgeTopic) -> TopicMapping {
+        let local = MappedSide { filter: topic.local(), prefix: topic.local_prefix.clone() };
+        let remote = MappedSide { filter: topic.remote(), prefix: topic.remote_prefix.clone() };
+        TopicMapping { local, remote, out: topic.out, into: topic.into, qos: topic.qos }
+    }
+}
+
+impl From<&RenamedTopic> for TopicMapping {
+    fn from(topic: &RenamedTopic) -> TopicMapping {
+        let side = |name: &String| MappedSide { filter: name.clone(), prefix: name.clone() };
+        TopicMapping {
+            local: side(&topic.local),
+            remote: side(&topic.remote),
+            out: topic.out,
+            into: topic.into,
+            qos: topic.qos,
+        }
+    }
 }
 
 impl BridgedTopics {
     /// Returns the topics that go from this side to the other.
-    pub fn outward(topics: &[BridgeTopic]) -> BridgedTopics {
-        let rule = |topic: &BridgeTopic| Rule {
-            filter: topic.filter.clone(),
-            qos: topic.qos,
-            from_prefix: topic.local_prefix.clone(),
-            to_prefix: topic.remote_prefix.clone(),
-        };
-        let rules = topics.iter().filter(|topic| topic.out).map(rule).collect();
-        BridgedTopics { rules, is_outward: true, lane: LaneTopics::default() }
+    pub fn outward(topics: &[TopicMapping]) -> BridgedTopics {
+        let rules =
+            topics.iter().filter(|it| it.out).filter_map(|it| Rule::new(it.qos, &it.local, &it.remote));
+        BridgedTopics { rules: rules.collect(), is_outward: true, lane: LaneTopics::default() }
     }
 
     /// Returns the topics that come from the other side to this one.
-    pub fn inward(topics: &[BridgeTopic]) -> BridgedTopics {
-        let rule = |topic: &BridgeTopic| Rule {
-            filter: topic.filter.clone(),
-            qos: topic.qos,
-            from_prefix: topic.remote_prefix.clone(),
-            to_prefix: topic.local_prefix.clone(),
-        };
-        let rules = topics.iter().filter(|topic| topic.into).map(rule).collect();
-        BridgedTopics { rules, is_outward: false, lane: LaneTopics::default() }
+    pub fn inward(topics: &[TopicMapping]) -> BridgedTopics {
+        let rules =
+            topics.iter().filter(|it| it.into).filter_map(|it| Rule::new(it.qos, &it.remote, &it.local));
+        BridgedTopics { rules: rules.collect(), is_outward: false, lane: LaneTopics::default() }
     }
 
     /// Returns those of the topics that take one lane.
@@ -54,38 +93,50 @@ impl BridgedTopics {
 
     /// Returns the name of the topic on the target side, by the first rule that matches.
     pub fn rename(&self, topic: Topic<'_>) -> Option<String> {
-        self.rules
-            .iter()
-            .find_map(|rule| Some(format!("{}{}", rule.to_prefix, rule.rest(&rule.from_prefix, topic)?)))
-            .filter(|name| match self.is_outward {
+        self.rules.iter().find_map(|rule| rule.from.name_on(&rule.to, topic)).filter(|name| {
+            match self.is_outward {
                 true => self.lane.has(topic),
                 false => Topic::new(name).is_ok_and(|name| self.lane.has(name)),
-            })
+            }
+        })
     }
 
     /// Returns the topic that gets this name on the target side.
     pub fn source(&self, target: Topic<'_>) -> Option<String> {
         self.rules.iter().find_map(|rule| {
-            let source = format!("{}{}", rule.from_prefix, rule.rest(&rule.to_prefix, target)?);
+            let source = rule.to.name_on(&rule.from, target)?;
             (self.rename(Topic::new(&source).ok()?)? == target.as_str()).then_some(source)
         })
     }
 
     /// Returns the highest QoS of the rules that match a topic.
     pub fn qos(&self, topic: Topic<'_>) -> Option<QoS> {
-        self.rules
-            .iter()
-            .filter(|rule| rule.rest(&rule.from_prefix, topic).is_some())
-            .map(|rule| rule.qos)
-            .max()
+        self.rules.iter().filter(|rule| rule.from.rest(topic).is_some()).map(|rule| rule.qos).max()
     }
 }
 
 impl Rule {
-    /// Returns the topic without the prefix, if the filter matches that.
-    fn rest<'a>(&self, prefix: &str, topic: Topic<'a>) -> Option<&'a str> {
-        let rest = topic.as_str().strip_prefix(prefix)?;
-        Topic::new(rest).is_ok_and(|rest| self.filter.matches(rest)).then_some(rest)
+    fn new(qos: QoS, from: &MappedSide, to: &MappedSide) -> Option<Rule> {
+        let side = |it: &MappedSide| {
+            Some(RuleSide { filter: TopicFilter::parse(&it.filter).ok()?, prefix: it.prefix.clone() })
+        };
+        Some(Rule { qos, from: side(from)?, to: side(to)? })
+    }
+}
+
+impl RuleSide {
+    /// Returns the topic without the prefix, if the filter matches it. `a/#` also matches `a`, which keeps its name as in Mosquitto.
+    fn rest<'a>(&self, topic: Topic<'a>) -> Option<&'a str> {
+        self.filter
+            .matches(topic)
+            .then(|| topic.as_str().strip_prefix(&self.prefix).unwrap_or(topic.as_str()))
+    }
+
+    /// Returns the name of a topic on the other side. No wildcard leads to a topic that has a meaning for a broker.
+    fn name_on(&self, other: &RuleSide, topic: Topic<'_>) -> Option<String> {
+        let name = format!("{}{}", other.prefix, self.rest(topic)?);
+        let is_special = name.split('/').next().is_some_and(|level| SPECIAL_LEVELS.contains(&level));
+        Topic::new(&name).is_ok_and(|name| !is_special || other.filter.matches(name)).then_some(name)
     }
 }
 
@@ -93,15 +144,15 @@ impl Rule {
 mod tests {
     use super::*;
 
-    fn topic(filter: &str, out: bool, into: bool, local: &str, remote: &str) -> BridgeTopic {
-        BridgeTopic {
+    fn topic(filter: &str, out: bool, into: bool, local: &str, remote: &str) -> TopicMapping {
+        TopicMapping::from(&BridgeTopic {
             filter: TopicFilter::parse(filter).unwrap(),
             out,
             into,
             qos: QoS::AtLeastOnce,
             local_prefix: local.to_owned(),
             remote_prefix: remote.to_owned(),
-        }
+        })
     }
 
     #[test]
@@ -110,6 +161,14 @@ mod tests {
             topic("t/#", true, true, "", "site1/"),
             topic("c/+", false, true, "from/", ""),
             topic("#", true, false, "all/", "x/"),
+            topic("#", false, true, "", "far/"),
+            TopicMapping::from(&RenamedTopic {
+                local: "a".into(),
+                remote: "b/c".into(),
+                out: true,
+                into: true,
+                qos: QoS::AtMostOnce,
+            }),
         ];
         let (outward, inward) = (BridgedTopics::outward(&topics), BridgedTopics::inward(&topics));
         let name = |topics: &BridgedTopics, topic: &str| topics.rename(Topic::new(topic).unwrap());
@@ -118,7 +177,11 @@ mod tests {
             ("t", Some("site1/t")),
             ("all/y", Some("x/y")),
             ("from/c/1", None),
-            ("all/", None),
+            ("all/", Some("x/")),
+            ("all/$state", Some("x/$state")),
+            ("all", Some("x/all")),
+            ("a", Some("b/c")),
+            ("a/1", None),
         ] {
             assert_eq!(name(&outward, topic).as_deref(), renamed, "{topic}");
         }
@@ -128,6 +191,11 @@ mod tests {
             ("c/1", Some("from/c/1")),
             ("c/1/2", None),
             ("x/y", None),
+            ("b/c", Some("a")),
+            ("far/y/$state", Some("y/$state")),
+            ("far/$delayed/1/y", None),
+            ("far/$aws/y", Some("$aws/y")),
+            ("far/", None),
         ] {
             assert_eq!(name(&inward, topic).as_deref(), renamed, "{topic}");
         }

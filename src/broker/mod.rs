@@ -94,6 +94,7 @@ use endings::SessionEndings;
 use handover::{Departures, Installer};
 use host::ClusterHost;
 use naming::Rewrite;
+pub(crate) use naming::bridge_state_name;
 pub use naming::{BRIDGE_CLIENTS, EDGE_CONTROL, RewriteRule, edge_topic};
 use persistence::Restored;
 pub use persistence::{FullSync, Saving, Storage, Stored, Waiting, write_blocks, write_changes};

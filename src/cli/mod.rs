@@ -22,6 +22,7 @@ mod notify;
 mod open_files;
 mod passwd;
 mod permissions;
+mod reloading;
 mod remote;
 mod rules;
 mod run;
@@ -67,6 +68,7 @@ fn execute() -> ExitCode {
         Command::Unban(unban) => unban.execute(),
         Command::Bans(bans) => bans.execute(),
         Command::Trace(trace) => trace.execute(),
+        Command::Reload(reload) => reload.execute(),
         Command::Leave(leave) => leave.execute(),
         Command::Forget(forget) => forget.execute(),
         Command::Cookie(cookie) => cookie.execute(),
@@ -150,6 +152,8 @@ enum Command {
     Bans(remote::ban::BansArgs),
     /// Show what happens to a client, or to publishes to a topic, as it happens
     Trace(remote::trace::TraceArgs),
+    /// Have a node read its settings and files again, as SIGHUP does
+    Reload(remote::reload::ReloadArgs),
     /// Make a node leave its cluster for good, and end it
     Leave(remote::leave::Leave),
     /// Have the cluster forget a node that will not come back; its sessions go on from their copy

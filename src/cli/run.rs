@@ -6,13 +6,14 @@ use clap::Args;
 use tokio::runtime::{Builder, Runtime};
 use tokio::signal::unix::{Signal, SignalKind, signal};
 use tokio::sync::oneshot;
+use tokio::time::MissedTickBehavior;
 
 use super::failure::Failure;
 use super::given::Given;
 use super::logging::{self, Log};
 use super::notify::ServiceManager;
 use super::open_files;
-use crate::config::{Config, ConfigErrors, Counts};
+use super::reloading::{LOOK_EVERY, Settings};
 use crate::node::Node;
 
 pub(super) const AFTER_HELP: &str = "\
@@ -34,64 +35,32 @@ pub(super) struct Run {
 
 impl Run {
     pub(super) fn execute(self) -> Result<(), Failure> {
-        let config = self.resolve()?;
+        let settings = Settings::read(&self.given)?;
+        let config = &settings.config;
         let files = open_files::raise();
         let log = logging::init(&config.log_level, config.log_format);
         open_files::warn_if_too_few(files, config.limits.max_connections);
         self.given.warn_of_misspelled();
         runtime_with(None)?.block_on(async {
             tokio::select! {
-                served = self.serve(config, &log) => served,
+                served = self.serve(settings, &log) => served,
                 never = log.tell_missing() => match never {},
             }
         })
     }
 
-    fn resolve(&self) -> Result<Config, ConfigErrors> {
-        self.given.explain().into_result()
-    }
-
-    /// Reads all sources again that were read at the start, and applies what can change on a running node.
-    async fn reload(&self, node: &Node, log: &Log) {
-        let config = match self.resolve() {
-            Ok(config) => config,
-            Err(errors) => {
-                for error in errors.0 {
-                    tracing::error!(%error, "cannot reload, and nothing has changed: correct the mistake, and send SIGHUP again");
-                }
-                return;
-            }
-        };
-        let changes = match node.reload(&config).await {
-            Ok(changes) => changes,
-            Err(error) => {
-                return tracing::error!(%error, "cannot reload, and nothing has changed: correct the mistake, and send SIGHUP again");
-            }
-        };
-        log.set_filter(&config.log_level);
-        tracing::info!(changes = changes.len(), "the configuration and its files have been read again");
-        for change in changes {
-            match change.counts {
-                Counts::Now => tracing::info!("{change}: applies now"),
-                Counts::NewConnections => {
-                    tracing::info!("{change}: applies to new connections")
-                }
-                Counts::Restart => tracing::warn!("{change}: restart the node to apply this"),
-            }
-        }
-    }
-
-    async fn serve(&self, config: Config, log: &Log) -> Result<(), Failure> {
+    async fn serve(&self, mut settings: Settings, log: &Log) -> Result<(), Failure> {
         let mut stop = StopSignals::new(self.until_stdin_ends)?;
         let mut hang_up = listen(SignalKind::hangup())?;
         let mut manager = ServiceManager::of_this_process();
         let more_time = manager.extend_timeout();
         let node = tokio::select! {
-            node = Node::start(config) => node?,
+            node = Node::start(settings.config.clone()) => node?,
             // A node that still waits for its peers has no clients to disconnect.
             () = stop.wait() => return Ok(()),
         };
         drop(more_time);
+        let mut requests = node.reload_requests();
         let mut ready = format!(
             "ready node={} mqtt={} cluster={} http={}",
             node.name(),
@@ -107,22 +76,32 @@ impl Run {
         let _ = io::stdout().write_all(ready.as_bytes()).and_then(|()| io::stdout().flush());
         let status = format!("serving clients as {}", node.name());
         manager.ready(&status);
+        let mut looks = tokio::time::interval(LOOK_EVERY);
+        looks.set_missed_tick_behavior(MissedTickBehavior::Delay);
         let leaves = loop {
-            tokio::select! {
+            let asker = tokio::select! {
                 () = stop.wait() => break false,
                 () = node.asked_to_leave() => break true,
-                _ = hang_up.recv() => {
-                    manager.reloading();
-                    let more_time = manager.extend_timeout();
+                _ = hang_up.recv() => None,
+                asker = requests.recv() => asker,
+                _ = looks.tick() => {
                     tokio::select! {
-                        () = self.reload(&node, log) => drop(more_time),
+                        () = settings.follow_files(&node) => {}
                         () = manager.keep_alive() => {}
                     }
-                    manager.ready(&status);
+                    continue;
                 }
+                () = manager.keep_alive() => continue,
+            };
+            manager.reloading();
+            let more_time = manager.extend_timeout();
+            tokio::select! {
+                answer = settings.reload(&self.given, &node, log) => drop((asker.map(|it| it.send(answer)), more_time)),
                 () = manager.keep_alive() => {}
             }
+            manager.ready(&status);
         };
+        drop(requests);
         manager.stopping(if leaves { "leaving the cluster" } else { "stopping" });
         let _more_time = manager.extend_timeout();
         if leaves {

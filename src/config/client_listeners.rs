@@ -170,8 +170,11 @@ impl ClientListener {
                 .clone()
                 .ok_or_else(|| missing("--tls-certificate-file"))?,
             key: config.tls_key_file.clone().ok_or_else(|| missing("--tls-key-file"))?,
+            chain: config.tls_chain_file.clone(),
+            min_version: config.tls_min_version,
             client_ca: config.tls_client_ca_file.clone(),
             client_crl: config.tls_client_crl_file.clone(),
+            client_crl_required: config.tls_client_crl_required,
             client_certificates: config.tls_client_certificates,
         }))
     }

@@ -147,9 +147,9 @@ impl CommonConfig {
         &self.values.bridge
     }
 
-    /// Returns the urgent filters of these bridges.
-    pub fn urgent_filters(&self) -> &crate::bridge::UrgentFilters {
-        &self.values.bridge_urgent
+    /// Returns the further settings of these bridges.
+    pub fn bridge_options(&self) -> &crate::bridge::OptionsByBridge {
+        &self.values.bridge_options
     }
 
     /// Returns the text of the access rules, if there are any.

@@ -2,7 +2,7 @@
 
 use std::collections::HashSet;
 
-use super::Config;
+use super::{Config, ServerCheck};
 use crate::rules::why_unseen;
 
 /// Most names that a warning lists.
@@ -18,7 +18,17 @@ impl Config {
     pub(crate) fn doubts_beside(&self, added: &HashSet<String>) -> Vec<String> {
         let cookies =
             self.cookies.iter().filter_map(|cookie| Some(format!("the cookie {}", cookie.doubt()?)));
-        cookies.chain(self.doubts_about_users(added)).chain(self.doubts_about_tenants()).collect()
+        let insecure = self.bridge_options.iter().filter(|(_, it)| it.tls_check == ServerCheck::AnyName).map(|(name, _)| {
+            format!(
+                "the bridge {name} has tls_insecure, so any holder of a certificate from its authorities can pose as the other broker: \
+                 pin that broker's certificate with tls_pinned_file"
+            )
+        });
+        cookies
+            .chain(insecure)
+            .chain(self.doubts_about_users(added))
+            .chain(self.doubts_about_tenants())
+            .collect()
     }
 
     /// Returns a sentence for each way in which a reload with `new` leaves a node more open than may be expected.

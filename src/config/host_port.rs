@@ -49,7 +49,9 @@ impl FromStr for HostPort {
     fn from_str(text: &str) -> Result<HostPort, InvalidHostPort> {
         let (host, port) = text.rsplit_once(':').ok_or(InvalidHostPort)?;
         let host = match host.strip_prefix('[') {
-            Some(rest) => rest.strip_suffix(']').filter(|host| host.contains(':')).ok_or(InvalidHostPort)?,
+            Some(rest) => {
+                rest.strip_suffix(']').filter(|host| host.parse::<IpAddr>().is_ok()).ok_or(InvalidHostPort)?
+            }
             None if host.contains(':') => return Err(InvalidHostPort),
             None => host,
         };

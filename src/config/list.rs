@@ -71,13 +71,13 @@ pub(super) const LISTS: &[List] = &[
         show: |config| {
             format!(
                 "{:?}",
-                Vec::from_iter(config.bridge.iter().map(|it| (it, config.bridge_urgent.get(&it.name))))
+                Vec::from_iter(config.bridge.iter().map(|it| (it, config.bridge_options.get(&it.name))))
             )
         },
         read: |config, table| {
             let table = crate::bridge::BridgeTable::deserialize(ValueDeserializer::from(table))?;
-            if !table.urgent.is_empty() {
-                config.bridge_urgent.insert(table.config.name.clone(), table.urgent);
+            if table.options != super::BridgeOptions::default() {
+                config.bridge_options.insert(table.config.name.clone(), table.options);
             }
             config.bridge.push(table.config);
             Ok(())

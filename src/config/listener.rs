@@ -54,13 +54,18 @@ pub(super) const KEYS: &[&str] = &[
     "separate_client_ids",
     "tls_certificate_file",
     "tls_key_file",
+    "tls_chain_file",
+    "tls_min_version",
     "tls_client_ca_file",
     "tls_client_certificates",
+    "tls_client_crl_required",
     "authenticators",
     "allow_anonymous",
     "acl_file",
     "max_connections",
     "max_packet_size",
+    "max_qos",
+    "assign_client_ids",
 ];
 /// Number of keys that only a listener has.
 const OF_LISTENER: usize = 5;
@@ -80,9 +85,10 @@ impl ListenerConfig {
         }
     }
 
-    /// Gives the listener its own value of a setting: one of `tls_certificate_file`, `tls_key_file`,
-    /// `tls_client_ca_file`, `tls_client_certificates`, `authenticators`, `allow_anonymous`, `acl_file`,
-    /// `max_connections` and `max_packet_size`. The text is the one that the flag would have.
+    /// Gives the listener its own value of a setting: one of `tls_certificate_file`, `tls_key_file`, `tls_chain_file`,
+    /// `tls_min_version`, `tls_client_ca_file`, `tls_client_certificates`, `tls_client_crl_required`,
+    /// `authenticators`, `allow_anonymous`, `acl_file`,
+    /// `max_connections`, `max_packet_size`, `max_qos` and `assign_client_ids`. The text is the one that the flag would have.
     ///
     /// # Errors
     /// Returns what is wrong with the text, or that a listener cannot have this setting.

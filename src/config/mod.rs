@@ -69,7 +69,7 @@ pub use crate::access::jwt::JwtKeys;
 pub use crate::access::password::file::PasswordFile;
 use crate::backlog::UNLIMITED;
 pub use crate::backlog::{Overflow as BacklogOverflow, Overflow as ForwardOverflow};
-pub use crate::bridge::{BridgeConfig, BridgeTls, BridgeTopic};
+pub use crate::bridge::{BridgeConfig, BridgeOptions, BridgeTls, BridgeTopic, RenamedTopic};
 pub use crate::broker::{
     AutoSubscription, Capabilities, Extras, Limits, QueueConfig, ResponseTopic, RewriteRule, ServerReference,
 };
@@ -80,7 +80,8 @@ pub use crate::cluster::sites::WaitFor;
 pub use crate::edge::EdgeToken;
 pub use crate::http_client::{HeaderError, ServiceHeaders, ServiceUrl};
 pub use crate::net::PageOrigin;
-pub use crate::net::tls::ClientCertificates;
+pub use crate::net::tls::{ClientCertificates, TlsVersion};
+pub use crate::pki::ServerCheck;
 pub use crate::router::Strategy;
 pub use crate::rules::RuleConfig;
 pub use crate::session::SessionLimits;
@@ -168,12 +169,20 @@ pub struct Config {
     pub tls_certificate_file: Option<PathBuf>,
     /// The private key of that certificate; PEM.
     pub tls_key_file: Option<PathBuf>,
+    /// The intermediate certificates, if the file of the certificate lacks them; PEM. Those that lead from the certificate
+    /// towards its root are sent to clients. None: only that file is sent.
+    pub tls_chain_file: Option<PathBuf>,
+    /// The oldest version of TLS that clients may use: `1.2` or `1.3`. Many small devices have only 1.2.
+    pub tls_min_version: TlsVersion,
     /// The authorities whose client certificates are accepted; PEM. None: clients are not asked for certificates.
     pub tls_client_ca_file: Option<PathBuf>,
-    /// The certificate revocation lists (CRL) of these authorities; PEM or DER. The file is read at the start and on
+    /// The certificate revocation lists (CRL) of these authorities; PEM or DER. The file is read at the start, on a change and on
     /// SIGHUP. Clients with revoked certificates are refused, and disconnected if they are there. None: no certificate
     /// is revoked.
     pub tls_client_crl_file: Option<PathBuf>,
+    /// Refuse a client certificate if that file has no list of its issuer, as Mosquitto does. Otherwise an authority without a
+    /// list revokes nothing.
+    pub tls_client_crl_required: bool,
     /// Whether a client must have a certificate if it is asked for one: `required` or `optional`, which suits a fleet
     /// that gets its certificates one by one and also accepts all clients without one.
     pub tls_client_certificates: ClientCertificates,
@@ -181,16 +190,16 @@ pub struct Config {
     /// who a client is. The first one that knows the client decides; one that is not listed is never asked.
     pub authenticators: Vec<Authenticator>,
     /// The users that may connect; `rumormq passwd` writes this file. The file is read at the
-    /// start and on SIGHUP. None: clients need no password, and have no user name.
+    /// start, on a change and on SIGHUP. None: clients need no password, and have no user name.
     pub password_file: Option<Arc<PasswordFile>>,
     /// The keys of the issuers whose tokens (JWT) are accepted in place of a password: a secret, a public key or a JSON
-    /// Web Key Set. The file is read at the start and on SIGHUP. None: no token is accepted.
+    /// Web Key Set. The file is read at the start, on a change and on SIGHUP. None: no token is accepted.
     pub jwt_key_file: Option<Arc<JwtKeys>>,
     /// The address of a JSON Web Key Set with more such keys, such as `https://auth.example.org/keys`. The node keeps
     /// it up to date. None: there is none.
     pub jwt_key_url: Option<ServiceUrl>,
     /// Headers for the requests to `jwt_key_url`, one a line, such as `Authorization: Bearer TOKEN`. The file is read at
-    /// the start and on SIGHUP. None: no credential is sent.
+    /// the start, on a change and on SIGHUP. None: no credential is sent.
     pub jwt_key_header_file: Option<ServiceHeaders>,
     /// The issuer that a token must name in its claim `iss`. None: the issuer does not matter.
     pub jwt_issuer: Option<String>,
@@ -204,7 +213,7 @@ pub struct Config {
     /// is asked.
     pub auth_url: Option<ServiceUrl>,
     /// Headers for the requests to `auth_url`, one a line, such as `Authorization: Bearer TOKEN`. The file is read at
-    /// the start and on SIGHUP. None: no credential is sent.
+    /// the start, on a change and on SIGHUP. None: no credential is sent.
     pub auth_header_file: Option<ServiceHeaders>,
     /// Longest time that the services at `auth_url` and `acl_url` may take for an answer. With a longer time, clients wait
     /// longer for a refusal when the service is stuck; with a shorter one, they are refused when it is only slow.
@@ -216,7 +225,7 @@ pub struct Config {
     /// `https://auth.example.org/acl`. It can forbid what the other rules allow. None: no service is asked.
     pub acl_url: Option<ServiceUrl>,
     /// Headers for the requests to `acl_url`, one a line, such as `Authorization: Bearer TOKEN`. The file is read at
-    /// the start and on SIGHUP. None: no credential is sent.
+    /// the start, on a change and on SIGHUP. None: no credential is sent.
     pub acl_header_file: Option<ServiceHeaders>,
     /// Deny an action that the service at `acl_url` answers with `ignore`, if neither an ACL file nor rules of the client
     /// decide about it. This is `no_match = deny` of EMQX. Otherwise the action is allowed.
@@ -251,7 +260,7 @@ pub struct Config {
     pub cluster_tls_key_file: Option<PathBuf>,
     /// The authorities whose nodes are accepted; PEM.
     pub cluster_tls_ca_file: Option<PathBuf>,
-    /// The certificate revocation lists (CRL) of these authorities; PEM or DER. The file is read at the start and on
+    /// The certificate revocation lists (CRL) of these authorities; PEM or DER. The file is read at the start, on a change and on
     /// SIGHUP. Links to nodes with revoked certificates end. None: no certificate is revoked.
     pub cluster_tls_crl_file: Option<PathBuf>,
     /// Time between two rounds of gossip. With 150 ms, a crash is noticed within 3 s. A lower value costs packets and
@@ -368,8 +377,8 @@ pub struct Config {
     /// The bridges that this node runs. If another node has the same bridge, both run, and messages that both forward
     /// arrive twice.
     pub bridge: Vec<BridgeConfig>,
-    /// The topics whose messages overtake the backlog of a bridge, by its name: `urgent` of a table `[[bridge]]`.
-    pub bridge_urgent: BTreeMap<String, Vec<TopicFilter>>,
+    /// Further settings of these bridges, by their names.
+    pub bridge_options: BTreeMap<String, BridgeOptions>,
     /// The rules that make rows of this node's publishes and events. Give all nodes the same.
     pub rule: Vec<RuleConfig>,
     /// The sinks to which rules send their rows.
@@ -417,8 +426,11 @@ impl Default for Config {
             allow_anonymous: false,
             tls_certificate_file: None,
             tls_key_file: None,
+            tls_chain_file: None,
+            tls_min_version: TlsVersion::V12,
             tls_client_ca_file: None,
             tls_client_crl_file: None,
+            tls_client_crl_required: false,
             tls_client_certificates: ClientCertificates::Required,
             authenticators: Authenticator::ALL.to_vec(),
             password_file: None,
@@ -479,7 +491,7 @@ impl Default for Config {
             limits: Limits::default(),
             extras: Extras::default(),
             bridge: Vec::new(),
-            bridge_urgent: BTreeMap::new(),
+            bridge_options: BTreeMap::new(),
             rule: Vec::new(),
             sink: Vec::new(),
             queue: Vec::new(),

@@ -152,6 +152,20 @@ pub const SETTINGS: &[Setting] = &[
     text(Tls, "tls_key_file", "FILE", "The private key of that certificate; PEM", |c| &mut c.tls_key_file),
     text(
         Tls,
+        "tls_chain_file",
+        "FILE",
+        "The intermediate certificates, if the certificate's file lacks them; PEM",
+        |c| &mut c.tls_chain_file,
+    ),
+    text(
+        Tls,
+        "tls_min_version",
+        "VERSION",
+        "The oldest version of TLS that clients may use: 1.2 or 1.3",
+        |c| &mut c.tls_min_version,
+    ),
+    text(
+        Tls,
         "tls_client_ca_file",
         "FILE",
         "Ask clients for certificates, and accept those of these authorities; PEM",
@@ -160,6 +174,13 @@ pub const SETTINGS: &[Setting] = &[
     text(Tls, "tls_client_crl_file", "FILE", "The revocation lists (CRL) for client certificates", |c| {
         &mut c.tls_client_crl_file
     }),
+    text(
+        Tls,
+        "tls_client_crl_required",
+        "",
+        "Refuse client certificates whose issuer has no revocation list",
+        |c| &mut c.tls_client_crl_required,
+    ),
     text(
         Tls,
         "tls_client_certificates",
@@ -690,6 +711,9 @@ pub const SETTINGS: &[Setting] = &[
     }),
     text(Broker, "retain_available", "", "Whether messages may be retained", |c| {
         &mut c.limits.capabilities.retain_available
+    }),
+    text(Broker, "assign_client_ids", "", "Whether a client without a client identifier gets one", |c| {
+        &mut c.limits.capabilities.assign_client_ids
     }),
     text(Broker, "wildcard_subscriptions", "", "Whether topic filters may have wildcards", |c| {
         &mut c.limits.capabilities.wildcard_subscriptions

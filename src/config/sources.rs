@@ -35,6 +35,12 @@ impl Resolution {
         self.given.get(setting.name).map_or_else(default, |(origin, _)| origin.clone())
     }
 
+    /// Returns the settings that name a file with a secret, each with the path.
+    pub(crate) fn secret_files(&self) -> Vec<(&'static Setting, String)> {
+        let secret = SETTINGS.iter().filter(|setting| setting.is_secret_file());
+        secret.filter_map(|setting| Some((setting, self.given.get(setting.name)?.1.clone()))).collect()
+    }
+
     /// Returns the configuration, or all errors in it.
     pub fn into_result(self) -> Result<Config, ConfigErrors> {
         if self.errors.is_empty() { Ok(self.config) } else { Err(ConfigErrors(self.errors)) }

@@ -88,6 +88,9 @@ fn three_values(setting: &Setting) -> [String; 3] {
         "copy_across_line" | "http_proxy_authenticates" => ["true", "true", "true"],
         "allow_anonymous" | "certificate_as_username" | "exclusive_subscriptions" => ["true", "true", "true"],
         "refuse_wide_subscriptions" | "deny_ignored_actions" | "sparkplug_aware" => ["true", "true", "true"],
+        "tls_min_version" => ["1.3", "1.3", "1.3"],
+        "tls_client_crl_required" => ["true", "true", "true"],
+        "assign_client_ids" => ["false", "false", "false"],
         "tls_client_certificates" => ["optional", "optional", "optional"],
         "shared_strategy" => ["random", "local_first", "sticky"],
         "fsync" => ["always", "never", "always"],
@@ -195,7 +198,7 @@ fn every_field_has_a_setting() {
     let names: BTreeSet<&str> = fields
         .filter(|name| !nested.contains(name) && !list::LISTS.iter().any(|list| list.name == *name))
         .filter(|name| *name != "secret_files") // It follows from the settings.
-        .filter(|name| *name != "bridge_urgent") // It is a key of [[bridge]].
+        .filter(|name| *name != "bridge_options") // These are keys of [[bridge]].
         .map(|name| match name {
             "cookies" => "cookie_file",
             "edge_token" => "edge_token_file",

@@ -92,11 +92,10 @@ impl Config {
                 found.push(field("bridge", format!("two bridges are called {:?}", bridge.name)));
             }
         }
-        for (name, urgent) in &self.bridge_urgent {
+        for (name, options) in &self.bridge_options {
             let bridge = self.bridge.iter().find(|bridge| bridge.name == *name);
-            let checked =
-                bridge.map_or(Err("there is no such bridge".to_owned()), |it| it.check_urgent(urgent));
-            found.extend(checked.err().map(|reason| field("bridge_urgent", format!("{name}: {reason}"))));
+            let checked = bridge.map_or(Err("there is no such bridge".to_owned()), |it| options.check(it));
+            found.extend(checked.err().map(|reason| field("bridge_options", format!("{name}: {reason}"))));
         }
         found.extend(self.mistakes_in_rules());
         let mut queues = std::collections::BTreeSet::new();

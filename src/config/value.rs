@@ -87,6 +87,7 @@ texts! {
     TransportChoice: |text| one_of(text, TransportChoice::ALL, TransportChoice::name), |it| it.name().to_owned();
     WaitFor: |text| one_of(text, WaitFor::ALL, WaitFor::name), |it| it.name().to_owned();
     Overflow: |text| one_of(text, Overflow::ALL, Overflow::name), |it| it.name().to_owned();
+    super::TlsVersion: |text| one_of(text, super::TlsVersion::ALL, super::TlsVersion::name), |it| it.name().to_owned();
     Fsync: |text| one_of(text, Fsync::ALL, Fsync::name), |it| it.name().to_owned();
 
     Option<String>: |text| Ok((!text.is_empty()).then(|| text.to_owned())), |it| show_all(it);
@@ -167,7 +168,13 @@ fn shared<T>(value: T) -> Option<Arc<T>> {
 }
 
 fn socket_address(text: &str) -> Result<SocketAddr, String> {
-    parse(text, "an address with a port, such as 127.0.0.1:1883, 0.0.0.0:1883 or [::]:1883")
+    // A template that is for both families puts brackets around IPv4, too.
+    let in_brackets =
+        text.strip_prefix('[').and_then(|rest| rest.replacen(']', "", 1).parse().ok()).map(SocketAddr::V4);
+    in_brackets.map_or_else(
+        || parse(text, "an address with a port, such as 127.0.0.1:1883, 0.0.0.0:1883 or [::]:1883"),
+        Ok,
+    )
 }
 
 /// Reads a network. A single address is a network, too.

@@ -11,31 +11,62 @@ use std::task::{Context, Poll};
 
 use parking_lot::RwLock;
 use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
-use tokio_rustls::rustls::ServerConfig;
 use tokio_rustls::rustls::crypto::ring::Ticketer;
 use tokio_rustls::rustls::server::danger::ClientCertVerifier;
 use tokio_rustls::rustls::server::{VerifierBuilderError, WebPkiClientVerifier};
+use tokio_rustls::rustls::{DEFAULT_VERSIONS, ServerConfig, SupportedProtocolVersion, version};
 use tokio_rustls::{TlsAcceptor, server};
 
 use super::opening_error::OpeningError;
 use super::transport::{Tcp, Transport};
 use crate::machine::clock;
 use crate::pki::revocation::{Revoked, ShownCertificate};
-use crate::pki::{FileError, certificate, files, tls_cryptography};
+use crate::pki::{FileError, certificate, completed, files, has_issuer, tls_cryptography};
+
+static ONLY_NEWEST: [&SupportedProtocolVersion; 1] = [&version::TLS13];
 
 /// The files of a node's TLS listeners.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct TlsFiles {
     /// The node's certificate, followed by those that lead to an authority that clients trust; PEM.
     pub certificate: PathBuf,
+    /// Certificates that complete this chain; PEM.
+    pub chain: Option<PathBuf>,
+    /// The oldest version that clients may use.
+    pub min_version: TlsVersion,
     /// The private key of the first certificate; PEM.
     pub key: PathBuf,
     /// The authorities whose client certificates are accepted; PEM. `None` if clients are not asked for certificates.
     pub client_ca: Option<PathBuf>,
     /// The lists of revoked client certificates. `None` if there are none.
     pub client_crl: Option<PathBuf>,
+    /// Whether a certificate is refused if there is no list of its issuer.
+    pub client_crl_required: bool,
     /// Whether clients must have a certificate.
     pub client_certificates: ClientCertificates,
+}
+
+/// A version of TLS.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum TlsVersion {
+    /// TLS 1.2.
+    #[default]
+    V12,
+    /// TLS 1.3.
+    V13,
+}
+
+impl TlsVersion {
+    /// All versions.
+    pub const ALL: [TlsVersion; 2] = [TlsVersion::V12, TlsVersion::V13];
+
+    /// Returns the number of the version.
+    pub fn name(self) -> &'static str {
+        match self {
+            TlsVersion::V12 => "1.2",
+            TlsVersion::V13 => "1.3",
+        }
+    }
 }
 
 /// Whether a client that is asked for a certificate must have one.
@@ -143,14 +174,21 @@ impl TlsConfig {
 }
 
 impl TlsFiles {
-    /// Reads the files into a configuration for TLS 1.2 and 1.3.
+    /// Reads the files into a configuration.
     fn read(&self) -> Result<(Arc<ServerConfig>, Revoked), TlsError> {
-        let chain = files::chain(&self.certificate, "--tls-certificate-file")?;
+        let mut chain = files::chain(&self.certificate, "--tls-certificate-file")?;
+        if let Some(path) = &self.chain {
+            let (pool, flag) = (files::certificates(path, "--tls-chain-file")?, "--tls-chain-file");
+            // Half of a renewal would lock out all clients.
+            if chain.len() == 1 && !has_issuer(&pool, &chain[0]) {
+                let reason =
+                    format!("none of them has issued the certificate in {}", self.certificate.display());
+                return Err(FileError::Authorities { path: path.clone(), reason, flag }.into());
+            }
+            chain = completed(chain, pool);
+        }
         if let Some(warning) = certificate::validity_warning(&chain[0], clock::wall()) {
-            tracing::warn!(
-                "the certificate in {} {warning}: replace the file, and send SIGHUP",
-                self.certificate.display()
-            );
+            tracing::warn!("the certificate in {} {warning}: replace the file", self.certificate.display());
         }
         let key = files::private_key(&self.key, "--tls-key-file")?;
         let provider = tls_cryptography();
@@ -158,7 +196,11 @@ impl TlsFiles {
             |error| TlsError::Pair { certificate: self.certificate.clone(), key: self.key.clone(), error };
         let (verifier, revoked) = self.client_verifier()?;
         let mut config = ServerConfig::builder_with_provider(provider)
-            .with_safe_default_protocol_versions()
+            .with_protocol_versions(if self.min_version == TlsVersion::V13 {
+                &ONLY_NEWEST
+            } else {
+                DEFAULT_VERSIONS
+            })
             .map_err(pair)?
             .with_client_cert_verifier(verifier)
             .with_single_cert(chain, key)
@@ -183,8 +225,10 @@ impl TlsFiles {
         let mut revoked = Revoked::default();
         if let Some(path) = &self.client_crl {
             let read = files::revocation_lists(path, "--tls-client-crl-file")?;
-            // Authorities without a list do not revoke certificates.
-            verifier = verifier.with_crls(read.lists).allow_unknown_revocation_status();
+            verifier = match self.client_crl_required {
+                true => verifier.with_crls(read.lists).only_check_end_entity_revocation(),
+                false => verifier.with_crls(read.lists).allow_unknown_revocation_status(),
+            };
             revoked = read.revoked;
         }
         let built = verifier.build().map_err(|error| match (&self.client_crl, error) {

@@ -17,19 +17,31 @@ pub(super) struct ListenerTls(HashMap<&'static str, Arc<Tls>>);
 pub(super) type ReadTls = Vec<(&'static str, TlsConfig)>;
 
 impl ListenerTls {
-    /// Reads the files of all listeners. Those that several listeners have are read once.
+    /// Reads the files of all listeners.
     pub fn read(config: &Config) -> Result<ReadTls, StartError> {
-        let mut read = ReadTls::new();
+        let (read, faults) = ListenerTls::read_usable(config);
+        faults.into_iter().next().map_or(Ok(read), Err)
+    }
+
+    /// Returns the files of the listeners that can use theirs, and the faults of the others. Files that several listeners have are
+    /// read once.
+    pub fn read_usable(config: &Config) -> (ReadTls, Vec<StartError>) {
+        let (mut read, mut faults) = (ReadTls::new(), Vec::new());
         for listener in config.listeners_with_settings() {
-            let Some(files) = listener.tls_files()? else { continue };
-            let same = read.iter().find(|(_, other)| *other.files() == files).map(|(_, other)| other.clone());
-            let tls = match same {
-                Some(same) => same,
-                None => TlsConfig::read(files).map_err(|error| blame(&listener, error))?,
+            let of_files = |files| match read.iter().find(|(_, other)| *other.files() == files) {
+                Some((_, same)) => Ok(same.clone()),
+                None => TlsConfig::read(files).map_err(|error| blame(&listener, error)),
             };
-            read.push((listener.name, tls));
+            match listener
+                .tls_files()
+                .map_err(StartError::from)
+                .and_then(|files| files.map(of_files).transpose())
+            {
+                Ok(tls) => read.extend(tls.map(|tls| (listener.name, tls))),
+                Err(fault) => faults.push(fault),
+            }
         }
-        Ok(read)
+        (read, faults)
     }
 
     /// Creates the configurations from these files.

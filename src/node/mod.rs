@@ -74,6 +74,7 @@ pub use preflight::unusable_files;
 use saver::{Directory, Saver};
 pub use subscription::{SubscribeError, Subscription};
 use tls_files::TlsFilesInUse;
+pub(crate) use tls_files::tls_paths;
 use view::View;
 
 /// The reason why a node does not start.
@@ -292,7 +293,7 @@ impl Node {
         let (bridges, common_bridges, bridge_states) = Bridges::new(
             &broker,
             &config.bridge,
-            &config.bridge_urgent,
+            &config.bridge_options,
             name.as_str(),
             &config.cluster_name,
         )?;

@@ -21,8 +21,7 @@ pub fn unusable_files(config: &Config) -> Vec<StartError> {
     };
     let checks: [&dyn Fn() -> Result<(), StartError>; 2] = [&clients, &links];
     let mut unusable: Vec<StartError> = checks.iter().filter_map(|check| check().err()).collect();
-    unusable
-        .extend(config.bridge.iter().filter_map(|config| bridge::check(config).err()).map(StartError::from));
+    unusable.extend(unusable_bridges(config));
     unusable.extend(check_sinks(config).err().map(StartError::from));
     unusable
 }
@@ -46,4 +45,13 @@ pub(super) fn warn_of_doubts(config: &Config, broker: &Broker) {
     for advice in config.doubts_beside(&added) {
         tracing::warn!("{advice}");
     }
+}
+
+/// Returns the faults in the files of the node's own bridges.
+pub(super) fn unusable_bridges(config: &Config) -> impl Iterator<Item = StartError> {
+    config
+        .bridge
+        .iter()
+        .filter_map(|it| bridge::check(it, config.bridge_options.get(&it.name)).err())
+        .map(StartError::from)
 }

@@ -29,44 +29,57 @@ struct FileInUse {
     expiries: Vec<Expiry>,
 }
 
+/// Returns the paths of all files for TLS in a valid configuration.
+pub(crate) fn tls_paths(config: &Config) -> Vec<PathBuf> {
+    let mut paths = Vec::new();
+    for_each_file(config, |_, path, _| paths.extend(path.map(Path::to_owned)));
+    paths
+}
+
+/// Calls `add` with the key of each setting for TLS, with its file, and with the time at which a change of that applies.
+fn for_each_file(config: &Config, mut add: impl FnMut(String, Option<&Path>, Counts)) {
+    for listener in config.listeners_with_settings() {
+        let Ok(Some(files)) = listener.tls_files() else { continue };
+        let table = config.listener.iter().find(|table| table.name == listener.name);
+        for (name, path, counts) in [
+            ("tls_certificate_file", Some(files.certificate), Counts::NewConnections),
+            ("tls_key_file", Some(files.key), Counts::NewConnections),
+            ("tls_chain_file", files.chain, Counts::NewConnections),
+            ("tls_client_ca_file", files.client_ca, Counts::NewConnections),
+            ("tls_client_crl_file", files.client_crl, Counts::Now),
+        ] {
+            let key = match table.and_then(|table| table.own_text(name)) {
+                Some(_) => format!("[[listener]] {} {name}", listener.name),
+                None => format!("[tls] {name}"),
+            };
+            add(key, path.as_deref(), counts);
+        }
+    }
+    for (name, path, counts) in [
+        ("cluster_tls_certificate_file", &config.cluster_tls_certificate_file, Counts::NewConnections),
+        ("cluster_tls_key_file", &config.cluster_tls_key_file, Counts::NewConnections),
+        ("cluster_tls_ca_file", &config.cluster_tls_ca_file, Counts::NewConnections),
+        ("cluster_tls_crl_file", &config.cluster_tls_crl_file, Counts::Now),
+    ] {
+        add(format!("[cluster] {name}"), path.as_deref(), counts);
+    }
+    for bridge in &config.bridge {
+        let Some(tls) = &bridge.tls else { continue };
+        let (certificate, key) = tls.identity.clone().unzip();
+        let authorities = Some(tls.ca_file.clone());
+        for (name, path) in
+            [("tls_ca_file", authorities), ("tls_certificate_file", certificate), ("tls_key_file", key)]
+        {
+            add(format!("[[bridge]] {} {name}", bridge.name), path.as_deref(), Counts::NewConnections);
+        }
+    }
+}
+
 impl TlsFilesInUse {
     /// Reads the files of a valid configuration.
     pub fn read(config: &Config) -> TlsFilesInUse {
         let mut all = TlsFilesInUse::default();
-        for listener in config.listeners_with_settings() {
-            let Ok(Some(files)) = listener.tls_files() else { continue };
-            let table = config.listener.iter().find(|table| table.name == listener.name);
-            for (name, path, counts) in [
-                ("tls_certificate_file", Some(files.certificate), Counts::NewConnections),
-                ("tls_key_file", Some(files.key), Counts::NewConnections),
-                ("tls_client_ca_file", files.client_ca, Counts::NewConnections),
-                ("tls_client_crl_file", files.client_crl, Counts::Now),
-            ] {
-                let key = match table.and_then(|table| table.own_text(name)) {
-                    Some(_) => format!("[[listener]] {} {name}", listener.name),
-                    None => format!("[tls] {name}"),
-                };
-                all.add(key, path.as_deref(), counts);
-            }
-        }
-        for (name, path, counts) in [
-            ("cluster_tls_certificate_file", &config.cluster_tls_certificate_file, Counts::NewConnections),
-            ("cluster_tls_key_file", &config.cluster_tls_key_file, Counts::NewConnections),
-            ("cluster_tls_ca_file", &config.cluster_tls_ca_file, Counts::NewConnections),
-            ("cluster_tls_crl_file", &config.cluster_tls_crl_file, Counts::Now),
-        ] {
-            all.add(format!("[cluster] {name}"), path.as_deref(), counts);
-        }
-        for bridge in &config.bridge {
-            let Some(tls) = &bridge.tls else { continue };
-            let (certificate, key) = tls.identity.clone().unzip();
-            let authorities = Some(tls.ca_file.clone());
-            for (name, path) in
-                [("tls_ca_file", authorities), ("tls_certificate_file", certificate), ("tls_key_file", key)]
-            {
-                all.add(format!("[[bridge]] {} {name}", bridge.name), path.as_deref(), Counts::Restart);
-            }
-        }
+        for_each_file(config, |key, path, counts| all.add(key, path, counts));
         all
     }
 
@@ -78,7 +91,8 @@ impl TlsFilesInUse {
         let kind = if key.ends_with("_crl_file") { Kind::REVOCATION_LISTS } else { Kind::CERTIFICATES };
         let digest =
             text_file::read_bytes(path, kind).ok().map(|bytes| digest(&SHA256, &bytes).as_ref().to_vec());
-        let has_certificates = key.ends_with("_certificate_file") || key.ends_with("_ca_file");
+        let has_certificates =
+            ["_certificate_file", "_chain_file", "_ca_file"].iter().any(|it| key.ends_with(it));
         let certificates = has_certificates.then(|| files::certificates(path, "").ok()).flatten();
         let mut expiries: Vec<Expiry> =
             certificates.iter().flatten().filter_map(certificate::expiry).collect();
@@ -94,12 +108,6 @@ impl TlsFilesInUse {
         };
         let change = |file: &FileInUse| Change { key: file.key.clone(), values: None, counts: file.counts };
         self.0.iter().filter(has_changed).map(change).collect()
-    }
-
-    /// Replaces the files with those of `next`, except for those that only a restart reads again.
-    pub fn adopt(&mut self, next: TlsFilesInUse) {
-        self.0.retain(|file| file.counts == Counts::Restart);
-        self.0.extend(next.0.into_iter().filter(|file| file.counts != Counts::Restart));
     }
 
     /// Returns the same files, after those of the listeners were read again.

@@ -8,6 +8,7 @@ use std::time::Duration;
 use parking_lot::Mutex;
 use rumormq_gossip::{Head, LaneStatus, MemberState as State, MemberStatus, NodeName, ReplicaId};
 use tokio::sync::watch;
+use tokio::sync::{mpsc, oneshot};
 
 use super::backup_transfer::{self, OfferedPages};
 use super::clients::{self, ClientPages};
@@ -20,6 +21,7 @@ use super::tls_files::TlsFilesInUse;
 use super::{backup, metrics, slow};
 use crate::access::bans::{Ban, BanTarget};
 use crate::admin::view::BacklogsView;
+use crate::admin::view::ReloadAnswer;
 use crate::admin::view::SitesView;
 use crate::admin::view::{
     BackupList, BackupPage, BanView, BansPage, ClientView, ClientsPage, ClusterView, EventKind, EventView,
@@ -64,6 +66,8 @@ pub struct View {
     offered_pages: OfferedPages,
     /// The files for TLS. The node replaces them when it reads them again.
     pub(super) tls_files: Mutex<TlsFilesInUse>,
+    /// The way to the command that runs the node, and knows the sources of its settings.
+    pub(super) reloads: Mutex<Option<mpsc::Sender<oneshot::Sender<ReloadAnswer>>>>,
 }
 
 impl View {
@@ -87,6 +91,7 @@ impl View {
             client_pages,
             offered_pages: OfferedPages::new(guard),
             tls_files: Mutex::new(tls_files),
+            reloads: Mutex::default(),
         }
     }
 
@@ -299,6 +304,15 @@ impl NodeView for View {
         self.inspector.node.configuration.update(None);
         crate::edge::end_revoked(&self.broker);
         has_all
+    }
+
+    fn reload(&self) -> Later<Option<ReloadAnswer>> {
+        let reloads = self.reloads.lock().clone();
+        Box::pin(async move {
+            let (answer, answered) = oneshot::channel();
+            reloads?.send(answer).await.ok()?;
+            answered.await.ok()
+        })
     }
 
     fn inspection(&self) -> Option<Arc<dyn crate::admin::Inspection>> {

@@ -30,6 +30,31 @@ pub(super) fn in_order(certificates: Vec<CertificateDer<'static>>) -> Vec<Certif
     order.into_iter().map(|index| certificates[index].clone()).collect()
 }
 
+/// Appends those certificates of `pool` that lead from the end of a chain towards its root. The root is left out, because peers
+/// need their own copy of it.
+pub fn completed(
+    mut chain: Vec<CertificateDer<'static>>,
+    pool: Vec<CertificateDer<'static>>,
+) -> Vec<CertificateDer<'static>> {
+    let intermediates = pool.into_iter().filter(|it| !is_root(it) && !chain.contains(it));
+    let mut by_subject: HashMap<_, _> = intermediates.filter_map(|it| Some((names(&it)?.0, it))).collect();
+    while let Some(issuer) = chain.last().and_then(names).and_then(|(_, issuer)| by_subject.remove(&issuer)) {
+        chain.push(issuer);
+    }
+    chain
+}
+
+/// Returns whether one of these certificates is that of another's issuer, by its name.
+pub fn has_issuer(pool: &[CertificateDer<'_>], certificate: &CertificateDer<'_>) -> bool {
+    names(certificate)
+        .is_some_and(|(_, issuer)| pool.iter().filter_map(names).any(|(subject, _)| subject == issuer))
+}
+
+/// Returns whether a certificate names its owner as its issuer.
+pub fn is_root(certificate: &CertificateDer<'_>) -> bool {
+    names(certificate).is_some_and(|(subject, issuer)| subject == issuer)
+}
+
 /// Returns the names of the owner and of the issuer.
 fn names(certificate: &CertificateDer<'_>) -> Option<(Vec<u8>, Vec<u8>)> {
     let certificate = Certificate::from_der(certificate).ok()?;

@@ -1,9 +1,12 @@
 //! The certificates with which a node connects to other servers.
 
 use std::path::{Path, PathBuf};
+use std::sync::Arc;
 
-use tokio_rustls::rustls::{ClientConfig, RootCertStore};
+use tokio_rustls::rustls::client::WantsClientCert;
+use tokio_rustls::rustls::{ClientConfig, ConfigBuilder, RootCertStore, WantsVerifier};
 
+use super::server_check::{LenientVerifier, ServerCheck};
 use super::{FileError, files, tls_cryptography};
 
 /// The reason why the files of a client cannot be used.
@@ -36,9 +39,30 @@ pub fn client_config_with(
     roots: RootCertStore,
     identity: Option<&(PathBuf, PathBuf)>,
 ) -> Result<ClientConfig, ClientTlsError> {
-    let builder =
-        ClientConfig::builder_with_provider(tls_cryptography()).with_safe_default_protocol_versions()?;
-    let builder = builder.with_root_certificates(roots);
+    with_identity(builder()?.with_root_certificates(roots), identity)
+}
+
+/// Like [`client_config`], and checks the server against the certificates in `trusted` in this way.
+pub fn checking_client_config(
+    trusted: &Path,
+    check: ServerCheck,
+    identity: Option<&(PathBuf, PathBuf)>,
+) -> Result<ClientConfig, ClientTlsError> {
+    if check == ServerCheck::Standard {
+        return client_config(Some(trusted), identity);
+    }
+    let verifier = Arc::new(LenientVerifier::read(trusted, check)?);
+    with_identity(builder()?.dangerous().with_custom_certificate_verifier(verifier), identity)
+}
+
+fn builder() -> Result<ConfigBuilder<ClientConfig, WantsVerifier>, ClientTlsError> {
+    Ok(ClientConfig::builder_with_provider(tls_cryptography()).with_safe_default_protocol_versions()?)
+}
+
+fn with_identity(
+    builder: ConfigBuilder<ClientConfig, WantsClientCert>,
+    identity: Option<&(PathBuf, PathBuf)>,
+) -> Result<ClientConfig, ClientTlsError> {
     let Some((certificate, key)) = identity else { return Ok(builder.with_no_client_auth()) };
     let (chain, key) =
         (files::chain(certificate, "tls_certificate_file")?, files::private_key(key, "tls_key_file")?);

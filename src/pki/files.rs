@@ -131,7 +131,7 @@ pub fn revocation_lists(path: &Path, flag: &'static str) -> Result<RevocationLis
     })?;
     for (issuer, date) in &lists.outdated {
         tracing::warn!(
-            "the revocation list of {issuer} in {} is outdated since {date}: replace the file, and send SIGHUP",
+            "the revocation list of {issuer} in {} is outdated since {date}: replace the file",
             path.display()
         );
     }
@@ -166,6 +166,11 @@ fn blame(
     flag: &'static str,
 ) -> FileError {
     let path = path.to_owned();
+    // The library would print the marker as a list of numbers.
+    let error = match error {
+        PemError::MissingSectionEnd { .. } => PemError::Io(std::io::Error::other("it is cut short")),
+        error => error,
+    };
     if !matches!(error, PemError::NoItemsFound) {
         return FileError::Unreadable { what, path, error, flag };
     }

@@ -55,3 +55,23 @@ pub fn explain_to_client(error: &io::Error, setting: &str) -> io::Error {
     };
     io::Error::new(error.kind(), text)
 }
+
+/// Like [`explain_to_client`], for a bridge, which has settings for certificates that the usual check refuses.
+pub fn explain_to_bridge(error: &io::Error) -> io::Error {
+    use CertificateError::{ApplicationVerificationFailure, NotValidForName, NotValidForNameContext, Other};
+    let explained = explain_to_client(error, "tls_ca_file");
+    let text = match error.get_ref().and_then(|inner| inner.downcast_ref()) {
+        Some(TlsError::InvalidCertificate(ApplicationVerificationFailure)) => {
+            "its certificate is none of those in tls_pinned_file: if it was renewed, add the new one"
+                .to_owned()
+        }
+        Some(TlsError::InvalidCertificate(NotValidForName | NotValidForNameContext { .. } | Other(_))) => {
+            format!(
+                "{explained}; to accept a certificate that is self-signed, has only a common name or is of version 1, pin it with \
+             tls_pinned_file"
+            )
+        }
+        _ => return explained,
+    };
+    io::Error::new(error.kind(), text)
+}

@@ -12,12 +12,15 @@ mod chain;
 mod client;
 mod handshake_failure;
 mod pem;
+mod server_check;
 
 use std::sync::Arc;
 
-pub use client::{ClientTlsError, client_config, client_config_with};
+pub use chain::{completed, has_issuer, is_root};
+pub use client::{ClientTlsError, checking_client_config, client_config, client_config_with};
 pub use files::FileError;
-pub use handshake_failure::{explain, explain_to_client};
+pub use handshake_failure::{explain, explain_to_bridge, explain_to_client};
+pub use server_check::ServerCheck;
 use tokio_rustls::rustls::crypto::{CryptoProvider, ring};
 
 /// Returns the cryptography for TLS. The library deprecates it, because it has no key exchange that resists quantum

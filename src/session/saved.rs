@@ -282,4 +282,11 @@ impl Session {
         in_doubt.sort_unstable();
         self.in_doubt = in_doubt.into_iter().collect();
     }
+
+    /// Forgets the packet identifiers of the QoS 2 messages that were received and not released. Returns whether there were any.
+    pub fn forget_received(&mut self) -> bool {
+        let had_any = !self.unreleased.is_empty() || !self.in_doubt.is_empty();
+        (self.unreleased, self.in_doubt) = Default::default();
+        had_any
+    }
 }

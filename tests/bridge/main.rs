@@ -12,6 +12,7 @@ mod line;
 mod mock;
 mod mosquitto;
 mod moving_in;
+mod options;
 #[path = "../processes/mod.rs"]
 #[allow(dead_code, reason = "other targets use it, too")]
 mod processes;

@@ -14,7 +14,9 @@ pub struct MockSite {
     pub node: Process,
     listener: TcpListener,
     version: u8,
-    has_session: bool,
+    pub has_session: bool,
+    /// The protocol level in the last CONNECT.
+    pub last_level: u8,
     _files: (File, Directory),
 }
 
@@ -26,20 +28,35 @@ impl MockSite {
         let dir = Directory(PathBuf::from(file.path()).with_extension("data"));
         let launch =
             Launch::new("n1").flag("--config", &file.path()).flag("--data-dir", &dir.0.display().to_string());
-        MockSite { node: launch.start(), listener, version, has_session: false, _files: (file, dir) }
+        MockSite {
+            node: launch.start(),
+            listener,
+            version,
+            has_session: false,
+            last_level: 0,
+            _files: (file, dir),
+        }
+    }
+
+    /// Accepts the next TCP connection.
+    pub fn next_stream(&self) -> std::net::TcpStream {
+        let mut stream = None;
+        awaits("the bridge connects", LONG, || {
+            stream = self.listener.accept().ok();
+            stream.is_some()
+        });
+        let (stream, _) = stream.expect("awaited");
+        stream.set_read_timeout(Some(LONG / 3)).expect("a timeout above zero");
+        stream.set_nodelay(true).expect("a TCP socket");
+        stream
     }
 
     /// Accepts the next connection of the bridge. Returns it, and whether it has kept its session.
     pub fn accept(&mut self) -> (Client, bool) {
         loop {
-            let mut stream = None;
-            awaits("the bridge connects", LONG, || {
-                stream = self.listener.accept().ok();
-                stream.is_some()
-            });
-            let (stream, _) = stream.expect("awaited");
-            stream.set_read_timeout(Some(LONG / 3)).expect("a timeout above zero");
-            stream.set_nodelay(true).expect("a TCP socket");
+            let (stream, mut head) = (self.next_stream(), [0; 9]);
+            stream.peek(&mut head).expect("a CONNECT");
+            self.last_level = head[8];
             let mut bridge = Client::over(stream, if self.version == 5 { V500 } else { V311 });
             let frame = bridge.frame().expect("open");
             let Packet::Connect(connect) = frame.packet() else { panic!("no CONNECT") };

@@ -392,3 +392,173 @@ fn a_listener_whose_guard_has_no_counterpart_stays_closed() {
         Client::start(guarded, Connect { username: Some("ann"), ..connect("c") }).frame().expect("an answer");
     assert!(matches!(frame.packet(), Packet::ConnAck(it) if it.reason == ReasonCode::NotAuthorized));
 }
+
+#[test]
+fn generated_configurations_allow_no_more_than_in_mosquitto() {
+    let script = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/import/run");
+    let Ok(output) = Command::new(script).arg(env!("CARGO_BIN_EXE_rumormq")).output() else {
+        return assert!(!is_installed(), "Python is missing");
+    };
+    let said = String::from_utf8_lossy(&[output.stdout, output.stderr].concat()).into_owned();
+    println!("{said}");
+    assert!(output.status.success());
+}
+
+impl Home {
+    /// Imports a configuration with further arguments. Returns the notes and the new configuration, which is empty after a refusal.
+    fn import(&self, text: &str, arguments: &str) -> (String, String) {
+        let _ = fs::remove_dir_all(self.dir.join("new"));
+        self.write("conf.d/mosquitto.conf", text);
+        let (_, said) = self.tries(
+            "rumormq",
+            format!("import mosquitto conf.d/mosquitto.conf --to new {arguments}").trim_end(),
+        );
+        (said, fs::read_to_string(self.dir.join("new/rumormq.toml")).unwrap_or_default())
+    }
+}
+
+/// A line of a password file.
+const ANN: &str = "ann:$6$c2FsdHNhbHRzYWx0$AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA==\n";
+
+#[test]
+fn lines_mean_what_they_do_in_mosquitto() {
+    let home = Home::new("lines");
+    home.write("conf.d/passwd", ANN);
+    home.write("conf.d/acl", "topic read a\n");
+    home.write("conf.d/broken", "topic read a\nsubject b\n");
+    let open = "allow_anonymous true\nlistener 1 127.0.0.1\n";
+    let plugins = "plugin_load p /usr/lib/mosquitto_password_file.so\nplugin_opt_password_file passwd\n\
+                   plugin_load a /usr/lib/mosquitto_acl_file.so\nplugin_opt_acl_file acl\n";
+    for (text, arguments, note, setting) in [
+        (format!("{open}protocol websockets # browsers"), "", "", "protocol = \"ws\""),
+        (
+            format!("{open}password_file passwd\nlistener_allow_anonymous false"),
+            "",
+            "",
+            "[\"password\"]\nallow_anonymous = false",
+        ),
+        (
+            format!("{plugins}{open}plugin_use p\nplugin_use a"),
+            "",
+            "",
+            "[\"password\"]\nallow_anonymous = true\nacl_file",
+        ),
+        (format!("{plugins}{open}"), "", ":1: plugin_load: it is left out", "authenticators = []"),
+        (
+            format!("{open}listener 2\nprotocol http_api"),
+            "",
+            ":4: protocol: a listener is left out",
+            "127.0.0.1:1",
+        ),
+        (format!("{open}persistent_client_expiration 90s # short"), "", "", "max_session_expiry = \"90s\""),
+        (
+            format!("{open}max_queued_bytes 10M"),
+            "",
+            ":3: max_queued_bytes: it is read as 10,",
+            "max_queued_bytes = 10\n",
+        ),
+        (
+            format!("{open}require_certificat true"),
+            "",
+            ":3: require_certificat: Mosquitto 1.6 to 2.1 has no such key",
+            "",
+        ),
+        (format!("{open}protocol mqttsn"), "", ":3: protocol: it needs one of", ""),
+        (format!("{open}acl_file broken"), "", "conf.d/broken: line 2", ""),
+        (format!("{open}connection c\naddress h\ntopic a/#/b"), "", ":5: topic: filter", ""),
+        (format!("{open}global_plugin mosquitto_persist_sqlite.so"), "", "give --without-data", ""),
+        (
+            format!("{open}global_plugin mosquitto_persist_sqlite.so"),
+            "--without-data",
+            "are not imported",
+            "127.0.0.1:1",
+        ),
+        ("persistence false".to_owned(), "", "give --before-2", "127.0.0.1:1883"),
+        (
+            "persistence false".to_owned(),
+            "--before-2",
+            "",
+            "[::]:1883\"\nauthenticators = []\nallow_anonymous = true",
+        ),
+        (
+            "port 1".to_owned(),
+            "",
+            ":1: port: no client can connect until",
+            "[\"password\"]\nallow_anonymous = false",
+        ),
+    ] {
+        let (said, config) = home.import(&text, arguments);
+        assert!(said.contains(note) && config.contains(setting), "{text}\n{said}\n{config}");
+        assert!(config.is_empty() == setting.is_empty() && !said.contains("unfinished"), "{text}\n{said}");
+        assert!(!config.contains(":2\""), "{config}");
+    }
+}
+
+#[test]
+fn the_files_of_a_container_are_found_or_asked_for() {
+    let home = Home::new("container");
+    let text = "listener 1883\npassword_file /mosquitto/config/passwd\npersistence true\npersistence_location /mosquitto/data/\n";
+    let (said, _) = home.import(text, "--without-data");
+    assert!(
+        said.contains("mosquitto.conf:2: password_file: /mosquitto/config/passwd is missing")
+            && said.contains("--map /mosquitto="),
+        "{said}"
+    );
+    home.write("conf.d/passwd", &format!("{ANN}bare\n{ANN}"));
+    let (said, config) = home.import(text, "");
+    assert!(config.is_empty() && said.contains("/mosquitto/data/mosquitto.db is missing"), "{said}");
+    fs::create_dir(home.dir.join("data")).expect("a writable directory");
+    let (said, _) = home.import(text, "");
+    for note in [
+        "passwd is taken for /mosquitto/config/passwd",
+        "passwd:1: user \"ann\" is on line 3, too",
+        "passwd:2: ",
+        "NO sessions",
+    ] {
+        assert!(said.contains(note), "{note}: {said}");
+    }
+    home.write("elsewhere", &ANN.replace("ann", "bob"));
+    home.import(text, "--map /mosquitto=. --map /mosquitto/config/passwd=elsewhere");
+    assert!(fs::read_to_string(home.dir.join("new/users")).expect("it is imported").starts_with("bob:"));
+}
+
+#[test]
+fn data_and_bridges_move_without_the_plug_in_that_has_the_users() {
+    if !is_installed() {
+        return;
+    }
+    let (mut home, http) = (Home::new("add-on"), free_address());
+    home.configure(&format!("password_file {}/users\n", home.dir.display()));
+    home.write("users", "ann:secret\n");
+    home.runs("mosquitto_passwd", "-U users");
+    home.start("mosquitto", "-c mosquitto.conf");
+    let mut ann = home.accepted("ann", lasting("ann", 1000));
+    for topic in ["t".to_owned(), "deep/".repeat(150)] {
+        ann.publishes(Publish { retain: true, ..publish(1, Q1, &topic, "kept") });
+    }
+    ann.disconnects();
+    home.stop();
+    let bridge = format!("connection far\naddress {}\ntopic up/# out 1\n", free_address());
+    home.configure(&format!("allow_anonymous true\nauth_plugin /usr/share/mosquitto/go-auth.so\nauth_opt_backends files,http\n{bridge}"));
+    assert!(home.runs("rumormq", IMPORT).contains("auth_plugin: no client can connect until"));
+    assert!(
+        fs::read_to_string(home.dir.join("new/rumormq.toml")).expect("it is written").contains("[[bridge]]")
+    );
+    home.start("rumormq", &format!("run --config new/rumormq.toml --cluster 127.0.0.1:0 --http {http}"));
+    Client::start(home.plain, connect("stranger")).gets("CONNACK 0x87");
+    assert_ne!(next(&mut home.client("ann", connect("c"))), "CONNACK 0x00");
+    let mut add =
+        home.command("rumormq", &format!("users add ann --http {http} --http-token-file new/token"));
+    home.write("password", "secret\n");
+    assert!(
+        add.stdin(fs::File::open(home.dir.join("password")).expect("written"))
+            .output()
+            .expect("it runs")
+            .status
+            .success()
+    );
+    let mut ann = home.client("ann", lasting("ann", 1000));
+    ann.gets("CONNACK 0x00 present");
+    ann.subscribes(&[("t", options(Q0))], "0x00");
+    ann.gets("PUBLISH q0 t kept retain");
+}

@@ -145,6 +145,9 @@ fn bad_files_are_blamed() {
     let (authority, other) = (Authority::new(), Authority::new());
     let good = authority.server();
     let good = TlsFiles {
+        chain: None,
+        client_crl_required: false,
+        min_version: Default::default(),
         certificate: good.certificate,
         key: good.key,
         client_ca: None,

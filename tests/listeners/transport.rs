@@ -1,7 +1,7 @@
 //! Connections of clients over each transport.
 
 use std::io::{self, Read, Write};
-use std::net::{Shutdown, SocketAddr, TcpStream};
+use std::net::{SocketAddr, TcpStream};
 use std::sync::Arc;
 
 use rumormq::broker::Limits;
@@ -85,7 +85,16 @@ impl Listening {
         let Identity { certificate, key } = authority.server();
         let client_ca = known.map(Authority::certificate);
         let client_crl = known.map(|known| known.revoke(&[]));
-        let files = TlsFiles { certificate, key, client_ca, client_crl, client_certificates: mode };
+        let files = TlsFiles {
+            certificate,
+            chain: None,
+            client_crl_required: false,
+            min_version: Default::default(),
+            key,
+            client_ca,
+            client_crl,
+            client_certificates: mode,
+        };
         let tls = Arc::new(Tls::load(files).expect("files as they should be"));
         let protocols = [
             Protocol::Mqtts(tls.clone()),
@@ -165,14 +174,6 @@ pub fn tls_client(
 pub fn tls_stream(tcp: TcpStream, config: ClientConfig) -> TlsStream {
     let name = ServerName::try_from("localhost").expect("a name");
     StreamOwned::new(ClientConnection::new(Arc::new(config), name).expect("a configuration"), tcp)
-}
-
-impl Stream for TlsStream {
-    fn ends(&mut self) {
-        self.conn.send_close_notify();
-        self.flush().expect("still connected");
-        self.sock.shutdown(Shutdown::Write).expect("still connected");
-    }
 }
 
 /// A WebSocket client of a library, as a stream of bytes. Each write is a binary message.

@@ -1,11 +1,14 @@
-//! A node says which certificates SIGHUP has replaced, and when those that it uses end.
+//! A node takes renewed certificates, says which it has replaced, and when those that it uses end.
 
 use std::time::{Duration, SystemTime};
 
 use crate::directory::Directory;
-use crate::processes::{Launch, Process, free_address};
+use tokio_rustls::rustls;
+
+use crate::processes::{Launch, Process, awaits, free_address};
 use crate::reload::reload;
-use crate::support::certificates::Authority;
+use crate::support::certificates::{Authority, Identity};
+use crate::support::client::{Client, Q1, connect, publish, tcp};
 
 const DAY: Duration = Duration::from_secs(24 * 3600);
 
@@ -55,17 +58,17 @@ fn new_certificates_are_changes_and_the_metric_has_those_in_use() {
     assert_eq!(days(), [30.0, -2.0, 50.0], "the files are not read yet");
     reload(&node);
     node.logs(&["read again", "changes=7"]);
-    for (setting, when) in settings.iter().zip(["new connections", "new connections", "restart"]) {
-        node.logs(&[&format!("{setting}: what it says has changed"), when]);
+    for setting in &settings {
+        node.logs(&[&format!("{setting}: what it says has changed"), "new connections"]);
     }
-    assert_eq!(days(), [90.0, 90.0, 50.0]);
+    assert_eq!(days(), [90.0, 90.0, 90.0]);
 
     // A reload that fails changes nothing.
     issue(&files, "node", now + 10 * DAY);
     files.write("node.key", "no key");
     node.hang_up();
     node.logs(&["cannot reload"]);
-    assert_eq!(days(), [90.0, 90.0, 50.0]);
+    assert_eq!(days(), [90.0, 90.0, 90.0]);
 }
 
 #[test]
@@ -85,4 +88,88 @@ fn the_certificates_and_lists_of_links_count_too() {
     reload(&node);
     node.logs(&["read again", "changes=1"]);
     node.logs(&["[cluster] cluster_tls_crl_file: what it says has changed: applies now"]);
+}
+
+/// Writes a new version of a volume, and swaps the link to it, as a kubelet does.
+fn project(files: &Directory, version: &str, contents: &[(&str, String)]) {
+    std::fs::create_dir(files.path(version)).expect("a writable directory");
+    for (name, content) in contents {
+        files.write(&format!("{version}/{name}"), content);
+        let _ = std::os::unix::fs::symlink(format!("..data/{name}"), files.path(name));
+    }
+    std::os::unix::fs::symlink(version, files.path("..next")).expect("a link");
+    std::fs::rename(files.path("..next"), files.path("..data")).expect("it is replaced");
+}
+
+#[test]
+fn a_renewed_certificate_and_token_take_effect_by_themselves_and_no_connection_breaks() {
+    let (files, authorities) = (Directory::new("certificates-renewed"), [Authority::new(), Authority::new()]);
+    let read = |path: &std::path::Path| std::fs::read_to_string(path).expect("it is written");
+    let [old, new] = authorities.each_ref().map(Authority::server);
+    let volume = |certificate: &Identity, key: &Identity, token: &str| {
+        [
+            ("tls.crt", read(&certificate.certificate)),
+            ("tls.key", read(&key.key)),
+            ("token", token.repeat(32)),
+        ]
+    };
+    project(&files, "..1", &volume(&old, &old, "a"));
+    let config = files.write("rumormq.toml", "[listen]\nmqtts = '127.0.0.1:0'\n");
+    let launch = Launch::new("n1").flag("--config", &config).flag("--http-token-file", &files.path("token"));
+    let node = launch
+        .flag("--tls-certificate-file", &files.path("tls.crt"))
+        .flag("--tls-key-file", &files.path("tls.key"))
+        .start();
+    let open = |authority: &Authority| {
+        let tls = rumormq::pki::client_config(Some(&authority.certificate()), None).expect("an authority");
+        let mut tls = rustls::ClientConnection::new(tls.into(), "localhost".try_into().expect("a name"))
+            .expect("a client");
+        let mut stream = tcp(node.listener("mqtts"));
+        tls.complete_io(&mut stream)
+            .ok()
+            .map(|_| Client::connect_over(rustls::StreamOwned::new(tls, stream), connect("")))
+    };
+    let mut client = open(&authorities[0]).expect("the first certificate is in use");
+    let mut under_traffic = |what: &str, holds: &dyn Fn() -> bool| {
+        awaits(what, Duration::from_secs(60), || {
+            client.publishes(publish(1, Q1, "t", "x"));
+            holds()
+        });
+    };
+    // An edit of the settings that nobody has asked the node to read stands in no renewal's way.
+    files.write("rumormq.toml", "[listen]\nmqtts = '127.0.0.1:0'\n[limits]\nmax_inflight = 'many'\n");
+    project(&files, "..2", &volume(&new, &old, "b"));
+    under_traffic("half of a pair is refused", &|| {
+        node.has_logged(&["cannot be used, so the former ones stay"])
+    });
+    assert!(
+        open(&authorities[0]).is_some() && node.has_logged(&["http_token_file: what it says has changed"])
+    );
+    project(&files, "..3", &volume(&new, &new, "b"));
+    under_traffic("the new pair is read", &|| node.has_logged(&["tls_key_file: what it says has changed"]));
+    assert!(open(&authorities[1]).is_some() && open(&authorities[0]).is_none());
+
+    let reload = || {
+        let mut command = std::process::Command::new(env!("CARGO_BIN_EXE_rumormq"));
+        let output = command
+            .args([
+                "reload",
+                "--http",
+                &node.http_addr().to_string(),
+                "--http-token-file",
+                &files.path("token"),
+            ])
+            .output();
+        let output = output.expect("it runs");
+        (
+            output.status.success(),
+            String::from_utf8_lossy(&[output.stdout, output.stderr].concat()).into_owned(),
+        )
+    };
+    assert!(
+        matches!(reload(), (false, said) if said.contains("nothing has changed") && said.contains("max_inflight"))
+    );
+    files.write("rumormq.toml", "[listen]\nmqtts = '127.0.0.1:0'\n[limits]\nmax_inflight = 7\n");
+    assert!(matches!(reload(), (true, said) if said.contains("max_inflight: 7 instead of")));
+    under_traffic("the connection is open", &|| true);
 }

@@ -314,10 +314,7 @@ fn a_certificate_that_has_expired() {
         key: files.write("key.pem", &key.serialize_pem()).into(),
     };
     let node = with_tls(&identity).start();
-    warns(
-        &node,
-        &["certificate.pem has expired on", "and will be refused: replace the file, and send SIGHUP"],
-    );
+    warns(&node, &["certificate.pem has expired on", "and will be refused: replace the file"]);
 }
 
 #[test]

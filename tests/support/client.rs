@@ -8,6 +8,7 @@ use rumormq::codec::packet::{
     Connect, Disconnect, Packet, PacketId, PropertySet, ProtocolVersion, Publish, QoS, ReasonCode,
     SubscriptionOptions,
 };
+use tokio_rustls::rustls::{ClientConnection, StreamOwned};
 
 use super::describe::describe;
 pub use super::packets::*;
@@ -30,6 +31,14 @@ pub trait Stream: Read + Write {
 impl Stream for TcpStream {
     fn ends(&mut self) {
         self.shutdown(Shutdown::Write).expect("still connected");
+    }
+}
+
+impl Stream for StreamOwned<ClientConnection, TcpStream> {
+    fn ends(&mut self) {
+        self.conn.send_close_notify();
+        self.flush().expect("still connected");
+        self.sock.shutdown(Shutdown::Write).expect("still connected");
     }
 }
 

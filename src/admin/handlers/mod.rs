@@ -10,6 +10,7 @@ pub(super) mod diagnosis;
 pub(super) mod edges;
 pub(super) mod leaving;
 pub(super) mod queues;
+pub(super) mod reload;
 pub(super) mod routes;
 pub(super) mod sinks;
 pub(super) mod stream;

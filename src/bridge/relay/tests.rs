@@ -24,14 +24,15 @@ fn relay(version: ProtocolVersion, cluster: Option<&str>) -> BridgeRelay {
 }
 
 fn relay_to(here: Here, version: ProtocolVersion, cluster: Option<&str>) -> BridgeRelay {
-    let topics = [BridgeTopic {
+    let topics = [(&BridgeTopic {
         filter: TopicFilter::parse("t/#").unwrap(),
         out: true,
         into: true,
         qos: QoS::ExactlyOnce,
         local_prefix: String::new(),
         remote_prefix: "r/".to_owned(),
-    }];
+    })
+        .into()];
     let (is_rumormq, cluster) = (cluster.is_some(), cluster.map(ToOwned::to_owned));
     let peer = RemoteBroker {
         version,

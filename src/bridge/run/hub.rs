@@ -12,6 +12,7 @@ use crate::bridge::config::{BridgeConfig, BridgeTopic};
 use crate::bridge::gate::Gate;
 use crate::bridge::greeting::Accepted;
 use crate::bridge::retained::Near;
+use crate::bridge::topics::TopicMapping;
 use crate::broker::{EDGE_CERTIFICATES, EDGE_CONTROL, EDGE_URGENT};
 use crate::codec;
 use crate::codec::packet::{Packet, ProtocolVersion, QoS, ReasonCode};
@@ -73,13 +74,15 @@ pub(super) fn plan(granted: &EdgeTopics) -> LanePlan {
     });
     let urgent =
         granted.urgent.iter().filter_map(|it| TopicFilter::parse(&format!("{CERTIFICATES}{it}")).ok());
-    let mut plan =
-        LanePlan::new(up.chain(certificates).collect(), urgent.chain(granted.urgent.clone()).collect());
-    plan.topics.extend(granted.downward().map(|it| bridged(it, false, true)));
+    let mut plan = LanePlan::new(
+        up.chain(certificates).map(|it| (&it).into()).collect(),
+        urgent.chain(granted.urgent.clone()).collect(),
+    );
+    plan.topics.extend(granted.downward().map(|it| TopicMapping::from(&bridged(it, false, true))));
     plan.urgent.inward = granted.urgent_downward().into_iter().map(|it| (it, QoS::AtLeastOnce)).collect();
     // These messages are put into the sessions without a subscription.
     let control = TopicFilter::parse(EDGE_CONTROL).expect("it is a filter");
-    plan.topics.push(bridged(("", &control), true, true));
+    plan.topics.push(TopicMapping::from(&bridged(("", &control), true, true)));
     plan
 }
 

@@ -17,8 +17,9 @@ use super::{BridgeLane, RunError, hub, random};
 use crate::access::lane::Lane;
 use crate::bridge::Node;
 use crate::bridge::backoff::Backoff;
-use crate::bridge::config::{BridgeConfig, BridgeTopic, UrgentFilters};
+use crate::bridge::config::{BridgeConfig, BridgeOptions, OptionsByBridge};
 use crate::bridge::remote::RemoteError;
+use crate::bridge::topics::TopicMapping;
 use crate::codec::packet::QoS;
 use crate::edge::Uplink;
 use crate::machine::clock;
@@ -42,7 +43,7 @@ pub struct Bridge {
 
 /// The topics of a bridge, and the subscriptions of its lanes.
 pub(super) struct LanePlan {
-    pub topics: Vec<BridgeTopic>,
+    pub topics: Vec<TopicMapping>,
     urgent_filters: Vec<TopicFilter>,
     ordinary: LaneShare,
     pub urgent: LaneShare,
@@ -69,16 +70,16 @@ pub(super) struct LaneStates {
 
 impl Bridge {
     /// Creates a bridge that is not connected yet.
-    pub fn new(config: BridgeConfig, urgent: &UrgentFilters, node: Node) -> Result<Bridge, RemoteError> {
-        let mut ordinary = BridgeLane::ordinary(config, node)?;
-        ordinary.topics.urgent = urgent.get(&ordinary.config.name).cloned().unwrap_or_default();
+    pub fn new(config: BridgeConfig, options: &OptionsByBridge, node: Node) -> Result<Bridge, RemoteError> {
+        let options: BridgeOptions = options.get(&config.name).cloned().unwrap_or_default();
+        let ordinary = BridgeLane::ordinary(config, options, node)?;
         Ok(Bridge { ordinary, urgent: None, uplink: None, dividing: JoinSet::new() })
     }
 
     /// Creates the bridge of an edge.
     pub fn to_hub(uplink: Uplink, node: Node) -> Result<Bridge, RemoteError> {
         node.broker.topics.claims.replace(uplink.topics().borrow().up.clone());
-        let bridge = Bridge::new(hub::config(&uplink), &UrgentFilters::new(), node)?;
+        let bridge = Bridge::new(hub::config(&uplink), &OptionsByBridge::new(), node)?;
         Ok(Bridge { uplink: Some(uplink), ..bridge })
     }
 
@@ -118,13 +119,16 @@ impl Bridge {
                 self.ordinary.node.broker.topics.claims.replace(granted.up.clone());
                 hub::plan(&granted)
             }
-            None => LanePlan::new(self.ordinary.config.topics.clone(), self.ordinary.topics.urgent.clone()),
+            None => {
+                let BridgeLane { config, options, .. } = &self.ordinary;
+                LanePlan::new(options.mappings(config), options.urgent.clone())
+            }
         };
         if !plan.urgent_filters.is_empty() || self.ordinary.session(Lane::Urgent).exists() {
             self.urgent.get_or_insert_with(|| self.ordinary.urgent());
         }
         for lane in self.lanes() {
-            (lane.config.topics, lane.topics.urgent) = (plan.topics.clone(), plan.urgent_filters.clone());
+            (lane.mappings, lane.topics.urgent) = (plan.topics.clone(), plan.urgent_filters.clone());
         }
         if let Some(urgent) = &mut self.urgent {
             urgent.prepare(&plan.urgent, &plan.ordinary, dir.clone()).await;
@@ -232,18 +236,18 @@ impl Bridge {
 
 impl LanePlan {
     /// Divides topics. One that comes in takes one lane as a whole.
-    pub fn new(topics: Vec<BridgeTopic>, urgent_filters: Vec<TopicFilter>) -> LanePlan {
+    pub fn new(topics: Vec<TopicMapping>, urgent_filters: Vec<TopicFilter>) -> LanePlan {
         let (mut ordinary, mut urgent) = (LaneShare::default(), LaneShare::default());
         for topic in &topics {
-            let local = TopicFilter::parse(&topic.local()).ok();
+            let local = TopicFilter::parse(&topic.local.filter).ok();
             let parts = urgent_filters.iter().filter_map(|filter| filter.intersection(local.as_ref()?));
             let parts: Vec<_> = parts.map(|part| (part.to_string(), topic.qos)).collect();
             if topic.into {
                 let lane = if parts.is_empty() { &mut ordinary } else { &mut urgent };
-                lane.inward.push((topic.remote(), topic.qos));
+                lane.inward.push((topic.remote.filter.clone(), topic.qos));
             }
             if topic.out {
-                ordinary.outward.push((topic.local(), topic.qos));
+                ordinary.outward.push((topic.local.filter.clone(), topic.qos));
                 urgent.outward.extend(parts);
             }
         }

@@ -78,7 +78,11 @@ impl Connector {
     ) -> Result<Connected, Refused> {
         let Proof { identity, said } = proof;
         let rules = self.permissions.generation();
+        let mut limits = self.context.limits_on(attachment.listener.as_deref());
         let assigned = match connect.client_id {
+            "" if !limits.capabilities.assign_client_ids => {
+                return Err(Refused(ReasonCode::ClientIdentifierNotValid));
+            }
             "" if connect.version < ProtocolVersion::V500 && !connect.clean_start => {
                 return Err(Refused(ReasonCode::ClientIdentifierNotValid)); // [MQTT-3.1.3-8] of 3.1.1
             }
@@ -90,9 +94,8 @@ impl Connector {
         let whole_id = self.permissions.whole_id(&identity, id)?;
         self.subscriptions.adopt_rules(&whole_id, &identity, batch);
         if assigned.is_some() {
-            self.check_will(connect, id, &identity, attachment.peer)?;
+            self.check_will(connect, id, &identity, &attachment)?;
         }
-        let mut limits = self.context.limits_on(attachment.listener.as_deref());
         // The edge may have been revoked while its session was on its way.
         let admit = |_| self.permissions.admit_edge(connect).map(Box::new).ok_or(Denial::Edge);
         let edge = edge_name(id)

@@ -1,6 +1,6 @@
 //! Checks the will of a CONNECT.
 
-use std::net::SocketAddr;
+use crate::broker::client::Attachment;
 use std::sync::Arc;
 
 use super::Connector;
@@ -23,14 +23,19 @@ impl Connector {
         connect: &Connect<'_>,
         id: &str,
         identity: &Identity,
-        peer: Option<SocketAddr>,
+        attachment: &Attachment,
     ) -> Result<(), Refused> {
         let Some(will) = &connect.will else { return Ok(()) };
+        let peer = attachment.peer;
         if edge_name(id).is_some() {
             self.permissions.report_will_denied(id, identity, peer, will.topic.as_str(), Refusal::NotGranted);
             return Err(Refused(ReasonCode::NotAuthorized));
         }
-        self.context.limits().capabilities.check_will(will).map_err(Refused)?;
+        self.context
+            .limits_on(attachment.listener.as_deref())
+            .capabilities
+            .check_will(will)
+            .map_err(Refused)?;
         let mut topics = [Some(will.topic), will.properties.response_topic].into_iter().flatten();
         // 3.1.1 has no return code for this. Its client is accepted, and the will is refused when it is due.
         if connect.version == ProtocolVersion::V500

@@ -236,7 +236,7 @@ impl BrokerContext {
         let advice = match code {
             ReasonCode::ClientIdentifierNotValid => {
                 "its client identifier is longer than max_client_id_len, has a control character, begins with $bridge/ or $mount/, or is \
-                 empty though its session shall last"
+                 empty though its session shall last or assign_client_ids is off"
             }
             ReasonCode::TopicNameInvalid => "the topic of its will has a wildcard or a control character",
             ReasonCode::PacketTooLarge => "raise max_connect_size, or have it accept larger packets",

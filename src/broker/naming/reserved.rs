@@ -51,8 +51,13 @@ pub fn is_system(filter: &TopicFilter) -> bool {
 /// Returns whether this is the topic on which a Mosquitto bridge with this client identifier reports its state: `1` in
 /// a publish and `0` in its will, both retained. Bridges of 3.1.1, with and without the bridge bit, and of 5.0 all do
 /// so. Therefore this topic identifies a client as a bridge. No ACL rule is needed for it, because it only concerns the
-/// client itself.
+/// client itself. The node's own bridges may report under any name.
 pub fn is_own_bridge_state(topic: &str, client_id: &str) -> bool {
-    let name = topic.strip_prefix("$SYS/broker/connection/").and_then(|rest| rest.strip_suffix("/state"));
-    name == Some(client_id) && !client_id.is_empty() && !client_id.contains('/')
+    bridge_state_name(topic).is_some_and(|name| name == client_id || client_id.starts_with(BRIDGE_CLIENTS))
+}
+
+/// Returns the name in a topic of the form `$SYS/broker/connection/NAME/state`.
+pub fn bridge_state_name(topic: &str) -> Option<&str> {
+    let name = topic.strip_prefix("$SYS/broker/connection/")?.strip_suffix("/state")?;
+    (!name.is_empty() && !name.contains('/')).then_some(name)
 }

@@ -31,6 +31,15 @@ impl Sessions {
         filters.unwrap_or_default()
     }
 
+    /// Has a session forget the packet identifiers of the QoS 2 messages that it has received.
+    pub fn forget_received(&self, id: &str) {
+        let Some(client) = self.find(id) else { return };
+        let mut state = client.lock();
+        if state.session.forget_received() {
+            state.note_unsaved();
+        }
+    }
+
     /// Drops the queued messages of a session whose topics are not wanted. Returns their number.
     pub fn keep_queued(&self, id: &str, is_wanted: impl Fn(Topic<'_>) -> bool) -> usize {
         let Some(client) = self.find(id) else { return 0 };

@@ -17,6 +17,8 @@ pub struct Capabilities {
     pub max_qos: QoS,
     /// Whether messages may be retained. If not, a 3.1.1 client that publishes one is disconnected.
     pub retain_available: bool,
+    /// Whether a client that connects with an empty client identifier gets one. If not, it is refused.
+    pub assign_client_ids: bool,
     /// Whether topic filters may have wildcards.
     pub wildcard_subscriptions: bool,
     /// Whether subscriptions may have identifiers.
@@ -39,6 +41,7 @@ impl Default for Capabilities {
         Capabilities {
             max_qos: QoS::ExactlyOnce,
             retain_available: true,
+            assign_client_ids: true,
             wildcard_subscriptions: true,
             subscription_identifiers: true,
             max_keep_alive: Duration::ZERO,

@@ -12,6 +12,7 @@ pub(super) mod leave;
 pub(super) mod lists;
 mod mesh;
 pub(super) mod queues;
+pub(super) mod reload;
 pub(super) mod sinks;
 pub(super) mod sites;
 pub(super) mod slow;

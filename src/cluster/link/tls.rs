@@ -136,10 +136,7 @@ impl LinkTls {
 
         let (own, intermediates) = chain.split_first().ok_or_else(|| unfit("there is none".to_owned()))?;
         if let Some(warning) = certificate::validity_warning(own, clock::wall()) {
-            tracing::warn!(
-                "the certificate in {} {warning}: replace the file, and send SIGHUP",
-                files.certificate.display()
-            );
+            tracing::warn!("the certificate in {} {warning}: replace the file", files.certificate.display());
         }
         let now = UnixTime::now();
         let checks = [

@@ -39,6 +39,11 @@ impl ClusterTransport {
         self.secrets.read().credentials.clone()
     }
 
+    /// Returns the certificates for links, if these use TLS.
+    pub fn link_tls(&self) -> Option<Arc<LinkTls>> {
+        self.credentials().tls.clone()
+    }
+
     /// Replaces cookies and certificates. Existing links stay up, except those of nodes whose certificates are revoked.
     pub fn replace_secrets(
         &self,

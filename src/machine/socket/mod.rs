@@ -49,7 +49,13 @@ impl SocketListener {
         if let Some(machine) = simulated() {
             return Ok(SocketListener { port: Port::Simulated(machine.listen(address)?), address });
         }
-        let socket = Socket::new(Domain::for_address(address), Type::STREAM, Some(Protocol::TCP))?;
+        let socket = match Socket::new(Domain::for_address(address), Type::STREAM, Some(Protocol::TCP)) {
+            // `[::]` stands for all addresses, also on a machine without IPv6.
+            Err(_) if address.is_ipv6() && address.ip().is_unspecified() => {
+                return SocketListener::bind(SocketAddr::from(([0; 4], address.port())));
+            }
+            made => made?,
+        };
         socket.set_reuse_address(true)?;
         socket.set_nonblocking(true)?;
         socket.set_tcp_nodelay(true)?; // Accepted sockets inherit the option.
@@ -67,7 +73,12 @@ impl SocketListener {
     /// Returns the next connection, and the address of its other end.
     pub async fn accept(&self) -> io::Result<(SocketStream, SocketAddr)> {
         match &self.port {
-            Port::System(listener) => listener.accept().await.map(|(stream, peer)| (stream.into(), peer)),
+            Port::System(listener) => {
+                let (stream, mut peer) = listener.accept().await?;
+                // A listener on `[::]` sees IPv4 addresses as IPv6 ones.
+                peer.set_ip(peer.ip().to_canonical());
+                Ok((stream.into(), peer))
+            }
             Port::Simulated(listener) => {
                 let (stream, peer) = poll_fn(|cx| listener.poll_accept(cx)).await;
                 Ok((stream.into(), peer))

@@ -79,7 +79,7 @@ impl BridgePlacement {
                 && self.runs_here(placed, &bridge.name, &in_force, now)
         });
         here.retain(|bridge| !in_force.forbidden_bridges.contains_key(&bridge.name));
-        let mut faults = placed.bridges.run_only(&here, in_force.common.urgent_filters()).await;
+        let mut faults = placed.bridges.run_only(&here, in_force.common.bridge_options()).await;
         let may_come = |name: &str| {
             let home = self.home_of(placed, name, &in_force);
             here.iter().all(|it| it.name != name) && home.is_some_and(|it| !self.cluster.context.is_far(&it))

@@ -78,7 +78,8 @@ impl InForce {
         for bridge in common.bridges() {
             if let Err(reason) = policy.check_bridge(bridge) {
                 forbidden_bridges.insert(bridge.name.clone(), reason);
-            } else if let Err(error) = crate::bridge::check(bridge) {
+            } else if let Err(error) = crate::bridge::check(bridge, common.bridge_options().get(&bridge.name))
+            {
                 unfit_bridges.insert(bridge.name.clone(), error.to_string());
             }
         }

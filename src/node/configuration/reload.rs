@@ -2,14 +2,28 @@
 
 use std::sync::Arc;
 
+use rumormq_gossip::NodeName;
+use rumormq_gossip::seal::ClusterKeys;
+use tokio::sync::{mpsc, oneshot};
+
+use crate::admin::view::ReloadAnswer;
 use crate::cluster::link::LinkTls;
 use crate::config::{Change, Config};
 use crate::machine::spawn_blocking;
-use crate::node::listeners::ListenerTls;
+use crate::node::listeners::{ListenerTls, ReadTls};
 use crate::node::tls_files::TlsFilesInUse;
 use crate::node::{Node, ReloadError, StartError, keys, preflight};
+use crate::pki;
+use crate::pki::revocation::Revoked;
 
 impl Node {
+    /// Returns the requests of `POST /api/v1/reload`, which the node refuses until this is called.
+    pub(crate) fn reload_requests(&self) -> mpsc::Receiver<oneshot::Sender<ReloadAnswer>> {
+        let (sender, requests) = mpsc::channel(1);
+        *self.view.reloads.lock() = Some(sender);
+        requests
+    }
+
     /// Applies all settings of a configuration that may change on a running node: certificates, cookies, users and
     /// rules, limits, sinks with their rules, and the tokens of the HTTP API. Files are read again even if their names are the same. Returns
     /// all differences from the previous configuration, including those that need a restart. Values of the cluster's
@@ -18,6 +32,20 @@ impl Node {
     /// # Errors
     /// If the node would not run with the new settings. Then nothing has changed.
     pub async fn reload(&self, config: &Config) -> Result<Vec<Change>, ReloadError> {
+        Ok(self.apply(config, false).await?.0)
+    }
+
+    /// Like [`Node::reload`], but a listener, link, bridge or sink whose files cannot be used keeps its former ones, and holds up
+    /// no revocation and no other renewal. Returns these faults, too.
+    pub(crate) async fn renew(&self, config: &Config) -> Result<(Vec<Change>, Vec<StartError>), ReloadError> {
+        self.apply(config, true).await
+    }
+
+    async fn apply(
+        &self,
+        config: &Config,
+        may_be_partial: bool,
+    ) -> Result<(Vec<Change>, Vec<StartError>), ReloadError> {
         let _alone = self.reloading.lock().await;
         let in_force = &self.configuration.in_force().own;
         let mut changes = in_force.changes(config);
@@ -25,25 +53,26 @@ impl Node {
         let next = in_force.adopting(config);
         next.validate()?;
 
-        let (cluster, cookies) = (self.cluster.context.name().to_owned(), next.cookies.clone());
-        let (link_files, me) = (next.cluster_tls_files()?, self.name.clone());
-        let listeners = next.clone();
+        let (cluster, me, to_read) =
+            (self.cluster.context.name().to_owned(), self.name.clone(), next.clone());
         // Deriving keys is slow on purpose, and files may be slow.
-        let read = spawn_blocking(move || {
-            preflight::check_sinks(&listeners)?;
-            let files = TlsFilesInUse::read(&listeners);
-            let links = link_files.map(|files| LinkTls::load(&files, &me)).transpose()?;
-            let clients = ListenerTls::read(&listeners)?;
-            Ok::<_, StartError>((keys(&cluster, &cookies)?, links.map(Arc::new), clients, files))
-        });
-        let (keys, links, clients, files) = read.await.map_err(|_| ReloadError::Panicked)??;
+        let read = spawn_blocking(move || ReadFiles::of(&to_read, &cluster, &me));
+        let ReadFiles { keys, links, clients, revoked, files, mut faults } =
+            read.await.map_err(|_| ReloadError::Panicked)??;
+        if !may_be_partial && !faults.is_empty() {
+            return Err(faults.remove(0).into());
+        }
 
         // This is the last step that can fail. After it, everything is replaced.
-        self.cluster.transport.replace_secrets(keys, links)?;
+        self.cluster
+            .transport
+            .replace_secrets(keys, links.unwrap_or_else(|| self.cluster.transport.link_tls()))?;
         self.tls.replace(clients);
-        changes.extend(self.view.tls_files.lock().changes(&files));
-        self.view.tls_files.lock().adopt(files);
-        let (broker, revoked) = (self.broker.clone(), self.tls.revoked());
+        if faults.is_empty() {
+            changes.extend(self.view.tls_files.lock().changes(&files));
+            *self.view.tls_files.lock() = files;
+        }
+        let (broker, revoked) = (self.broker.clone(), revoked.unwrap_or_else(|| self.tls.revoked()));
         let ended = spawn_blocking(move || broker.permissions.replace_revoked(revoked));
         ended.await.map_err(|_| ReloadError::Panicked)?;
         preflight::warn_of_doubts(&next, &self.broker);
@@ -60,6 +89,36 @@ impl Node {
         self.guard.set_proxy_authenticates(next.http_proxy_authenticates);
         let configuration = self.configuration.clone();
         spawn_blocking(move || configuration.update(Some(next))).await.map_err(|_| ReloadError::Panicked)?;
-        Ok(changes)
+        Ok((changes, faults))
+    }
+}
+
+/// The content of the files that a configuration names by their paths.
+struct ReadFiles {
+    keys: Option<ClusterKeys>,
+    /// `None` if the files for links have a fault.
+    links: Option<Option<Arc<LinkTls>>>,
+    /// The listeners without a fault.
+    clients: ReadTls,
+    /// The revoked client certificates, if a listener has a fault and so does not get their list.
+    revoked: Option<Arc<Revoked>>,
+    files: TlsFilesInUse,
+    faults: Vec<StartError>,
+}
+
+impl ReadFiles {
+    /// Reads them. It blocks.
+    fn of(config: &Config, cluster: &str, me: &NodeName) -> Result<ReadFiles, StartError> {
+        let mut faults = Vec::from_iter(preflight::check_sinks(config).err().map(StartError::from));
+        let files = TlsFilesInUse::read(config);
+        let links =
+            config.cluster_tls_files()?.map(|files| LinkTls::load(&files, me).map(Arc::new)).transpose();
+        let links = links.map_err(|error| faults.push(error.into())).ok();
+        let (clients, of_listeners) = ListenerTls::read_usable(config);
+        let lists = config.tls_client_crl_file.as_ref().filter(|_| !of_listeners.is_empty());
+        let revoked =
+            lists.and_then(|path| pki::files::revocation_lists(path, "").ok()).map(|it| Arc::new(it.revoked));
+        faults.extend(of_listeners.into_iter().chain(preflight::unusable_bridges(config)));
+        Ok(ReadFiles { keys: keys(cluster, &config.cookies)?, links, clients, revoked, files, faults })
     }
 }

@@ -1,63 +1,76 @@
-//! The lines of `mosquitto.conf`, with those of its `include_dir` in their place.
+//! The lines of `mosquitto.conf`, and their values as Mosquitto reads them.
+//!
+//! A boolean, a number or a word ends at the first blank, so a comment may follow. A string takes the rest of its line.
 
 use std::fmt;
-use std::fs;
-use std::path::{Path, PathBuf};
+use std::path::Path;
 use std::rc::Rc;
-use std::str::FromStr;
 
-use super::read_text;
+use super::keys::{self, Fate, Owner};
 use crate::cli::failure::Failure;
 use crate::text_file::{self, Kind};
 
-/// The most lines of all files together, without comments.
-const LINES_MAX: usize = 100_000;
+/// The most unknown keys that a refusal lists.
+const LISTED_MAX: usize = 20;
 
 /// A setting.
 #[derive(Clone, Debug)]
 pub(super) struct Line {
-    file: Rc<Path>,
+    pub file: Rc<Path>,
     number: usize,
-    /// The first word, in lower case.
+    /// The key in its usual spelling.
     pub key: String,
+    /// The key as the file has it.
+    written: String,
+    /// The rest of the line.
     pub value: String,
+    pub owner: Owner,
+    pub fate: Fate,
 }
 
-/// Returns the settings in the order in which Mosquitto reads them.
+/// Returns the settings of one file. Fails for a key that Mosquitto does not have, because it may be meant to keep somebody out.
 pub(super) fn read(path: &Path) -> Result<Vec<Line>, Failure> {
-    let mut all = Vec::new();
-    for line in of_file(path)? {
-        if line.key != "include_dir" {
-            all.push(line);
-            continue;
-        }
-        for file in line.files(&["conf"])? {
-            // Mosquitto ignores an `include_dir` there, too.
-            all.extend(of_file(&file)?);
-            if all.len() > LINES_MAX {
-                return Err(line.error(&format!("the files have more than {LINES_MAX} settings")));
-            }
-        }
-    }
-    Ok(all)
-}
-
-fn of_file(path: &Path) -> Result<Vec<Line>, Failure> {
     // Comments may have any encoding.
     let bytes = text_file::read_bytes(path, Kind::CONFIGURATION)
         .map_err(|error| Failure::File { path: path.to_owned(), error })?;
     let (text, file) = (String::from_utf8_lossy(&bytes), Rc::<Path>::from(path));
     let settings =
         text.lines().map(str::trim).zip(1..).filter(|(text, _)| !text.is_empty() && !text.starts_with('#'));
-    let line = |(text, number): (&str, usize)| {
-        let (key, value) = text.split_once(char::is_whitespace).unwrap_or((text, ""));
-        Line { file: file.clone(), number, key: key.to_ascii_lowercase(), value: value.trim().to_owned() }
-    };
-    let check = |line: Line| match line.key.contains(['\0', '\u{fffd}']) || line.value.contains('\u{fffd}') {
-        true => Err(line.error("it is not text in UTF-8")),
-        false => Ok(line),
-    };
-    settings.map(line).map(check).collect()
+    let (mut lines, mut mistakes) = (Vec::new(), Vec::new());
+    for (text, number) in settings {
+        let (written, value) = text.split_once(char::is_whitespace).unwrap_or((text, ""));
+        let written = written.to_ascii_lowercase();
+        let place = || format!("{}:{number}: {}", path.display(), shortened(&written));
+        match keys::find(&written) {
+            _ if written.contains(['\0', '\u{fffd}']) => {
+                mistakes.push(format!("{}: it is not text in UTF-8", place()))
+            }
+            Some(_) if value.is_empty() => mistakes.push(format!("{}: it needs a value", place())),
+            Some((key, owner, fate)) => {
+                lines.push(Line {
+                    file: file.clone(),
+                    number,
+                    key,
+                    written,
+                    value: value.trim().to_owned(),
+                    owner,
+                    fate,
+                });
+            }
+            None => {
+                let remedy = keys::most_alike(&written)
+                    .map_or("remove the line".to_owned(), |key| format!("did you mean {key}?"));
+                mistakes.push(format!(
+                    "{}: Mosquitto 1.6 to 2.1 has no such key, and does not start with it: {remedy}",
+                    place()
+                ));
+            }
+        }
+        if mistakes.len() == LISTED_MAX {
+            break;
+        }
+    }
+    if mistakes.is_empty() { Ok(lines) } else { Err(Failure::Usage(mistakes.join("\n"))) }
 }
 
 impl Line {
@@ -65,79 +78,96 @@ impl Line {
         Failure::Usage(format!("{self}: {reason}"))
     }
 
-    pub fn first_word(&self) -> &str {
-        self.value.split_whitespace().next().unwrap_or_default()
+    /// Returns the words before any comment.
+    pub fn words(&self) -> impl Iterator<Item = &str> {
+        self.value.split_whitespace().take_while(|word| !word.starts_with('#'))
     }
 
-    pub fn truth(&self) -> Result<bool, Failure> {
-        match &*self.first_word().to_ascii_lowercase() {
-            "true" | "1" => Ok(true),
-            "false" | "0" => Ok(false),
-            _ => Err(self.error("it needs true or false")),
+    pub fn first_word(&self) -> &str {
+        self.words().next().unwrap_or_default()
+    }
+
+    /// Returns the whole value.
+    pub fn text(&self) -> Result<&str, Failure> {
+        match self.value.contains('\u{fffd}') {
+            true => Err(self.error("it is not text in UTF-8: convert the file")),
+            false => Ok(&self.value),
         }
     }
 
-    pub fn number<T: FromStr>(&self) -> Result<T, Failure> {
-        self.first_word().parse().map_err(|_| self.error("it needs a number in its range"))
+    /// Returns the value without a comment, if it seems to have one.
+    pub fn before_comment(&self) -> Option<&str> {
+        let mut marks = self.value.match_indices('#').map(|(at, _)| &self.value[..at]);
+        marks.find(|before| before.ends_with(char::is_whitespace)).map(str::trim_end)
     }
 
-    /// Returns the value as an absolute path. A relative one begins beside this line's file if it exists there, and
-    /// otherwise, as in Mosquitto, in the current folder.
-    pub fn path(&self) -> PathBuf {
-        self.path_of(Path::new(&self.value))
+    /// Returns which of these words the value is.
+    pub fn one_of(&self, words: &[&'static str]) -> Result<&'static str, Failure> {
+        let found = words.iter().copied().find(|word| word.eq_ignore_ascii_case(self.first_word()));
+        found.ok_or_else(|| self.error(&format!("it needs one of: {}", words.join(", "))))
     }
 
-    pub fn path_of(&self, path: &Path) -> PathBuf {
-        let beside = self.file.with_file_name(path);
-        let path = if beside.exists() { &beside } else { path };
-        std::path::absolute(path).unwrap_or_else(|_| path.to_owned())
+    pub fn boolean(&self) -> Result<bool, Failure> {
+        Ok(matches!(self.one_of(&["true", "false", "1", "0"])?, "true" | "1"))
     }
 
-    /// Returns the files with these endings in the folder that the line names, in Mosquitto's order.
-    pub fn files(&self, endings: &[&str]) -> Result<Vec<PathBuf>, Failure> {
-        let entries = fs::read_dir(self.path()).and_then(|all| all.map(|it| Ok(it?.path())).collect());
-        let mut files: Vec<PathBuf> =
-            entries.map_err(|error: std::io::Error| self.error(&error.to_string()))?;
-        files.retain(|file| file.extension().is_some_and(|ending| endings.iter().any(|it| ending == *it)));
-        files.sort_by_cached_key(|file| {
-            file.to_string_lossy().bytes().map(|byte| (byte.to_ascii_uppercase(), byte)).collect::<Vec<_>>()
-        });
-        Ok(files)
-    }
-
-    /// Returns the certificates in the folder that the line names.
-    pub fn certificates(&self) -> Result<String, Failure> {
-        let files = self.files(&["pem", "crt"])?;
-        files.iter().map(|file| Ok(read_text(file, Kind::CERTIFICATES)? + "\n")).collect()
+    /// Returns the number at the beginning of the value, and the rest of its word.
+    pub fn number_with_rest(&self) -> Result<(i64, &str), Failure> {
+        let word = self.first_word().split('#').next().unwrap_or_default();
+        let (radix, word) = word.strip_prefix("0x").map_or((10, word), |digits| (16, digits));
+        let is_digit = |(at, it): &(usize, char)| it.is_digit(radix) || *at == 0 && "+-".contains(*it);
+        let (digits, rest) = word.split_at(word.char_indices().take_while(is_digit).count());
+        Ok((i64::from_str_radix(digits, radix).map_err(|_| self.error("it needs a number"))?, rest))
     }
 }
 
 /// Shows the place and the key. The value is left out, because it may be a password.
 impl fmt::Display for Line {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let key: String = self.key.escape_debug().take(60).collect();
-        write!(f, "{}:{}: {key}", self.file.display(), self.number)
+        write!(f, "{}:{}: {}", self.file.display(), self.number, shortened(&self.written))
     }
 }
 
-/// The lines of one listener or bridge, or those for the whole broker. A line is taken out when it is translated, so the
+fn shortened(key: &str) -> String {
+    key.escape_debug().take(60).collect()
+}
+
+/// The lines of one listener, bridge or plug-in, or those for the whole broker. A line is taken out when it is translated, so the
 /// rest has no counterpart.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Lines(pub Vec<Line>);
 
 impl Lines {
-    /// Takes all lines with one of these keys.
-    pub fn take_all(&mut self, keys: &[&str]) -> Vec<Line> {
-        self.0.extract_if(.., |line| keys.contains(&&*line.key)).collect()
+    /// Takes all lines with this key.
+    pub fn take_all(&mut self, key: &str) -> Vec<Line> {
+        debug_assert!(matches!(keys::find(key), Some((usual, _, Fate::Carried)) if usual == key), "{key}");
+        self.0.extract_if(.., |line| line.key == key).collect()
     }
 
     /// Takes them, and returns the last, which counts.
-    pub fn take(&mut self, keys: &[&str]) -> Option<Line> {
-        self.take_all(keys).pop()
+    pub fn take(&mut self, key: &str) -> Option<Line> {
+        self.take_all(key).pop()
     }
 
     /// Takes a setting that is true or false.
-    pub fn take_truth(&mut self, key: &str) -> Result<Option<bool>, Failure> {
-        self.take(&[key]).map(|line| line.truth()).transpose()
+    pub fn take_boolean(&mut self, key: &str) -> Result<Option<bool>, Failure> {
+        self.take(key).map(|line| line.boolean()).transpose()
+    }
+
+    /// Takes a setting if it is true. One that is false is dropped.
+    pub fn take_if_true(&mut self, key: &str) -> Result<Option<Line>, Failure> {
+        self.take(key).map_or(Ok(None), |line| Ok(line.boolean()?.then_some(line)))
+    }
+
+    /// Takes all guards without a counterpart. Returns the first one that is not turned off, with the reason.
+    pub fn take_guard(&mut self) -> Option<(Line, &'static str)> {
+        let guards = self.0.extract_if(.., |line| matches!(line.fate, Fate::Guard(_))).collect::<Vec<_>>();
+        guards.into_iter().find_map(|line| {
+            let is_switch = line.key.starts_with("use_") || line.key.contains("_require_");
+            match line.fate {
+                Fate::Guard(reason) if !is_switch || line.boolean().unwrap_or(true) => Some((line, reason)),
+                _ => None,
+            }
+        })
     }
 }

@@ -2,14 +2,18 @@
 
 use std::fmt::Write;
 use std::net::{Ipv4Addr, Ipv6Addr, SocketAddr, ToSocketAddrs};
+use std::rc::Rc;
 
+use super::access::{AccessSources, Guards};
 use super::database::StoredClient;
+use super::keys::{Fate, Owner};
 use super::lines::{Line, Lines};
-use super::settings::Translation;
-use super::{dynamic_security, quoted, read_text};
+use super::output::Output;
+use super::parts::Parts;
+use super::{Keys, files, quoted, tls};
 use crate::access::ListenerScope;
 use crate::cli::failure::Failure;
-use crate::text_file::Kind;
+use crate::config::PageOrigin;
 use crate::topic::SubscriptionFilter;
 
 /// The listener that takes the place of the default one, if Mosquitto has none for plain MQTT.
@@ -23,18 +27,9 @@ authenticators = []
 mountpoint = \"closed/%u/\"
 ";
 
-/// Returns whether a setting belongs to the last listener.
-pub(super) fn owns(key: &str) -> bool {
-    let keys = "listener protocol socket_domain bind_interface mount_point max_connections max_qos maximum_qos max_topic_alias \
-                http_dir cafile capath certfile keyfile crlfile dhparamfile require_certificate psk_hint";
-    keys.split(' ').any(|it| it == key) || ["use_", "tls_", "ciphers"].iter().any(|it| key.starts_with(it))
-}
-
-/// Returns whether a setting belongs to the last listener with `per_listener_settings`, and otherwise to all.
-pub(super) fn is_about_access(key: &str) -> bool {
-    ["allow_anonymous", "password_file", "acl_file", "psk_file"].contains(&key)
-        || ["plugin", "auth_plugin", "auth_opt_"].iter().any(|it| key.starts_with(it))
-}
+/// The keys for which Mosquitto opens its default listener beside others.
+const OPEN_DEFAULT: &str = "certfile keyfile cafile capath crlfile ciphers ciphers_tls1.3 dhparamfile psk_hint psk_file mount_point \
+                            socket_domain password_file plugin";
 
 /// The listeners that are translated.
 #[derive(Default)]
@@ -44,9 +39,10 @@ pub(super) struct Listeners {
     /// Whether any of them asks who a client is, or what it may do.
     pub is_guarded: bool,
     all: Vec<Listener>,
-    /// A node has one file of each kind for all listeners.
-    users: Option<String>,
+    /// A node has one of each of these for all listeners.
+    users: Option<Rc<str>>,
     revocations: Option<String>,
+    origins: Option<String>,
     has_plain: bool,
 }
 
@@ -60,9 +56,11 @@ pub(super) struct Listener {
 }
 
 /// The reason why a listener is left out.
-enum Unfit {
+pub(super) enum Unfit {
     Failure(Failure),
-    Line(Line, &'static str),
+    Line(Box<Line>, &'static str),
+    /// No client is known to be allowed, for this reason. The listener can be kept for users that are added later.
+    Shut(Box<Line>, &'static str),
 }
 
 impl From<Failure> for Unfit {
@@ -71,46 +69,57 @@ impl From<Failure> for Unfit {
     }
 }
 
-/// The content of a password file and of an ACL file, each with the line that has named it.
-#[derive(Default)]
-struct Guards {
-    users: Option<(Line, String)>,
-    acl: Option<String>,
+/// The meaning of lines that a listener lacks.
+#[derive(Clone, Copy)]
+struct Defaults {
+    /// Whether it is for this machine only, as the only listener of a Mosquitto from 2.0 on is without an address.
+    is_local: bool,
+    /// Whether a listener without passwords takes all clients.
+    is_open: bool,
+    /// Whether a listener that is [shut](Unfit::Shut) is kept, without users.
+    keeps_shut: bool,
 }
 
 impl Listeners {
-    /// The first of `all` has the lines before any `listener`. `general` loses those that apply to all listeners.
-    pub fn translate(
-        mut all: Vec<Lines>,
-        general: &mut Lines,
-        to: &mut Translation,
-    ) -> Result<Listeners, Failure> {
+    /// Takes the listeners and plug-ins of a configuration, and the lines that apply to all listeners.
+    pub fn translate(parts: &mut Parts, is_before_2: bool, to: &mut Output) -> Result<Listeners, Failure> {
         let is_common = |line: &mut Line| {
-            is_about_access(&line.key) || ["global_plugin", "clientid_prefixes"].contains(&&*line.key)
+            line.owner == Owner::Access || line.key == "global_plugin" || matches!(line.fate, Fate::Guard(_))
         };
-        let common: Vec<_> = general.0.extract_if(.., is_common).collect();
-        let is_local_only =
-            all.len() == 1 && all[0].0.iter().all(|line| !["port", "bind_address"].contains(&&*line.key));
-        if all.len() > 1 && all[0].0.iter().all(|line| !["port", "bind_address"].contains(&&*line.key)) {
-            to.leave_out(all.remove(0));
+        let common: Vec<_> = parts.general.0.extract_if(.., is_common).collect();
+        let has_address = parts.default_listener.0.iter().any(|line| line.owner == Owner::DefaultListener);
+        let is_local = parts.listeners.is_empty() && !has_address && !is_before_2;
+        if is_local {
+            to.say("The file names no listener, so only this machine can connect, as from Mosquitto 2.0 on. For a file from before, give --before-2");
         }
-        // These settings are for the whole node here.
-        if let [only] = &mut all[..] {
-            general.0.extend(only.take_all(&["max_qos", "maximum_qos", "max_topic_alias"]));
-        }
-        let mut listeners = Listeners::default();
+        let all = with_default_listener(parts, has_address, to);
+        let mut defaults = Defaults { is_local, is_open: is_local || is_before_2, keeps_shut: false };
+        let (mut listeners, mut sources) =
+            (Listeners::default(), AccessSources::new(std::mem::take(&mut parts.plugins)));
+        let mut shut = Vec::new();
         for mut lines in all {
             lines.0.extend(common.iter().cloned());
-            match listeners.add(&mut lines, is_local_only, to) {
-                Ok(()) => to.leave_out(lines),
-                Err(Unfit::Line(line, reason)) => {
-                    to.note(&line, &format!("a listener is left out: {reason}"))
-                }
-                Err(Unfit::Failure(failure)) => return Err(failure),
+            shut.extend(
+                listeners
+                    .try_to_add(lines.clone(), defaults, &mut sources, to)?
+                    .map(|reason| (lines, reason)),
+            );
+        }
+        // Users are for all listeners, so a shut one is safe only while no other has any. It is needed only if no other is left.
+        defaults.keeps_shut = listeners.all.is_empty();
+        for (lines, (line, reason)) in shut {
+            if defaults.keeps_shut {
+                to.note(&line, &format!("no client can connect until `rumormq users add NAME`: {reason}"));
+                listeners.try_to_add(lines, defaults, &mut sources, to)?;
+            } else {
+                to.note(&line, &format!("a listener is left out: {reason}"));
             }
         }
+        sources.leave_out(to);
         if listeners.all.is_empty() {
-            return Err(Failure::Usage(format!("{}No listener is left, and nothing is written", to.notes)));
+            return Err(Failure::Usage(
+                "No listener is left: change the lines above in a copy of the file".to_owned(),
+            ));
         }
         if !listeners.has_plain {
             listeners.tables += CLOSED;
@@ -131,205 +140,307 @@ impl Listeners {
         self.all.iter().rev().max_by_key(fitness).expect("there is no import without a listener")
     }
 
-    fn add(&mut self, lines: &mut Lines, is_local_only: bool, to: &mut Translation) -> Result<(), Unfit> {
+    /// Adds a listener, or a note about it. Returns the reason instead if it is shut.
+    fn try_to_add(
+        &mut self,
+        mut lines: Lines,
+        defaults: Defaults,
+        sources: &mut AccessSources,
+        to: &mut Output,
+    ) -> Result<Option<(Line, &'static str)>, Failure> {
+        match self.add(&mut lines, defaults, sources, to) {
+            Ok(()) => to.leave_out(lines),
+            Err(Unfit::Line(line, reason)) => to.note(&line, &format!("a listener is left out: {reason}")),
+            Err(Unfit::Shut(line, reason)) => return Ok(Some((*line, reason))),
+            Err(Unfit::Failure(failure)) => return Err(failure),
+        }
+        Ok(None)
+    }
+
+    fn add(
+        &mut self,
+        lines: &mut Lines,
+        defaults: Defaults,
+        sources: &mut AccessSources,
+        to: &mut Output,
+    ) -> Result<(), Unfit> {
         let first = lines.0.first().cloned();
-        refuse_unknown_guards(lines)?;
-        let address = address(lines, is_local_only, to)?;
-        let Guards { users, acl } = guards(lines, to)?;
-        let is_open = lines.take_truth("allow_anonymous")?.unwrap_or(is_local_only && users.is_none());
-        let by_certificate = lines.take_truth("use_identity_as_username")?.unwrap_or(false);
-        let users = users.filter(|_| !by_certificate);
-        if let Some((line, _)) =
-            users.as_ref().filter(|(_, own)| self.users.as_ref().is_some_and(|it| it != own))
-        {
-            return Err(Unfit::Line(
-                line.clone(),
-                "all listeners have the same users here, and an earlier one has others",
-            ));
-        }
-        let (mut keys, revocations) = tls(lines, address.port(), to)?;
-        if let Some((line, _)) =
-            revocations.as_ref().filter(|(_, own)| self.revocations.as_ref().is_some_and(|it| it != own))
-        {
-            return Err(Unfit::Line(
-                line.clone(),
-                "all listeners have the same revocation lists here: join the files",
-            ));
-        }
-        let has_certificates = keys.iter().any(|(key, _)| *key == "tls_client_ca_file");
-        let has_names = if by_certificate { has_certificates } else { users.is_some() };
-        let has_users = |acl: &String| acl.lines().any(|line| line.split_whitespace().next() == Some("user"));
-        if let Some(line) =
-            first.as_ref().filter(|_| !has_names && is_open && acl.as_ref().is_some_and(has_users))
-        {
-            to.note(line, "without passwords, all clients get the access rules for anonymous ones, whichever user they name");
-        }
-        if let Some(line) = first.as_ref().filter(|_| has_certificates) {
-            to.note(line, "client certificates and revocation lists of version 1 are not accepted");
-        }
-        if let Some(line) = first.filter(|_| !has_names && (!is_open || by_certificate)) {
-            return Err(Unfit::Line(line, "Mosquitto lets no client in there"));
-        }
-        let mountpoint = lines.take(&["mount_point"]);
-        if let Some(line) =
-            mountpoint.clone().filter(|it| !it.value.ends_with('/') || it.value.contains(['%', '$']))
-        {
-            return Err(Unfit::Line(line, "a mountpoint ends with a slash here, and has no % or $"));
+        let is_web_socket = take_protocol(lines)?;
+        lines.take_guard().map_or(Ok(()), |(line, reason)| Err(Unfit::Line(Box::new(line), reason)))?;
+        let address = address(lines, defaults.is_local, to)?;
+        let tls = tls::translate(lines, address.port(), to)?;
+        let guards = sources.guards(lines, to)?;
+        let entry = Entry::take(lines, guards, tls.has_client_certificates, (first, defaults), to)?;
+        let mountpoint = take_mountpoint(lines, to)?;
+        let origins = if is_web_socket { take_origins(lines, to)? } else { None };
+        let differs = |line: &Line, reason| Err(Unfit::Line(Box::new(line.clone()), reason));
+        match (&entry.users, &tls.revocations, &origins) {
+            (Some((Some(line), own)), ..) if self.users.as_ref().is_some_and(|it| it != own) => {
+                return differs(
+                    line,
+                    "all listeners have the same users here, and an earlier one has others",
+                );
+            }
+            (_, Some((line, own)), _) if self.revocations.as_ref().is_some_and(|it| it != own) => {
+                return differs(line, "all listeners have the same revocation lists here: join the files");
+            }
+            (.., Some((line, own))) if self.origins.as_ref().is_some_and(|it| it != own) => {
+                return differs(
+                    line,
+                    "all listeners have the same origins here, and an earlier one has others",
+                );
+            }
+            _ => {}
         }
 
-        let is_web_socket =
-            lines.take(&["protocol"]).is_some_and(|line| line.value.eq_ignore_ascii_case("websockets"));
         let protocol =
-            [["mqtt", "mqtts"], ["ws", "wss"]][usize::from(is_web_socket)][usize::from(!keys.is_empty())];
+            [["mqtt", "mqtts"], ["ws", "wss"]][usize::from(is_web_socket)][usize::from(!tls.keys.is_empty())];
         let is_first_plain = protocol == "mqtt" && !std::mem::replace(&mut self.has_plain, true);
         let name = if is_first_plain {
             "mqtt".to_owned()
         } else {
-            format!("{protocol}-{}-{}", address.port(), self.tables.matches("[[").count() + 1)
+            format!("{protocol}-{}-{}", address.port(), self.all.len() + 1)
         };
-        let authenticators = if by_certificate {
-            "[\"certificate\"]"
+        let Entry { by_certificate, is_open, users, acl } = entry;
+        let has_names = by_certificate || users.is_some();
+        let authenticator = if by_certificate {
+            "\"certificate\""
         } else if has_names {
-            "[\"password\"]"
+            "\"password\""
         } else {
-            "[]"
+            ""
         };
+        self.is_guarded |= has_names || tls.has_client_certificates || acl.is_some();
+        let mut keys = tls.keys;
         keys.extend([
-            ("authenticators", authenticators.to_owned()),
-            ("allow_anonymous", (is_open && !by_certificate).to_string()),
+            ("authenticators", format!("[{authenticator}]")),
+            ("allow_anonymous", is_open.to_string()),
         ]);
-        keys.extend(mountpoint.iter().map(|line| ("mountpoint", quoted(&line.value))));
-        self.is_guarded |= has_names || has_certificates || acl.is_some();
-        keys.extend(acl.map(|acl| ("acl_file", to.add_file(&format!("{name}.acl"), acl))));
-        let most = lines.take(&["max_connections"]).map(|line| line.number::<i64>()).transpose()?;
-        keys.extend(most.filter(|most| *most > 0).map(|most| ("max_connections", most.to_string())));
+        keys.extend(mountpoint.iter().map(|mountpoint| ("mountpoint", quoted(mountpoint))));
+        keys.extend(acl.map(|acl| ("acl_file", to.add_file(&format!("{name}.acl"), acl.to_string()))));
+        keys.extend(take_limits(lines, to)?);
         if by_certificate {
             to.set("access", "certificate_as_username", true);
         }
         if let Some((_, users)) = users.filter(|_| self.users.is_none()) {
-            let file = to.add_file("users", self.users.insert(users).clone());
+            let file = to.add_file("users", self.users.insert(users).to_string());
             to.set("access", "password_file", file);
         }
-        if let Some((_, file)) = revocations {
+        if let Some((_, file)) = tls.revocations {
             to.set("tls", "tls_client_crl_file", self.revocations.insert(file));
+        }
+        if let Some((_, list)) = origins {
+            to.set("listen", "ws_origins", self.origins.insert(list));
         }
         let _ = writeln!(
             self.tables,
             "\n[[listener]]\nname = \"{name}\"\nprotocol = \"{protocol}\"\naddress = \"{address}\""
         );
         keys.iter().for_each(|(key, value)| _ = writeln!(self.tables, "{key} = {value}"));
-        let mountpoint = mountpoint.map(|line| line.value).unwrap_or_default().into();
-        let scope = ListenerScope { listener: name.into(), mountpoint };
-        self.all.push(Listener {
-            port: address.port(),
-            scope,
-            has_names,
-            is_open: is_open && !by_certificate,
-        });
+        let scope =
+            ListenerScope { listener: name.into(), mountpoint: mountpoint.unwrap_or_default().into() };
+        self.all.push(Listener { port: address.port(), scope, has_names, is_open });
         Ok(())
     }
 }
 
-/// Fails for a line without which the listener would allow more.
-fn refuse_unknown_guards(lines: &mut Lines) -> Result<(), Unfit> {
-    for (key, reason) in [
-        ("psk_hint", "there is no TLS with shared keys"),
-        ("bind_interface", "it cannot be bound to an interface: name an address in its place"),
-        ("clientid_prefixes", "client identifiers cannot be limited"),
-    ] {
-        lines.take(&[key]).map_or(Ok(()), |line| Err(Unfit::Line(line, reason)))?;
-    }
-    for (key, reason) in [
-        ("use_subject_as_username", "only the common name of a certificate can be a user name"),
-        ("use_username_as_clientid", "clients choose their identifiers here"),
-    ] {
-        if let Some(line) = lines.take(&[key])
-            && line.truth()?
-        {
-            return Err(Unfit::Line(line, reason));
-        }
-    }
-    Ok(())
+/// The ways in which clients get into a listener, and their rights.
+struct Entry {
+    /// Whether certificates name the users.
+    by_certificate: bool,
+    /// Whether clients need no name.
+    is_open: bool,
+    /// The password file, with the line that has named it.
+    users: Option<(Option<Line>, Rc<str>)>,
+    acl: Option<Rc<str>>,
 }
 
-fn address(lines: &mut Lines, is_local_only: bool, to: &mut Translation) -> Result<SocketAddr, Unfit> {
-    let (line, bound) = (lines.take(&["listener", "port"]), lines.take(&["bind_address"]));
-    let port = line.as_ref().map_or(Ok(1883), Line::number::<u16>)?;
-    let family = lines.take(&["socket_domain"]).map(|line| line.value.eq_ignore_ascii_case("ipv6"));
-    let host =
-        bound.as_ref().map(Line::first_word).or_else(|| line.as_ref()?.value.split_whitespace().nth(1));
-    let Some(line) = line.as_ref().or(bound.as_ref()).filter(|_| !is_local_only) else {
-        return Ok((Ipv4Addr::LOCALHOST, port).into());
+impl Entry {
+    /// `first` is the listener's first line.
+    fn take(
+        lines: &mut Lines,
+        Guards { users, acl, unknown }: Guards,
+        has_certificates: bool,
+        (first, defaults): (Option<Line>, Defaults),
+        to: &mut Output,
+    ) -> Result<Entry, Unfit> {
+        let (own, general) = (lines.take("listener_allow_anonymous"), lines.take("allow_anonymous"));
+        let (said, identity) = (own.or(general), lines.take_if_true("use_identity_as_username")?);
+        let is_open = said.as_ref().map_or(Ok(defaults.is_open && users.is_none()), Line::boolean)?;
+        if let Some((line, _)) = users.as_ref().filter(|_| defaults.is_local && said.is_none()) {
+            to.note(
+                line,
+                "clients without a password are refused, although Mosquitto takes them without a listener",
+            );
+        }
+        let has_way_in = if identity.is_some() { has_certificates } else { is_open || users.is_some() };
+        let shut = match (unknown, said.or(identity.clone())) {
+            (Some(line), _) => Some((
+                line,
+                "this plug-in has no counterpart. Its users and rules are unknown, and an auth_url or an acl_url may do its work",
+            )),
+            _ if has_way_in => None,
+            (None, Some(line)) => Some((line, "Mosquitto lets no client in there")),
+            (None, None) => first.map(|line| {
+                (
+                    line,
+                    "Mosquitto from 2.0 on lets no client in there. For a file from before, give --before-2",
+                )
+            }),
+        };
+        if let Some((line, reason)) = shut {
+            let (users, acl) = (Some((None, Rc::from(""))), acl.map(|(_, acl)| acl));
+            let kept = Entry { by_certificate: false, is_open: false, users, acl };
+            return if defaults.keeps_shut { Ok(kept) } else { Err(Unfit::Shut(Box::new(line), reason)) };
+        }
+        let by_certificate = identity.is_some();
+        if let Some((line, _)) =
+            acl.as_ref().filter(|(_, acl)| !by_certificate && users.is_none() && files::names_users(acl))
+        {
+            to.note(line, "without passwords, all clients get the access rules for anonymous ones, whichever user they name");
+        }
+        let users = users.filter(|_| !by_certificate).map(|(line, users)| (Some(line), users));
+        Ok(Entry { by_certificate, is_open: is_open && !by_certificate, users, acl: acl.map(|(_, acl)| acl) })
+    }
+}
+
+/// Takes the listeners, and the default one if Mosquitto opens it.
+fn with_default_listener(parts: &mut Parts, has_address: bool, to: &mut Output) -> Vec<Lines> {
+    let (default, mut all) =
+        (std::mem::take(&mut parts.default_listener), std::mem::take(&mut parts.listeners));
+    let opens = |line: &&Line| match &*line.key {
+        "max_connections" => line.first_word() != "-1",
+        "max_qos" => line.first_word() != "2",
+        "protocol" => line.first_word() != "mqtt",
+        key => OPEN_DEFAULT.split(' ').any(|it| it == key),
     };
-    match (host, family) {
-        _ if port == 0 => Err(Unfit::Line(line.clone(), "there are no Unix sockets")),
+    let is_port_taken =
+        all.iter().any(|lines| lines.0.first().is_some_and(|line| line.first_word() == "1883"));
+    match default.0.iter().find(opens).filter(|_| !is_port_taken) {
+        _ if has_address || all.is_empty() => all.insert(0, default),
+        Some(line) => {
+            to.note(
+                line,
+                "it stands before the first listener of its file, so Mosquitto has one more on port 1883",
+            );
+            all.insert(0, default);
+        }
+        None => default.0.iter().for_each(|line| {
+            to.note(line, "it stands before the first listener of its file, and applies to none")
+        }),
+    }
+    all
+}
+
+/// Returns whether the listener is for WebSocket.
+fn take_protocol(lines: &mut Lines) -> Result<bool, Unfit> {
+    if let Some(line) = lines.take("accept_protocol_versions")
+        && !["3", "4", "5"]
+            .iter()
+            .all(|version| line.words().flat_map(|word| word.split(',')).any(|it| it == *version))
+    {
+        return Err(Unfit::Line(Box::new(line), "all versions of MQTT are accepted here"));
+    }
+    let Some(line) = lines.take("protocol") else { return Ok(false) };
+    match line.one_of(&["mqtt", "websockets", "http_api"])? {
+        "http_api" => Err(Unfit::Line(
+            Box::new(line),
+            "a node has its own HTTP API and console, at the address of --http",
+        )),
+        protocol => Ok(protocol == "websockets"),
+    }
+}
+
+fn address(lines: &mut Lines, is_local: bool, to: &mut Output) -> Result<SocketAddr, Unfit> {
+    let (line, bound) = (lines.take("listener").or(lines.take("port")), lines.take("bind_address"));
+    let port = line.as_ref().map_or(Ok(1883), |line| to.number::<u16>(line))?;
+    let family = lines
+        .take("socket_domain")
+        .map(|line| line.one_of(&["ipv4", "ipv6"]).map(|it| it == "ipv6"))
+        .transpose()?;
+    let host = bound
+        .as_ref()
+        .map(Line::first_word)
+        .or_else(|| line.as_ref().filter(|it| it.key == "listener")?.words().nth(1));
+    let Some(line) = bound.as_ref().or(line.as_ref()) else {
+        let all =
+            if family == Some(false) { Ipv4Addr::UNSPECIFIED.into() } else { Ipv6Addr::UNSPECIFIED.into() };
+        return Ok(SocketAddr::new(if is_local { Ipv4Addr::LOCALHOST.into() } else { all }, port));
+    };
+    let address = match (host, family) {
+        _ if port == 0 => return Err(Unfit::Line(Box::new(line.clone()), "there are no Unix sockets")),
+        // Mosquitto's library for WebSocket takes the name of an interface, too.
+        (Some("lo"), _) => (Ipv4Addr::LOCALHOST, port).into(),
         (Some(host), _) => {
             let found = (host, port).to_socket_addrs().into_iter().flatten();
             let found = found.filter(|it| family.is_none_or(|is_v6| it.is_ipv6() == is_v6)).min();
-            Ok(found.ok_or_else(|| line.error("its host has no address"))?)
+            found.ok_or_else(|| {
+                Unfit::Line(
+                    Box::new(line.clone()),
+                    "its host has no address on this machine: write an IP address in its place",
+                )
+            })?
         }
-        (None, Some(true)) => Ok((Ipv6Addr::UNSPECIFIED, port).into()),
-        (None, family) => {
-            if family.is_none() {
-                to.note(line, &format!("it takes only IPv4: for IPv6, write [::]:{port} as its address"));
-            }
-            Ok((Ipv4Addr::UNSPECIFIED, port).into())
-        }
-    }
-}
-
-fn guards(lines: &mut Lines, to: &mut Translation) -> Result<Guards, Unfit> {
-    let (users, acl) = (lines.take(&["password_file"]), lines.take(&["acl_file"]));
-    let plugins = lines.take_all(&["plugin", "auth_plugin", "global_plugin"]);
-    let Some(plugin) = plugins.last() else {
-        let users = users.map(|line| read_text(&line.path(), Kind::PASSWORDS).map(|text| (line, text)));
-        let acl = acl.map(|line| read_text(&line.path(), Kind::ACL));
-        return Ok(Guards { users: users.transpose()?, acl: acl.transpose()? });
+        (None, None) => return Ok((Ipv6Addr::UNSPECIFIED, port).into()),
+        (None, Some(false)) => (Ipv4Addr::UNSPECIFIED, port).into(),
+        (None, Some(true)) => (Ipv6Addr::UNSPECIFIED, port).into(),
     };
-    if let Some(other) = plugins.iter().find(|line| !line.value.contains("dynamic_security")) {
-        return Err(Unfit::Line(
-            other.clone(),
-            "there are no plug-ins: an auth_url or an acl_url may do its work",
-        ));
+    match address.is_ipv6() && address.ip().is_unspecified() {
+        true => Err(Unfit::Line(
+            Box::new(line.clone()),
+            "[::] takes IPv4 here, too: write one listener without an address and a socket_domain",
+        )),
+        false => Ok(address),
     }
-    if let Some(line) = users.or(acl) {
-        return Err(Unfit::Line(line, "it cannot be combined with dynamic security: remove one of the two"));
-    }
-    let line = lines.take(&["plugin_opt_config_file", "auth_opt_config_file"]);
-    let line = line.ok_or_else(|| plugin.error("it needs plugin_opt_config_file"))?;
-    let translated = dynamic_security::translate(&read_text(&line.path(), Kind::DYNAMIC_SECURITY)?);
-    let translated = translated.map_err(|reason| line.error(&reason))?;
-    // All listeners may have the same plug-in.
-    if !to.files.values().any(|text| *text == translated.acl) {
-        translated.notes.iter().for_each(|note| to.note(&line, note));
-    }
-    Ok(Guards { users: Some((line, translated.users)), acl: Some(translated.acl) })
 }
 
-type Keys = Vec<(&'static str, String)>;
+fn take_mountpoint(lines: &mut Lines, to: &mut Output) -> Result<Option<String>, Unfit> {
+    let Some(line) = lines.take("mount_point") else { return Ok(None) };
+    match to.text(&line)? {
+        text if text.ends_with('/') && !text.contains(['%', '$', '+', '#']) => Ok(Some(text)),
+        _ => Err(Unfit::Line(
+            Box::new(line),
+            "a mountpoint ends with a slash here, and has no %, $ or wildcard",
+        )),
+    }
+}
 
-/// Returns the keys for TLS, and the file with revocation lists. Certificates stay in their places, where they are renewed.
-fn tls(lines: &mut Lines, port: u16, to: &mut Translation) -> Result<(Keys, Option<(Line, String)>), Unfit> {
+/// Returns the first line with an origin, and all origins as a value of TOML.
+fn take_origins(lines: &mut Lines, to: &mut Output) -> Result<Option<(Line, String)>, Failure> {
+    let (lines, mut origins) = (lines.take_all("websockets_origin"), Vec::new());
+    for line in &lines {
+        line.first_word().parse::<PageOrigin>().map_err(|error| line.error(&format!("it is {error}")))?;
+        to.note(line, "it holds for all listeners with WebSocket. A client that is no browser sends no origin, and is accepted");
+        origins.push(quoted(line.first_word()));
+    }
+    origins.sort();
+    Ok(lines.into_iter().next().map(|line| (line, format!("[{}]", origins.join(", ")))))
+}
+
+fn take_limits(lines: &mut Lines, to: &mut Output) -> Result<Keys, Failure> {
     let mut keys = Keys::new();
-    for (old, key) in [("certfile", "tls_certificate_file"), ("keyfile", "tls_key_file")] {
-        keys.extend(lines.take(&[old]).map(|line| (key, quoted(line.path()))));
+    keys.extend(
+        to.take_number::<u32>(lines, "max_connections")?
+            .filter(|most| *most > 0)
+            .map(|most| ("max_connections", most.to_string())),
+    );
+    keys.extend(
+        lines
+            .take("max_qos")
+            .map(|line| line.one_of(&["0", "1", "2"]))
+            .transpose()?
+            .map(|qos| ("max_qos", qos.to_owned())),
+    );
+    keys.extend(
+        lines
+            .take_boolean("allow_zero_length_clientid")?
+            .filter(|it| !it)
+            .map(|it| ("assign_client_ids", it.to_string())),
+    );
+    if let Some(line) = lines.take("max_topic_alias") {
+        let most = to.number::<u16>(&line)?;
+        to.note(&line, "it holds for all listeners");
+        to.set("limits", "topic_alias_maximum", most);
     }
-    let (file, folder, revocations) =
-        (lines.take(&["cafile"]), lines.take(&["capath"]), lines.take(&["crlfile"]));
-    let Some(required) = lines.take(&["require_certificate"]) else { return Ok((keys, None)) };
-    let authorities = match (file, folder) {
-        _ if !required.truth()? => return Ok((keys, None)),
-        (None, None) => return Err(Unfit::Line(required, "it names no authority")),
-        _ if keys.is_empty() => return Err(Unfit::Line(required, "it has no certfile")),
-        (Some(file), None) => quoted(file.path()),
-        (file, Some(folder)) => {
-            let first = file.map(|line| read_text(&line.path(), Kind::CERTIFICATES)).transpose()?;
-            to.add_file(
-                &format!("authorities-{port}.pem"),
-                first.unwrap_or_default() + "\n" + &folder.certificates()?,
-            )
-        }
-    };
-    keys.push(("tls_client_ca_file", authorities));
-    Ok((keys, revocations.map(|line| (line.clone(), quoted(line.path())))))
+    Ok(keys)
 }

@@ -2,21 +2,30 @@
 //!
 //! | module | job |
 //! |---|---|
-//! | `lines` | reads `mosquitto.conf` and the files that it includes |
-//! | `settings`, `listeners`, `bridges` | translate those lines |
-//! | `dynamic_security` | translates the users and roles of that plug-in |
+//! | `keys` | says what becomes of each key |
+//! | `lines`, `parts` | read `mosquitto.conf` and the files that it includes, and sort the lines by their owners |
+//! | `paths` | finds the files that these name |
+//! | `settings`, `listeners`, `tls`, `bridges` | translate those lines into the `output` |
+//! | `access`, `files`, `dynamic_security` | translate users and access rules, from files and plug-ins |
 //! | `database` | reads `mosquitto.db` |
 //! | `state` | turns its content into a backup, which a node takes back |
 //!
 //! A listener, user or rule that cannot be translated is left out, and the operator gets a note.
 
+mod access;
 mod bridges;
 mod database;
 mod dynamic_security;
+mod files;
+mod keys;
 mod lines;
 mod listeners;
+mod output;
+mod parts;
+mod paths;
 mod settings;
 mod state;
+mod tls;
 
 use std::collections::BTreeMap;
 use std::fs::{self, DirBuilder};
@@ -29,11 +38,14 @@ use clap::Args;
 use super::write_new;
 use crate::cli::failure::Failure;
 use crate::cli::remote::ask::print;
-use crate::config::{Sources, basic_string};
+use crate::config::{Config, ConfigError, Resolution, Sources, basic_string};
 use crate::node::unusable_files;
-use crate::text_file::{self, Kind};
+use bridges::Bridge;
 use database::Database;
-use settings::Translation;
+use listeners::Listeners;
+use output::Output;
+use parts::Parts;
+use paths::{Mapping, Places};
 
 /// Arguments of `rumormq import mosquitto`.
 #[derive(Debug, Args)]
@@ -44,7 +56,19 @@ pub(super) struct Mosquitto {
     /// The folder for rumormq.toml and the data directory; it must be empty, or not exist yet
     #[arg(long, value_name = "DIR")]
     to: PathBuf,
+    /// Where a folder that the file names is on this machine, such as /mosquitto=./volume; may be repeated
+    #[arg(long, value_name = "THERE=HERE")]
+    map: Vec<Mapping>,
+    /// The file is for a Mosquitto before 2.0, which listens on all addresses and takes anonymous clients by default
+    #[arg(long)]
+    before_2: bool,
+    /// Import no sessions and retained messages
+    #[arg(long)]
+    without_data: bool,
 }
+
+/// The keys of a table, with their values in TOML.
+type Keys = Vec<(&'static str, String)>;
 
 impl Mosquitto {
     pub(super) fn execute(self) -> Result<(), Failure> {
@@ -64,22 +88,11 @@ impl Mosquitto {
             Err(error) if error.kind() == io::ErrorKind::NotFound => true,
             Err(error) => return Err(failed(error)),
         };
-        let mut translation = Translation::of(&lines::read(&self.file)?, &dir)?;
-        let bytes = translation.read_database()?;
-        let database = bytes.as_ref().map(|(path, bytes)| {
-            Database::read(bytes)
-                .map_err(|error| Failure::Usage(format!("{}: {error}. Nothing is written", path.display())))
-        });
-        let database = database.transpose()?.unwrap_or_default();
-        let config = translation.config(&database);
-
-        if is_new {
-            DirBuilder::new().mode(0o700).create(&dir).map_err(failed)?;
-        }
-        match write(&dir, &config, &mut translation, &database) {
+        let mut to = Output::new(&dir, Places::new(&self.file, self.map.clone()));
+        match self.import(is_new, &mut to) {
             Ok(()) => print(&format!(
                 "{}Start it with: rumormq run --config {}",
-                translation.notes,
+                to.notes(),
                 dir.join(CONFIG).display()
             )),
             Err(failure) => {
@@ -87,38 +100,75 @@ impl Mosquitto {
                     let _ = fs::remove_dir_all(&path).or_else(|_| fs::remove_file(&path));
                 }
                 let _ = is_new.then(|| fs::remove_dir(&dir));
-                Err(Failure::Usage(format!("{}{failure}\nNothing is written", translation.notes)))
+                Err(Failure::Usage(format!("{}{failure}\nNothing is written", to.notes())))
             }
         }
+    }
+
+    fn import(&self, is_new: bool, to: &mut Output) -> Result<(), Failure> {
+        let mut parts = Parts::read(&self.file, to)?;
+        let bytes = settings::read_database(&mut parts, !self.without_data, to)?;
+        let database = bytes.as_ref().map(|(path, bytes)| {
+            let advice = "--without-data imports only the configuration";
+            Database::read(bytes)
+                .map_err(|error| Failure::Usage(format!("{}: {error}; {advice}", path.display())))
+        });
+        let database = database.transpose()?.unwrap_or_default();
+        let listeners = Listeners::translate(&mut parts, self.before_2, to)?;
+        let mut bridges = Vec::new();
+        for (number, lines) in (1..).zip(parts.bridges) {
+            bridges.extend(Bridge::translate(number, lines, &database, to)?);
+        }
+        settings::translate_limits(&mut parts.general, &database, to)?;
+        parts.general.take_all("plugin_load");
+        to.leave_out(parts.general);
+        if listeners.is_guarded {
+            settings::add_secrets(to)?;
+        }
+        let mut config =
+            format!("# Written by `rumormq import mosquitto`\ndata_dir = {}\n", quoted(to.dir.join("data")));
+        config.extend(
+            [&to.sections(), &listeners.tables]
+                .into_iter()
+                .chain(bridges.iter().map(|it| &it.table))
+                .map(String::as_str),
+        );
+
+        if is_new {
+            DirBuilder::new()
+                .mode(0o700)
+                .create(&to.dir)
+                .map_err(|error| Failure::File { path: self.to.clone(), error })?;
+        }
+        // The configuration gets its name last, so no node starts with a part of the data.
+        let unfinished = to.dir.join(UNFINISHED);
+        state::restore(write(&unfinished, &config, to)?, &database, (&listeners, &bridges), to)?;
+        fs::rename(&unfinished, to.dir.join(CONFIG))
+            .map_err(|error| Failure::File { path: unfinished, error })
     }
 }
 
 const CONFIG: &str = "rumormq.toml";
 const UNFINISHED: &str = "unfinished.toml";
 
-/// Fills the folder. The configuration gets its name last, so no node starts with a part of the data.
-fn write(
-    dir: &Path,
-    config: &str,
-    translation: &mut Translation,
-    database: &Database<'_>,
-) -> Result<(), Failure> {
-    let unfinished = dir.join(UNFINISHED);
-    let files = translation.files.iter().map(|(path, text)| (path, &**text));
-    for (path, text) in [(&unfinished, config)].into_iter().chain(files) {
+/// Writes the configuration and its files, and reads them as a node does.
+fn write(path: &PathBuf, config: &str, to: &Output) -> Result<Config, Failure> {
+    let files = to.files.iter().map(|(path, text)| (path, &**text));
+    for (path, text) in [(path, config)].into_iter().chain(files) {
         write_new(path, text).map_err(|error| Failure::File { path: path.clone(), error })?;
     }
-    let config =
-        Sources { flags: &BTreeMap::new(), environment: &|_| None, file: Some(&unfinished) }.resolve()?;
-    if let Some(error) = unusable_files(&config).into_iter().next() {
-        return Err(Failure::Usage(error.to_string()));
+    // The operator has never seen the new file, which is removed again.
+    let refused = |error: &dyn ToString| {
+        Failure::Usage(format!("a node would not start with this: {}", error.to_string()))
+    };
+    let Resolution { config, errors, .. } =
+        Sources { flags: &BTreeMap::new(), environment: &|_| None, file: Some(path) }.explain();
+    match (errors.first(), unusable_files(&config).first()) {
+        (Some(ConfigError::InFile { error, .. }), _) => Err(refused(error)),
+        (Some(error), _) => Err(refused(error)),
+        (None, Some(error)) => Err(refused(error)),
+        (None, None) => Ok(config),
     }
-    state::restore(config, database, translation)?;
-    fs::rename(&unfinished, dir.join(CONFIG)).map_err(|error| Failure::File { path: unfinished, error })
-}
-
-fn read_text(path: &Path, kind: Kind) -> Result<String, Failure> {
-    text_file::read(path, kind).map_err(|error| Failure::File { path: path.to_owned(), error })
 }
 
 /// Returns a text as a value of TOML.
@@ -126,11 +176,14 @@ fn quoted(text: impl AsRef<Path>) -> String {
     basic_string(&text.as_ref().to_string_lossy())
 }
 
-/// Reads any bytes as `mosquitto.db`, and as the file of the dynamic security plug-in.
+/// Reads any bytes as `mosquitto.db`, as the file of the dynamic security plug-in, and as users and rules.
 #[cfg(any(test, fuzzing))]
 pub(crate) fn fuzz(data: &[u8]) {
     if let Ok(database) = Database::read(data) {
         state::fuzz(&database);
     }
-    let _ = dynamic_security::translate(&String::from_utf8_lossy(data));
+    let text = String::from_utf8_lossy(data);
+    let _ = dynamic_security::translate(&text);
+    crate::config::PasswordFile::parse(&files::passwords(&text).text).expect("a password file");
+    files::in_order_of_mosquitto(&files::acl(&text).text);
 }

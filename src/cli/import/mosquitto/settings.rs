@@ -1,249 +1,192 @@
-//! Sorts Mosquitto's settings by what they belong to, and translates those for the whole broker.
+//! Translates the settings for the whole broker, and finds its database.
 
-use std::collections::BTreeMap;
-use std::fmt::{Display, Write};
 use std::fs::File;
 use std::io::{self, Read};
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 
-use super::bridges::{self, Bridge};
+use super::access::PluginKind;
 use super::database::Database;
 use super::lines::{Line, Lines};
-use super::listeners::{self, Listeners};
-use super::quoted;
+use super::output::{Output, map_advice};
+use super::parts::Parts;
 use crate::cli::cookie;
 use crate::cli::failure::Failure;
-use crate::config::LARGEST_PACKET;
+use crate::config::{LARGEST_PACKET, Limits};
 
 /// The most bytes of `mosquitto.db`.
 const DATABASE_MAX: u64 = 2 << 30;
 /// The size of packets that a node takes by default, and room for all that a packet has beside its payload.
 const USUAL_PACKET: u64 = 1 << 20;
 const HEAD_BYTES: u64 = 64 << 10;
+const YEAR_SECS: i64 = 365 * 86_400;
 
-/// Advice for lines without a counterpart, by the beginning of their keys.
-const ADVICE: [(&[&str], &str); 7] = [
-    (
-        &["log_", "connection_messages", "websockets_log"],
-        "the log goes to standard error, by log_level and log_format",
-    ),
-    (&["pid_file", "user"], "the service manager does that"),
-    (&["autosave_"], "messages are written before they are acknowledged"),
-    (&["tls_version", "ciphers", "dhparamfile", "bridge_tls_version"], "TLS is 1.2 or 1.3, with ECDHE"),
-    (
-        &["queue_qos0_messages", "upgrade_outgoing_qos"],
-        "only messages with QoS 1 and 2 wait, except in a [[queue]]",
-    ),
-    (&["notification"], "the metric bridge_up has the state"),
-    (&["include_dir"], "Mosquitto ignores it in an included file, too"),
-];
+/// Takes the limits.
+pub(super) fn translate_limits(
+    lines: &mut Lines,
+    database: &Database<'_>,
+    to: &mut Output,
+) -> Result<(), Failure> {
+    make_room(database, to);
+    for (old, key, most) in [
+        ("max_inflight_messages", "max_inflight", 65_535),
+        ("max_queued_messages", "max_queued_messages", u32::MAX),
+        ("max_queued_bytes", "max_queued_bytes", u32::MAX),
+        ("global_max_connections", "max_connections", u32::MAX),
+        ("global_max_clients", "max_sessions", u32::MAX),
+    ] {
+        let number = to.take_number::<u32>(lines, old)?.filter(|number| *number > 0);
+        number.into_iter().for_each(|number| to.set("limits", key, number.min(most)));
+    }
+    if let Some(secs) = to.take_number::<u16>(lines, "max_keepalive")?.filter(|secs| *secs < u16::MAX) {
+        to.set("broker", "max_keep_alive", format!("\"{secs}s\""));
+    }
+    if let Some(secs) = to.take_number::<u16>(lines, "sys_interval")? {
+        to.set("broker", "sys_interval", format!("\"{}s\"", secs.min(3600)));
+    }
+    if lines.take_boolean("retain_available")? == Some(false) {
+        to.set("broker", "retain_available", false);
+    }
+    let secs =
+        lines.take("persistent_client_expiration").map_or(Ok(10 * YEAR_SECS), |line| seconds(&line))?;
+    let secs = secs.min(100 * YEAR_SECS);
+    to.set(
+        "limits",
+        "max_session_expiry",
+        if secs % 3600 == 0 { format!("\"{}h\"", secs / 3600) } else { format!("\"{secs}s\"") },
+    );
 
-/// The result so far.
-pub(super) struct Translation {
-    dir: PathBuf,
-    /// The settings, by their sections.
-    sections: BTreeMap<&'static str, BTreeMap<&'static str, String>>,
-    /// The files that the settings name, with their content.
-    pub files: BTreeMap<PathBuf, String>,
-    /// Lines for the operator.
-    pub notes: String,
-    pub listeners: Listeners,
-    pub bridges: Vec<Bridge>,
-    database: Option<PathBuf>,
-    max_packet_size: Option<u64>,
+    let mut sizes = Vec::new();
+    for (old, head) in [("max_packet_size", 0), ("message_size_limit", 1024)] {
+        let Some(line) = lines.take(old) else { continue };
+        let size = u64::from(to.number::<u32>(&line)?);
+        if size > 0 && (head > 0 || !(1024..=LARGEST_PACKET).contains(&size)) {
+            to.note(
+                &line,
+                &format!("a node limits whole packets, to between 1024 and {LARGEST_PACKET} bytes"),
+            );
+        }
+        sizes.extend((size > 0).then_some(size + head));
+    }
+    let largest = database.messages.values().map(|it| it.payload.len() as u64 + HEAD_BYTES).max();
+    let size =
+        sizes.into_iter().min().unwrap_or(USUAL_PACKET.max(largest.unwrap_or(0))).clamp(1024, LARGEST_PACKET);
+    to.set("limits", "max_packet_size", size);
+    to.say(format_args!(
+        "A packet may have {size} bytes, with its topic and properties: see max_packet_size"
+    ));
+    Ok(())
 }
 
-impl Translation {
-    /// Translates the lines for a node with its files in `dir`.
-    pub fn of(lines: &[Line], dir: &Path) -> Result<Translation, Failure> {
-        let mut it = Translation {
-            dir: dir.to_owned(),
-            sections: BTreeMap::new(),
-            files: BTreeMap::new(),
-            notes: String::new(),
-            listeners: Listeners::default(),
-            bridges: Vec::new(),
-            database: None,
-            max_packet_size: None,
-        };
-        let (mut general, mut listeners, mut bridges) =
-            (Lines::default(), vec![Lines::default()], Vec::new());
-        let last = lines.iter().rfind(|line| line.key == "per_listener_settings");
-        let is_separate = last.map(Line::truth).transpose()?.unwrap_or(false);
-        for line in lines.iter().filter(|line| line.key != "per_listener_settings") {
-            let key = &*line.key;
-            listeners.extend((key == "listener").then(Lines::default));
-            bridges.extend((key == "connection").then(Lines::default));
-            let owner = match key {
-                "port" | "bind_address" => listeners.first_mut(),
-                _ if listeners::owns(key) || is_separate && listeners::is_about_access(key) => {
-                    listeners.last_mut()
-                }
-                _ if bridges::owns(key) => bridges.last_mut(),
-                _ => None,
+/// Raises the default limits that the content of the database exceeds.
+fn make_room(database: &Database<'_>, to: &mut Output) {
+    let retained = || database.retained.iter().filter_map(|id| database.messages.get(id));
+    let filters = || database.clients.values().flat_map(|client| &client.subscriptions).map(|it| it.filter);
+    let levels = retained().map(|it| it.topic).chain(filters()).map(|it| it.split('/').count()).max();
+    let bytes = retained().map(|it| it.topic.len() + it.payload.len() + it.properties.len() + 200).sum();
+    let usual = Limits::default();
+    for (key, needed, usual, most) in [
+        ("max_filter_levels", levels.unwrap_or(0), usual.max_filter_levels, 65_535),
+        ("max_filter_len", filters().map(str::len).max().unwrap_or(0), usual.max_filter_len, 65_535),
+        ("max_retained_messages", retained().count(), usual.max_retained_messages, usize::MAX),
+        ("max_retained_bytes", bytes, usual.max_retained_bytes, usize::MAX),
+        ("max_sessions", database.clients.len(), usual.max_sessions, usize::MAX),
+    ] {
+        if needed > usual {
+            to.set("limits", key, (2 * needed).min(most));
+            to.say(format_args!("{key} is raised for the content of mosquitto.db"));
+        }
+    }
+}
+
+/// Reads a time, whose `m` is a month.
+fn seconds(line: &Line) -> Result<i64, Failure> {
+    let units =
+        [("s", 1), ("h", 3600), ("d", 86_400), ("w", 7 * 86_400), ("m", 30 * 86_400), ("y", YEAR_SECS)];
+    let (count, unit) = line.number_with_rest()?;
+    let unit = units.into_iter().find(|(name, _)| count > 0 && name.eq_ignore_ascii_case(unit));
+    unit.map(|(_, secs)| count.saturating_mul(secs))
+        .ok_or_else(|| line.error("it needs a time such as 14d, in s, h, d, w, m or y"))
+}
+
+/// Gives the API tokens and the cluster a cookie. Otherwise any user of the machine could read, publish, or join with a node.
+pub(super) fn add_secrets(to: &mut Output) -> Result<(), Failure> {
+    for (section, key, name) in [
+        ("listen", "http_token_file", "token"),
+        ("listen", "http_read_token_file", "read-token"),
+        ("cluster", "cookie_file", "cookie"),
+    ] {
+        let secret = cookie::new_line().map_err(|error| Failure::System("cannot make a secret", error))?;
+        let file = to.add_file(name, secret.to_string());
+        to.set(section, key, file);
+    }
+    to.say(format!(
+        "Commands such as `rumormq status` need --http-token-file {}",
+        to.dir.join("token").display()
+    ));
+    Ok(())
+}
+
+/// Takes the lines about persistence. Returns the path and the content of `mosquitto.db`, if there is one and it `is_wanted`.
+pub(super) fn read_database(
+    parts: &mut Parts,
+    is_wanted: bool,
+    to: &mut Output,
+) -> Result<Option<(PathBuf, Vec<u8>)>, Failure> {
+    let lines = &mut parts.general;
+    let (folder, name) = (lines.take("persistence_location"), lines.take("persistence_file"));
+    let sqlite =
+        parts.plugins.iter().find(|(load, _)| PluginKind::of(load) == Some(PluginKind::PersistSqlite));
+    let line = match (lines.take_if_true("persistence")?, sqlite) {
+        _ if !is_wanted => None,
+        (_, Some((load, _))) => {
+            return Err(load.error(
+                "its SQLite store cannot be read: give --without-data, and then fetch the retained messages from the running Mosquitto \
+                 with a bridge, as docs/coming-from.md shows",
+            ));
+        }
+        (line, None) => line,
+    };
+    let Some(line) = line else {
+        to.say(if is_wanted {
+            "Mosquitto runs without persistence, so it has no sessions and retained messages to import"
+        } else {
+            "Sessions and retained messages are not imported"
+        });
+        return Ok(None);
+    };
+    let uncommented = |line: &Line| line.before_comment().unwrap_or(&line.value).to_owned();
+    let name = name.as_ref().map_or("mosquitto.db".to_owned(), uncommented);
+    let place = folder.as_ref().map(uncommented);
+    let named = place.as_ref().map_or(name.clone(), |it| {
+        format!("{}/{}", it.trim_end_matches(['/', '\\']), name.trim_start_matches('/'))
+    });
+    let line = folder.unwrap_or(line);
+    let path = match to.find(&line, &named) {
+        Ok(path) => path,
+        Err(missing) => {
+            let Ok(folder) = place.map_or(Ok(PathBuf::new()), |place| to.find(&line, &place)) else {
+                let advice = map_advice(&named);
+                return Err(line.error(&format!(
+                    "{} is missing: {advice}. --without-data imports only the configuration",
+                    missing.display()
+                )));
             };
-            owner.unwrap_or(&mut general).0.push(line.clone());
-        }
-        it.listeners = Listeners::translate(listeners, &mut general, &mut it)?;
-        for (number, lines) in (1..).zip(bridges) {
-            let bridge = Bridge::translate(number, lines, &mut it)?;
-            it.bridges.extend(bridge);
-        }
-        it.translate_limits(&mut general)?;
-        it.find_database(&mut general)?;
-        it.leave_out(general);
-        if it.listeners.is_guarded {
-            // Otherwise any user of the machine could publish through the API, or join with a node.
-            for (section, key, name) in
-                [("listen", "http_token_file", "token"), ("cluster", "cookie_file", "cookie")]
-            {
-                let secret =
-                    cookie::new_line().map_err(|error| Failure::System("cannot make a secret", error))?;
-                let file = it.add_file(name, secret.to_string());
-                it.set(section, key, file);
-            }
-            let _ = writeln!(
-                it.notes,
-                "Commands that change something need --http-token-file {}",
-                dir.join("token").display()
-            );
-        }
-        Ok(it)
-    }
-
-    fn translate_limits(&mut self, lines: &mut Lines) -> Result<(), Failure> {
-        for (old, section, key, unit, unlimited) in [
-            ("max_inflight_messages", "limits", "max_inflight", "", None),
-            ("max_queued_messages", "limits", "max_queued_messages", "", None),
-            ("max_queued_bytes", "limits", "max_queued_bytes", "", None),
-            ("max_keepalive", "broker", "max_keep_alive", "s", Some(65_535)),
-            ("sys_interval", "broker", "sys_interval", "s", None),
-        ] {
-            let number = lines.take(&[old]).map(|line| line.number::<u32>()).transpose()?;
-            match number.filter(|it| Some(*it) != unlimited && (*it > 0 || old == "sys_interval")) {
-                Some(number) if unit.is_empty() => self.set(section, key, number),
-                Some(number) => self.set(section, key, format!("\"{number}{unit}\"")),
-                None => {}
-            }
-        }
-        for (old, section, key) in [
-            (&["max_qos", "maximum_qos"][..], "broker", "max_qos"),
-            (&["max_topic_alias"], "limits", "topic_alias_maximum"),
-        ] {
-            let number = lines.take(old).map(|line| line.number::<u16>()).transpose()?;
-            number.into_iter().for_each(|number| self.set(section, key, number));
-        }
-        if lines.take_truth("retain_available")? == Some(false) {
-            self.set("broker", "retain_available", false);
-        }
-        for (old, more) in [("max_packet_size", 0), ("message_size_limit", 1024)] {
-            let size = lines.take(&[old]).map(|line| line.number::<u32>()).transpose()?;
-            let size = size.filter(|size| *size > 0).map(|size| u64::from(size) + more);
-            self.max_packet_size = self.max_packet_size.into_iter().chain(size).min();
-        }
-        let hours = match lines.take(&["persistent_client_expiration"]) {
-            None => 10 * 365 * 24,
-            Some(line) => {
-                let units = [('h', 1), ('d', 24), ('w', 7 * 24), ('m', 30 * 24), ('y', 365 * 24)];
-                let hours = |(unit, hours)| {
-                    Some(u64::from(line.value.strip_suffix(unit)?.parse::<u16>().ok()?) * hours)
-                };
-                units.into_iter().find_map(hours).ok_or_else(|| line.error("it needs a time such as 14d"))?
-            }
-        };
-        self.set("limits", "max_session_expiry", format!("\"{}h\"", hours.min(100 * 365 * 24)));
-        Ok(())
-    }
-
-    fn find_database(&mut self, lines: &mut Lines) -> Result<(), Failure> {
-        let (folder, name) = (lines.take(&["persistence_location"]), lines.take(&["persistence_file"]));
-        let Some(line) = lines.take(&["persistence", "retained_persistence"]) else { return Ok(()) };
-        let name = Path::new(name.as_ref().map_or("mosquitto.db", |line| &line.value));
-        let path = folder.map_or_else(
-            || line.path_of(name),
-            |folder| folder.path().join(name.strip_prefix("/").unwrap_or(name)),
-        );
-        self.database = line.truth()?.then_some(path);
-        Ok(())
-    }
-
-    /// Returns the path and the content of `mosquitto.db`, if there is one.
-    pub fn read_database(&mut self) -> Result<Option<(PathBuf, Vec<u8>)>, Failure> {
-        let Some(path) = self.database.clone() else {
-            self.notes.push_str(
-                "Mosquitto runs without persistence, so it has no sessions and retained messages to import\n",
-            );
+            let text = "is missing, so NO sessions and retained messages are imported. If Mosquitto has any, stop it, which writes the file, \
+                        and import again; --map gives another place";
+            to.note(&line, &format!("{} {text}", folder.join(name).display()));
             return Ok(None);
-        };
-        let read = || {
-            let (file, mut bytes) = (File::open(&path)?, Vec::new());
-            match file.metadata()? {
-                facts if !facts.is_file() => Err(io::Error::other("it is no regular file")),
-                facts if facts.len() > DATABASE_MAX => {
-                    Err(io::Error::other("it has more than 2 GiB, the limit for an import"))
-                }
-                _ => file.take(DATABASE_MAX).read_to_end(&mut bytes).map(|_| bytes),
+        }
+    };
+    let read = || {
+        let (file, mut bytes) = (File::open(&path)?, Vec::new());
+        match file.metadata()? {
+            facts if !facts.is_file() => Err(io::Error::other("it is no regular file")),
+            facts if facts.len() > DATABASE_MAX => {
+                Err(io::Error::other("it has more than 2 GiB, the limit for an import"))
             }
-        };
-        match read() {
-            Ok(bytes) => Ok(Some((path, bytes))),
-            Err(error) if error.kind() == io::ErrorKind::NotFound => Err(Failure::Usage(format!(
-                "{} is missing: stop Mosquitto, which writes it then, or correct persistence_location",
-                path.display()
-            ))),
-            Err(error) => Err(Failure::File { path, error }),
+            _ => file.take(DATABASE_MAX).read_to_end(&mut bytes).map(|_| bytes),
         }
-    }
-
-    /// Returns the text of `rumormq.toml`.
-    pub fn config(&mut self, database: &Database<'_>) -> String {
-        let largest = database.messages.values().map(|it| it.payload.len() as u64 + HEAD_BYTES).max();
-        let size = self.max_packet_size.unwrap_or(USUAL_PACKET.max(largest.unwrap_or(0)));
-        let size = size.clamp(1024, LARGEST_PACKET);
-        self.set("limits", "max_packet_size", size);
-        let _ = writeln!(
-            self.notes,
-            "A packet may have {size} bytes, with its topic and properties: see max_packet_size"
-        );
-        let mut text = format!(
-            "# Written by `rumormq import mosquitto`\ndata_dir = {}\n",
-            quoted(self.dir.join("data"))
-        );
-        for (section, settings) in &self.sections {
-            let _ = writeln!(text, "\n[{section}]");
-            settings.iter().for_each(|(key, value)| _ = writeln!(text, "{key} = {value}"));
-        }
-        text += &self.listeners.tables;
-        self.bridges.iter_mut().for_each(|bridge| text += &bridge.table(database));
-        text
-    }
-
-    /// Notes a setting, whose value is in TOML.
-    pub fn set(&mut self, section: &'static str, key: &'static str, value: impl Display) {
-        self.sections.entry(section).or_default().insert(key, value.to_string());
-    }
-
-    /// Notes a file to write, unless one has this content. Returns its path as a value of TOML.
-    pub fn add_file(&mut self, name: &str, content: String) -> String {
-        let same = self.files.iter().find(|(_, text)| **text == content && !content.is_empty());
-        let path = same.map_or_else(|| self.dir.join(name), |(path, _)| path.clone());
-        self.files.insert(path.clone(), content);
-        quoted(path)
-    }
-
-    pub fn note(&mut self, line: &Line, text: &str) {
-        let _ = writeln!(self.notes, "{line}: {text}");
-    }
-
-    /// Names lines that have no counterpart.
-    pub fn leave_out(&mut self, lines: Lines) {
-        for line in lines.0 {
-            let advice = ADVICE.iter().find(|(keys, _)| keys.iter().any(|key| line.key.starts_with(key)));
-            self.note(
-                &line,
-                &advice
-                    .map_or("no counterpart".to_owned(), |(_, advice)| format!("no counterpart: {advice}")),
-            );
-        }
-    }
+    };
+    let bytes = read().map_err(|error| line.error(&format!("cannot read {}: {error}", path.display())))?;
+    Ok(Some((path, bytes)))
 }

@@ -1,14 +1,15 @@
 //! Turns the content of `mosquitto.db` into the pages of a backup, which a node without listeners and bridges takes back.
 
 use std::collections::HashMap;
-use std::fmt::Write;
 use std::net::{Ipv4Addr, SocketAddr};
 use std::num::NonZeroU32;
 use std::sync::Arc;
 use std::time::Duration;
 
+use super::bridges::Bridge;
 use super::database::{Database, MessageId, Queued, Stage, StoredClient, StoredMessage};
-use super::settings::Translation;
+use super::listeners::Listeners;
+use super::output::Output;
 use crate::admin::view::{BackupPage, Encoded, RetainedBackup, SessionBackup};
 use crate::broker::{BRIDGE_CLIENTS, ForeignSession, SessionsBackup, retained_backup};
 use crate::cli::client::runtime;
@@ -45,12 +46,18 @@ struct Converter<'a> {
 pub(super) fn restore(
     config: Config,
     database: &Database<'_>,
-    translation: &mut Translation,
+    owners: (&Listeners, &[Bridge]),
+    to: &mut Output,
 ) -> Result<(), Failure> {
     let (any, max_expiry) = (SocketAddr::from((Ipv4Addr::LOCALHOST, 0)), config.limits.max_session_expiry);
     let config =
         Config { listener: Vec::new(), bridge: Vec::new(), mqtt: any, cluster: any, http: any, ..config };
-    let config = Config { certificate_as_username: false, tls_client_crl_file: None, ..config };
+    let config = Config {
+        certificate_as_username: false,
+        tls_client_crl_file: None,
+        bridge_options: Default::default(),
+        ..config
+    };
     let runtime = runtime()?;
     let node = runtime.block_on(Node::start(config))?;
     let take = |page: BackupPage| {
@@ -61,7 +68,7 @@ pub(super) fn restore(
     let mut converter = Converter::new(database);
     let mut fill = || {
         let retained = converter.retained_pages(take)?;
-        let sessions = converter.session_pages(translation, (node.name().as_str(), max_expiry), take)?;
+        let sessions = converter.session_pages(owners, to, (node.name().as_str(), max_expiry), take)?;
         for message in converter.received.drain(..) {
             let published = runtime.block_on(node.publish_message(Message::clone(&message)));
             published.map_err(|error| {
@@ -79,12 +86,11 @@ pub(super) fn restore(
         (unfit_subscriptions, "subscriptions are left out, because their filters are not valid here"),
         (at_most_once, "waiting messages with QoS 0 are left out"),
     ] {
-        let _ = (count > 0).then(|| writeln!(translation.notes, "{count} {what}"));
+        (count > 0).then(|| to.say(format_args!("{count} {what}")));
     }
-    let _ = writeln!(
-        translation.notes,
+    to.say(format_args!(
         "Imported: {retained} retained messages, and {sessions} sessions with {queued} messages"
-    );
+    ));
     Ok(())
 }
 
@@ -127,7 +133,8 @@ impl<'a> Converter<'a> {
     /// Gives the sessions to `take`, and returns their number.
     fn session_pages(
         &mut self,
-        translation: &mut Translation,
+        (listeners, bridges): (&Listeners, &[Bridge]),
+        to: &mut Output,
         (node, max_expiry): (&str, Duration),
         take: impl Fn(BackupPage) -> Result<(), Failure>,
     ) -> Result<usize, Failure> {
@@ -140,14 +147,12 @@ impl<'a> Converter<'a> {
             messages: messages.into_iter().map(Encoded).collect(),
             ..BackupPage::default()
         };
-        let Translation { listeners, bridges, notes, .. } = translation;
         for (id, client) in &self.database.clients {
-            let bridge = bridges.iter().find(|bridge| bridge.local_id.as_deref() == Some(*id));
+            let bridge = bridges.iter().find(|bridge| bridge.local_id == *id);
             if id.is_empty() || id.starts_with('$') || discouraged_character(id).is_some() {
-                let _ = writeln!(
-                    notes,
+                to.say(format_args!(
                     "the session of {id:?} is left out: no client may have this identifier here"
-                );
+                ));
                 continue;
             }
             let mut session = self.session(client, bridge.is_none());
@@ -155,12 +160,10 @@ impl<'a> Converter<'a> {
             let is_doubtful = client.may_be_anonymous && listener.has_names && listener.is_open;
             let has_name = listener.has_names && !client.username.is_empty() && !is_doubtful;
             if is_doubtful && bridge.is_none() {
-                let _ = writeln!(
-                    notes,
+                to.say(format_args!(
                     "the session of {id:?} is taken to be anonymous, but may be one of {:?}: Mosquitto writes both alike. If so, \
                      its client begins a new session, and the node announces that",
-                    client.username
-                );
+                    client.username));
             }
             session.expiry = Duration::from_secs(client.expiry_secs.into()).min(max_expiry);
             match bridge {

@@ -1,0 +1,162 @@
+//! Opens the connection of a lane to another broker, and finds the protocol that this one speaks.
+
+use std::io;
+use std::time::Duration;
+
+use super::{BridgeLane, RunError};
+use crate::bridge::greeting::{Accepted, goodbye, mark};
+use crate::bridge::state_topic;
+use crate::broker::{BRIDGE_MARK, KEEP_ORDER};
+use crate::codec::packet::{Connect, Packet, PropertySet, ProtocolVersion, QoS, ReasonCode};
+use crate::codec::{self, encoded};
+use crate::net::packet_stream::PacketStream;
+
+/// Longest time for the other broker to accept the connection and to answer CONNECT.
+const CONNECT_MAX: Duration = Duration::from_secs(10);
+/// Longest time for the other broker to answer whether it is a RumorMQ.
+const QUESTION_MAX: Duration = Duration::from_secs(3);
+/// How long the other broker keeps the session of the bridge, in seconds.
+const SESSION_SECS: u32 = 7 * 24 * 3600;
+
+impl BridgeLane {
+    /// Opens the connection to the other broker, up to CONNACK. It goes without the bridge bit only if the broker is known not to
+    /// take that, because the broker then sends the bridge's own messages back.
+    pub(super) async fn connect_remote(&mut self) -> Result<(PacketStream, Accepted), RunError> {
+        self.remote.read_again(&self.config, &self.options).await;
+        if !std::mem::take(&mut self.lacks_bridge_bit) {
+            let mut is_tried_without = false;
+            loop {
+                match self.attempt(true).await {
+                    Err(RunError::NoBridgeBit { is_certain }) if is_certain || is_tried_without => break,
+                    // The broker may have been down for that attempt, behind a proxy that has accepted the connection.
+                    Err(RunError::NoBridgeBit { .. }) => say_goodbye(self.attempt(false).await?).await,
+                    opened => return opened,
+                }
+                is_tried_without = true;
+            }
+        }
+        let opened = self.attempt(false).await?;
+        self.lacks_bridge_bit = true;
+        tracing::info!(
+            bridge = self.config.name,
+            "the other broker does not know the bridge bit of 3.1.1, and may send messages back"
+        );
+        Ok(opened)
+    }
+
+    async fn attempt(&self, wants_bit: bool) -> Result<(PacketStream, Accepted), RunError> {
+        tokio::time::timeout(CONNECT_MAX, self.open(wants_bit)).await.unwrap_or(Err(RunError::Silent))
+    }
+
+    async fn open(&self, wants_bit: bool) -> Result<(PacketStream, Accepted), RunError> {
+        let limits = self.node.broker.context.limits();
+        let version = self.version().await.map_err(RunError::Unreachable)?;
+        let stream =
+            self.remote.connect(!self.topics.urgent.is_empty()).await.map_err(RunError::Unreachable)?;
+        let mut remote = PacketStream::new(stream, limits.max_packet_size);
+        let connect = Connect {
+            version,
+            // The other broker may have packet identifiers of a session that is gone, and would take new messages for
+            // repetitions. But messages that wait there for the bridge must not be lost.
+            clean_start: self.options.clean_session
+                || self.is_new && !self.mappings.iter().any(|topic| topic.into),
+            keep_alive_secs: u16::try_from(self.config.keep_alive.as_secs()).unwrap_or(u16::MAX),
+            client_id: &self.client_id,
+            will: state_topic::will(
+                self.options.remote_state_topic.as_deref(),
+                QoS::AtLeastOnce,
+                !self.options.without_retain,
+            ),
+            username: self.config.username.as_deref(),
+            password: self.remote.password.as_deref(),
+            properties: PropertySet {
+                session_expiry_interval_secs: (!self.options.clean_session).then_some(SESSION_SECS),
+                receive_maximum: Some(limits.session.receive_maximum),
+                // No Maximum Packet Size: the other broker would drop larger messages without a word [MQTT-3.1.2-25].
+                user_properties: vec![(BRIDGE_MARK, &self.node.cluster), KEEP_ORDER],
+                ..PropertySet::EMPTY
+            }
+            .into(),
+        };
+        let mut frame = encoded(&Packet::Connect(Box::new(connect)), version);
+        let has_bit = wants_bit && version != ProtocolVersion::V500;
+        if has_bit {
+            codec::set_bridge_bit(&mut frame);
+        }
+        // Some brokers refuse the bit, others close the connection.
+        let or_bit = |error| match has_bit {
+            true => RunError::NoBridgeBit { is_certain: matches!(error, RunError::Refused(_)) },
+            false => error,
+        };
+        let answer = remote.ask(&frame).await.map_err(|error| or_bit(RunError::Unreachable(error)))?;
+        let Ok(Packet::ConnAck(connack)) = codec::decode(&answer, version) else {
+            return Err(or_bit(RunError::NoConnAck));
+        };
+        match connack.reason {
+            ReasonCode::Success => {}
+            reason @ ReasonCode::UnsupportedProtocolVersion => return Err(or_bit(RunError::Refused(reason))),
+            reason => return Err(RunError::Refused(reason)),
+        }
+        let mut accepted =
+            Accepted::of(&connack, version, self.config.keep_alive, limits.session.max_inflight);
+        if self.mappings.iter().any(|topic| topic.out && topic.qos == QoS::ExactlyOnce) {
+            accepted.expect_exactly_once();
+        }
+        accepted.peer.retain &= !self.options.without_retain;
+        // If 3.1.1 is configured, both clusters may have the same name.
+        let must_differ = self.config.version == ProtocolVersion::V500;
+        match accepted.peer.cluster.as_ref().filter(|name| must_differ && **name == self.node.cluster) {
+            Some(name) => Err(RunError::SameCluster(name.clone())),
+            None => Ok((remote, accepted)),
+        }
+    }
+
+    /// Returns the protocol version for the other broker. Another RumorMQ gets 5.0 even if 3.1.1 is configured, because
+    /// only 5.0 messages carry the marks that end loops.
+    ///
+    /// It is an error if the broker cannot be reached: it may be a RumorMQ that listens a moment later.
+    async fn version(&self) -> io::Result<ProtocolVersion> {
+        if self.config.version == ProtocolVersion::V500 {
+            return Ok(ProtocolVersion::V500);
+        }
+        let question = async {
+            let max_packet_size = self.node.broker.context.limits().max_packet_size;
+            let remote = PacketStream::new(self.remote.connect(false).await?, max_packet_size);
+            // A broker without 5.0 may close the connection.
+            io::Result::Ok(self.is_rumormq(remote).await.unwrap_or(false))
+        };
+        let is_rumormq = tokio::time::timeout(QUESTION_MAX, question).await.unwrap_or(Ok(false))?;
+        Ok(if is_rumormq { ProtocolVersion::V500 } else { self.config.version })
+    }
+
+    /// Asks the other broker whether it is a RumorMQ. This uses 5.0 on a separate connection without a session.
+    async fn is_rumormq(&self, mut remote: PacketStream) -> io::Result<bool> {
+        let version = ProtocolVersion::V500;
+        let users = vec![(BRIDGE_MARK, self.node.cluster.as_str())];
+        let connect = Connect {
+            version,
+            clean_start: true,
+            keep_alive_secs: 0,
+            client_id: "",
+            will: None,
+            username: self.config.username.as_deref(),
+            password: self.remote.password.as_deref(),
+            properties: PropertySet { user_properties: users, ..PropertySet::EMPTY }.into(),
+        };
+        let answer = remote.ask(&encoded(&Packet::Connect(Box::new(connect)), version)).await?;
+        remote.output.extend_from_slice(&goodbye(version));
+        // A broker without 5.0 may answer anything. That means no.
+        let says_so =
+            |packet: Packet<'_>| matches!(packet, Packet::ConnAck(connack) if mark(&connack).is_some());
+        let is_rumormq = codec::decode(&answer, version).is_ok_and(says_so);
+        remote.progress(false).await?;
+        Ok(is_rumormq)
+    }
+}
+
+/// Ends a connection that was only a trial.
+async fn say_goodbye((mut remote, accepted): (PacketStream, Accepted)) {
+    remote.output.extend_from_slice(&goodbye(accepted.peer.version));
+    // Without the DISCONNECT, the broker only publishes the state that the bridge has anyway.
+    let _ = tokio::time::timeout(QUESTION_MAX, remote.progress(false)).await;
+}

@@ -1,0 +1,27 @@
+//! The messages that tell whether a bridge is connected: `1` in a publish, and `0` in a will. This module is pure.
+
+use crate::codec::encoded;
+use crate::codec::packet::{Packet, Properties, ProtocolVersion, Publish, QoS, Will};
+use crate::topic::Topic;
+
+/// Returns the will of a connection, if the bridge has a state topic on that side.
+pub fn will(topic: Option<&str>, qos: QoS, retain: bool) -> Option<Will<'_>> {
+    Some(Will { topic: Topic::new(topic?).ok()?, payload: b"0", qos, retain, properties: Properties::NONE })
+}
+
+/// Returns the PUBLISH that follows CONNACK, or nothing. It has QoS 0, because all packet identifiers belong to the other side.
+pub fn connected(topic: Option<&str>, retain: bool, version: ProtocolVersion) -> Vec<u8> {
+    let Some(Will { topic, properties, .. }) = will(topic, QoS::AtMostOnce, retain) else {
+        return Vec::new();
+    };
+    let publish = Publish {
+        dup: false,
+        qos: QoS::AtMostOnce,
+        retain,
+        topic: Some(topic),
+        packet_id: None,
+        properties,
+        payload: b"1",
+    };
+    encoded(&Packet::Publish(publish), version)
+}

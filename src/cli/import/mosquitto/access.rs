@@ -1,0 +1,168 @@
+//! Finds the users and the access rules of a listener, in files and in plug-ins.
+
+use std::collections::HashMap;
+use std::path::Path;
+use std::rc::Rc;
+
+use super::dynamic_security;
+use super::files::{self, Rewritten};
+use super::lines::{Line, Lines};
+use super::listeners::Unfit;
+use super::output::Output;
+use super::parts::is_loaded_by;
+use crate::access::acl::Acl;
+use crate::cli::failure::Failure;
+use crate::text_file::Kind;
+
+/// The content of a password file or an ACL file, with the line that has named it.
+pub(super) type Source = (Line, Rc<str>);
+
+/// The means by which a listener decides about its clients.
+#[derive(Clone, Default)]
+pub(super) struct Guards {
+    pub users: Option<Source>,
+    pub acl: Option<Source>,
+    /// The line of a plug-in that may decide anything.
+    pub unknown: Option<Line>,
+}
+
+/// The plug-ins that come with Mosquitto and have a counterpart.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum PluginKind {
+    DynamicSecurity,
+    PasswordFile,
+    AclFile,
+    SparkplugAware,
+    PersistSqlite,
+}
+
+/// All plug-ins, and the files that were read.
+pub(super) struct AccessSources {
+    plugins: Vec<(Line, Lines)>,
+    /// By the places of their lines. Many listeners may have the same large file.
+    read: HashMap<String, Guards>,
+}
+
+impl PluginKind {
+    /// Returns the kind of the plug-in that a line loads, by the name of its file.
+    pub fn of(load: &Line) -> Option<PluginKind> {
+        let path = load.before_comment().unwrap_or(&load.value);
+        let name = path.rsplit(['/', '\\', ' ']).next()?.split('.').next()?;
+        match name.strip_prefix("mosquitto_")? {
+            "dynamic_security" => Some(PluginKind::DynamicSecurity),
+            "password_file" => Some(PluginKind::PasswordFile),
+            "acl_file" => Some(PluginKind::AclFile),
+            "sparkplug_aware" => Some(PluginKind::SparkplugAware),
+            "persist_sqlite" => Some(PluginKind::PersistSqlite),
+            _ => None,
+        }
+    }
+}
+
+impl AccessSources {
+    pub fn new(plugins: Vec<(Line, Lines)>) -> AccessSources {
+        AccessSources { plugins, read: HashMap::new() }
+    }
+
+    /// Takes the lines of a listener that name files and plug-ins.
+    pub fn guards(&mut self, lines: &mut Lines, to: &mut Output) -> Result<Guards, Unfit> {
+        let files = ["password_file", "acl_file"].map(|key| lines.take(key)).into_iter().flatten();
+        let plugins =
+            ["global_plugin", "plugin", "plugin_use"].map(|key| lines.take_all(key)).into_iter().flatten();
+        let (mut all, mut has_roles) = (Guards::default(), false);
+        for line in plugins.chain(files) {
+            // Mosquitto asks plug-ins first, and dynamic security decides about all that its users do.
+            if has_roles && line.key.ends_with("_file") {
+                to.note(&line, "it is left out beside dynamic security: add its users with `rumormq users add`, and give them rules");
+                continue;
+            }
+            let Guards { users, acl, unknown } = self.guards_of(&line, to)?;
+            if all.users.is_some() && users.is_some() || all.acl.is_some() && acl.is_some() {
+                return Err(Unfit::Line(
+                    Box::new(line),
+                    "its users or rules cannot be combined with those of a plug-in: remove one of the two",
+                ));
+            }
+            has_roles |= users.is_some() && acl.is_some();
+            all =
+                Guards { users: all.users.or(users), acl: all.acl.or(acl), unknown: all.unknown.or(unknown) };
+        }
+        Ok(all)
+    }
+
+    /// Names the plug-ins and options that no listener has taken.
+    pub fn leave_out(self, to: &mut Output) {
+        for (load, options) in self.plugins {
+            match (self.read.contains_key(&load.to_string()), PluginKind::of(&load)) {
+                (_, Some(PluginKind::PersistSqlite)) | (true, None) => {}
+                (true, Some(_)) => to.leave_out(options),
+                (false, _) => to.note(&load, "it is left out with its options: no listener here uses it"),
+            }
+        }
+    }
+
+    fn guards_of(&mut self, line: &Line, to: &mut Output) -> Result<Guards, Failure> {
+        let plugin = self.plugins.iter_mut().find(|(load, _)| is_loaded_by(line, load));
+        let place = plugin.as_ref().map_or(line, |(load, _)| load).to_string();
+        if let Some(guards) = self.read.get(&place) {
+            return Ok(guards.clone());
+        }
+        let guards = match (plugin, &*line.key) {
+            (Some((load, options)), _) => of_plugin(load, options, to)?,
+            (None, "password_file") => of_password_file(line.clone(), to)?,
+            (None, "acl_file") => of_acl_file(line.clone(), to)?,
+            (None, _) => return Err(line.error("no plugin_load has this name")),
+        };
+        Ok(self.read.entry(place).or_insert(guards).clone())
+    }
+}
+
+fn of_plugin(load: &Line, options: &mut Lines, to: &mut Output) -> Result<Guards, Failure> {
+    let mut option = |key: &str| options.take(key).ok_or_else(|| load.error(&format!("it needs {key}")));
+    match PluginKind::of(load) {
+        Some(PluginKind::PasswordFile) => of_password_file(option("plugin_opt_password_file")?, to),
+        Some(PluginKind::AclFile) => of_acl_file(option("plugin_opt_acl_file")?, to),
+        Some(PluginKind::DynamicSecurity) => {
+            let line = option("plugin_opt_config_file")?;
+            let (path, text) = to.read(&line, Kind::DYNAMIC_SECURITY)?;
+            let translated = dynamic_security::translate(&text)
+                .map_err(|reason| line.error(&format!("{}: {reason}", path.display())))?;
+            translated.notes.iter().for_each(|note| to.note(&line, note));
+            Ok(Guards {
+                users: Some((line.clone(), translated.users.into())),
+                acl: Some((line, translated.acl.into())),
+                unknown: None,
+            })
+        }
+        Some(PluginKind::SparkplugAware) => {
+            to.set("broker", "sparkplug_aware", true);
+            Ok(Guards::default())
+        }
+        Some(PluginKind::PersistSqlite) => Ok(Guards::default()),
+        None => Ok(Guards { unknown: Some(load.clone()), ..Guards::default() }),
+    }
+}
+
+fn of_password_file(line: Line, to: &mut Output) -> Result<Guards, Failure> {
+    let (path, text) = to.read(&line, Kind::PASSWORDS)?;
+    let text = with_notes(files::passwords(&text), &path, to);
+    if text.is_empty() {
+        to.note(&line, "it has no user that can connect: `rumormq users add NAME` adds one");
+    }
+    Ok(Guards { users: Some((line, text.into())), ..Guards::default() })
+}
+
+fn of_acl_file(line: Line, to: &mut Output) -> Result<Guards, Failure> {
+    let (path, text) = to.read(&line, Kind::ACL)?;
+    let text = with_notes(files::acl(&text), &path, to);
+    Acl::parse(&text).map_err(|error| line.error(&format!("{}: {error}", path.display())))?;
+    let ordered = files::in_order_of_mosquitto(&text).inspect(|_| {
+        to.note(&line, "the rules are sorted for `order first-match`, so that a user's own rule still beats a pattern that denies");
+    });
+    Ok(Guards { acl: Some((line, ordered.unwrap_or(text).into())), ..Guards::default() })
+}
+
+fn with_notes(file: Rewritten, path: &Path, to: &mut Output) -> String {
+    file.notes.iter().for_each(|(number, note)| to.say(format_args!("{}:{number}: {note}", path.display())));
+    file.text
+}

@@ -1,0 +1,32 @@
+//! `rumormq reload`: has a node read its settings and files again.
+
+use std::time::Duration;
+
+use clap::Args;
+
+use super::ask::print;
+use crate::admin::view::ReloadedView;
+use crate::cli::client::{ApiClient, parse};
+use crate::cli::failure::Failure;
+
+/// The longest wait for the answer. A file with millions of users takes many seconds.
+const READING_MAX: Duration = Duration::from_secs(60);
+
+/// Arguments of `rumormq reload`.
+#[derive(Debug, Args)]
+pub(in crate::cli) struct ReloadArgs {
+    #[command(flatten)]
+    client: ApiClient,
+}
+
+impl ReloadArgs {
+    pub(in crate::cli) fn execute(self) -> Result<(), Failure> {
+        let body = self.client.target.post_for("/api/v1/reload", "{}", READING_MAX)?;
+        if self.client.json {
+            return print(&body);
+        }
+        let ReloadedView { mut changes, .. } = parse(&body)?;
+        changes.push("The node has read its settings and files again".to_owned());
+        print(&changes.join("\n"))
+    }
+}
