@@ -4,10 +4,8 @@
 name: rumormq
 
 x-node: &node
-  build:
-    context: ..
-    dockerfile: examples/deploy/container/Dockerfile
   image: rumormq
+  pull_policy: never
   stop_grace_period: 30s
   restart: unless-stopped
 
@@ -22,6 +20,10 @@ x-settings: &settings
 services:
   node1:
     <<: *node
+    # It builds the image for all three.
+    build:
+      context: ..
+      dockerfile: examples/deploy/container/Dockerfile
     hostname: node1
     environment:
       <<: *settings
@@ -32,6 +34,7 @@ services:
 
   node2:
     <<: *node
+    depends_on: [node1]
     hostname: node2
     environment:
       <<: *settings
@@ -42,6 +45,7 @@ services:
 
   node3:
     <<: *node
+    depends_on: [node1]
     hostname: node3
     environment:
       <<: *settings
@@ -70,7 +74,8 @@ services:
       GF_ANALYTICS_REPORTING_ENABLED: "false"
     ports: ["127.0.0.1:3000:3000"]
     volumes:
-      - ./grafana/provisioning:/etc/grafana/provisioning:ro
+      - ./compose/datasource.yml:/etc/grafana/provisioning/datasources/rumormq.yml:ro
+      - ./grafana/provisioning/dashboards:/etc/grafana/provisioning/dashboards:ro
       - ./grafana/dashboards:/etc/grafana/dashboards:ro
 
 volumes:

@@ -1,4 +1,4 @@
-# In the dashboards, users can choose this datasource or any other Prometheus.
+# The data source of the Grafana in compose.yml. Your own Grafana does not need it: its dashboards offer all Prometheus sources.
 apiVersion: 1
 datasources:
   - name: Prometheus
