@@ -76,13 +76,13 @@ spec:
             - run
             - --node=$(POD_NAME)@$(POD_NAME).rumormq.$(POD_NAMESPACE).svc.cluster.local
             - --join=rumormq.$(POD_NAMESPACE).svc.cluster.local:7883
-            - --cluster=0.0.0.0:7883
-            - --mqtt=0.0.0.0:1883
-            - --http=0.0.0.0:18083
+            - --cluster=[$(POD_IP)]:7883
+            - --mqtt=[::]:1883
+            - --http=[::]:18083
             # When the node starts, its DNS record may not exist yet, but its address does.
-            - --advertise-cluster=$(POD_IP):7883
-            - --advertise-mqtt=$(POD_IP):1883
-            - --advertise-http=$(POD_IP):18083
+            - --advertise-cluster=[$(POD_IP)]:7883
+            - --advertise-mqtt=[$(POD_IP)]:1883
+            - --advertise-http=[$(POD_IP)]:18083
             - --data-dir=/var/lib/rumormq/data
             - --cookie-file=/run/secrets/rumormq/cookie
             # For users, use --password-file instead, with a Secret like the cookie's.

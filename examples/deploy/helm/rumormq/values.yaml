@@ -38,7 +38,21 @@ resources:
   limits: { memory: 4Gi }
 nodeSelector: {}
 tolerations: []
+# Never put two pods on one machine. Otherwise the scheduler only avoids it.
+requireOwnMachine: false
+# OrderedReady or Parallel. The default is that of the installation, and OrderedReady for a new one.
+podManagementPolicy: ""
 clusterDomain: cluster.local
+
+# The user and group of the pods.
+userId: 65532
+# Name no user and group, as OpenShift demands.
+platformAssignsUser: false
+
+# Further entries for the nodes' container and pod, in the form of Kubernetes: the password of a sink, or the files of a bridge.
+extraEnv: []
+extraVolumes: []
+extraVolumeMounts: []
 
 # It is made if the cluster has the Prometheus Operator.
 serviceMonitor:

@@ -23,9 +23,11 @@ nodeSelector: {{ toJson .Values.nodeSelector }}
 tolerations: {{ toJson .Values.tolerations }}
 securityContext:
   runAsNonRoot: true
-  runAsUser: 65532
-  runAsGroup: 65532
-  fsGroup: 65532
+  {{- if not .Values.platformAssignsUser }}
+  {{- range list "runAsUser" "runAsGroup" "fsGroup" }}
+  {{ . }}: {{ int ($.Values.userId | default 65532) }}
+  {{- end }}
+  {{- end }}
   # Otherwise, every start gives the group access to the data directory again.
   fsGroupChangePolicy: OnRootMismatch
   seccompProfile: { type: RuntimeDefault }
@@ -75,4 +77,10 @@ securityContext:
 {{- $name := include "rumormq.name" . -}}
 {{- $noted := dig "metadata" "annotations" "rumormq/members" 0 (lookup "v1" "Secret" .Release.Namespace $name) -}}
 {{- max $noted (dig "spec" "replicas" 0 (lookup "apps/v1" "StatefulSet" .Release.Namespace $name)) -}}
+{{- end -}}
+
+{{/* With Parallel, a rollout stops a pod while another is down. Kubernetes refuses a change, so an installation keeps its policy. */}}
+{{- define "rumormq.policy" -}}
+{{- $present := dig "spec" "podManagementPolicy" "OrderedReady" (lookup "apps/v1" "StatefulSet" .Release.Namespace (include "rumormq.name" .)) -}}
+{{- .Values.podManagementPolicy | default $present -}}
 {{- end -}}

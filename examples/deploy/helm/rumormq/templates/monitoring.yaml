@@ -15,8 +15,9 @@ spec:
       interval: 15s
       authorization:
         credentials: { name: {{ $name }}, key: read-token }
-      # The dashboards and the alerts need these two labels.
+      # The dashboards and the alerts need these three labels.
       relabelings:
+        - { targetLabel: job, replacement: rumormq }
         - { targetLabel: cluster, replacement: {{ .Release.Namespace }}/{{ $name }} }
         - sourceLabels: [__meta_kubernetes_pod_name]
           targetLabel: node

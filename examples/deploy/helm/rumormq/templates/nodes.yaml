@@ -1,6 +1,11 @@
 {{- $name := include "rumormq.name" . }}
 {{- $nodes := include "rumormq.nodes" . }}
 {{- include "rumormq.secrets" . }}
+{{- /* Gossip's digest has 48 KiB. In a rolling update it names each node twice, in up to 53 bytes beside the name. */}}
+{{- $most := div 49152 (mul 2 (add 53 (len (printf "%s-499@%s-499.%s" $name $name $nodes)))) }}
+{{- if gt (int .Values.replicas) (int $most) }}
+{{- fail (printf "with this release's name and namespace, a rolling update has room for %d nodes: shorten them" $most) }}
+{{- end }}
 apiVersion: v1
 kind: ConfigMap
 metadata:
@@ -29,27 +34,33 @@ metadata:
 spec:
   serviceName: {{ $name }}-nodes
   replicas: {{ int .Values.replicas }}
-  # Seeds answer each other, so none has to wait for another to be ready.
-  podManagementPolicy: Parallel
+  podManagementPolicy: {{ include "rumormq.policy" . }}
   selector:
     matchLabels: {{- include "rumormq.labels" . | nindent 6 }}
   template:
     metadata:
       labels: {{- include "rumormq.labels" . | nindent 8 }}
       # A change of these restarts the pods, one after the other.
-      annotations: { checksum/files: {{ list .secrets .tls .Values.acl .Values.config | toJson | sha256sum | quote }} }
+      annotations: { checksum/files: {{ list .secrets .Values.acl .Values.config | toJson | sha256sum | quote }} }
     spec:
       {{- include "rumormq.pod" . | nindent 6 }}
       # A node that stops first waits until all that it has is in two other places, or in its volume and one other.
       terminationGracePeriodSeconds: 300
+      # The scheduler ignores all spread constraints on a machine that lacks the label of one, so machines have an affinity.
       topologySpreadConstraints:
-        {{- range list "topology.kubernetes.io/zone" "kubernetes.io/hostname" }}
         - maxSkew: 1
-          topologyKey: {{ . }}
+          topologyKey: topology.kubernetes.io/zone
           whenUnsatisfiable: ScheduleAnyway
           labelSelector:
-            matchLabels: {{- include "rumormq.labels" $ | nindent 14 }}
-        {{- end }}
+            matchLabels: {{- include "rumormq.labels" . | nindent 14 }}
+      {{- $apart := dict "topologyKey" "kubernetes.io/hostname" "labelSelector" (dict "matchLabels" (include "rumormq.labels" . | fromYaml)) }}
+      affinity:
+        podAntiAffinity:
+          {{- if .Values.requireOwnMachine }}
+          requiredDuringSchedulingIgnoredDuringExecution: [{{ toJson $apart }}]
+          {{- else }}
+          preferredDuringSchedulingIgnoredDuringExecution: [{ weight: 100, podAffinityTerm: {{ toJson $apart }} }]
+          {{- end }}
       containers:
         - name: rumormq
           {{- include "rumormq.container" . | nindent 10 }}
@@ -57,16 +68,16 @@ spec:
             - run
             - --node=$(POD_NAME)@$(POD_NAME).{{ $nodes }}
             - --join={{ $nodes }}:7883
-            - --cluster=0.0.0.0:7883
-            - --mqtts=0.0.0.0:8883
-            - --wss=0.0.0.0:8084
-            - --http=0.0.0.0:18083
+            - --cluster=[$(POD_IP)]:7883
+            - --mqtts=[::]:8883
+            - --wss=[::]:8084
+            - --http=[::]:18083
             {{- if .Values.service.plainMqtt }}
-            - --mqtt=0.0.0.0:1883
+            - --mqtt=[::]:1883
             {{- end }}
             # When the node starts, its DNS record may not exist yet, but its address does.
-            - --advertise-cluster=$(POD_IP):7883
-            - --advertise-http=$(POD_IP):18083
+            - --advertise-cluster=[$(POD_IP)]:7883
+            - --advertise-http=[$(POD_IP)]:18083
             - --data-dir=/var/lib/rumormq/data
             - --config=/run/rumormq/files/rumormq.toml
             {{- if .Values.acl }}
@@ -87,6 +98,9 @@ spec:
               valueFrom: { fieldRef: { fieldPath: "metadata.labels['topology.kubernetes.io/zone']" } }
             # Commands in `kubectl exec` read it, too.
             - { name: RUMORMQ_HTTP_TOKEN_FILE, value: /run/rumormq/secrets/token }
+            {{- range .Values.extraEnv }}
+            - {{ toJson . }}
+            {{- end }}
           ports:
             - { name: mqtts, containerPort: 8883 }
             - { name: wss, containerPort: 8084 }
@@ -111,7 +125,13 @@ spec:
             - { name: files, mountPath: /run/rumormq/files, readOnly: true }
             - { name: secrets, mountPath: /run/rumormq/secrets, readOnly: true }
             - { name: tls, mountPath: /run/rumormq/tls, readOnly: true }
+            {{- range .Values.extraVolumeMounts }}
+            - {{ toJson . }}
+            {{- end }}
       volumes:
+        {{- range .Values.extraVolumes }}
+        - {{ toJson . }}
+        {{- end }}
         - { name: files, configMap: { name: {{ $name }} } }
         - name: secrets
           secret:
