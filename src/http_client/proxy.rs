@@ -51,7 +51,12 @@ impl Proxies {
             Some(value.to_str().and_then(Proxy::parse).ok_or_else(mistake))
         };
         let exceptions = find("NO_PROXY").map(|(_, value)| value.to_string_lossy().replace("*.", "."));
-        let proxied = Matcher::builder().all("proxy.invalid").no(exceptions.unwrap_or_default()).build();
+        // The library compares a lone `*` with names only.
+        let exceptions = match exceptions.unwrap_or_default() {
+            list if list.split(',').any(|entry| entry.trim() == "*") => "*,0.0.0.0/0,::/0".to_owned(),
+            list => list,
+        };
+        let proxied = Matcher::builder().all("proxy.invalid").no(exceptions).build();
         Proxies { http: proxy("HTTP_PROXY"), https: proxy("HTTPS_PROXY"), proxied }
     }
 
@@ -153,6 +158,15 @@ mod tests {
                 mistake.starts_with("https_proxy cannot be used") && !mistake.contains("secret"),
                 "{value}"
             );
+        }
+    }
+
+    #[test]
+    fn an_asterisk_excepts_addresses_too() {
+        let variables = [("HTTPS_PROXY", "p:1"), ("NO_PROXY", "other, *")];
+        let proxies = Proxies::read(|name| variables.iter().find(|it| it.0 == name).map(|it| it.1.into()));
+        for url in ["https://hub.example.org", "https://192.0.2.1", "https://[2001:db8::1]"] {
+            assert!(proxies.for_server(&Uri::from_static(url)).is_none(), "{url}");
         }
     }
 
