@@ -20,10 +20,11 @@ pub struct Claims {
 impl Claims {
     /// Has the messages of these topics carry claims from now on.
     pub fn replace(&self, filters: Vec<TopicFilter>) {
-        self.is_on.store(!filters.is_empty(), Ordering::Relaxed);
+        self.is_on.store(true, Ordering::Relaxed);
         *self.filters.write() = filters;
     }
 
+    /// Returns whether the node is an edge.
     #[inline]
     pub(super) fn is_on(&self) -> bool {
         self.is_on.load(Ordering::Relaxed)

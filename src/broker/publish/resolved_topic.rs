@@ -53,9 +53,10 @@ impl TopicResolver {
         TopicResolver { context, rewrite, delays, certifies, claims: Claims::default() }
     }
 
-    /// Returns whether a birth with this topic gets a certificate. An edge keeps those of its hub even if it is not aware.
-    pub(super) fn has_certificate(&self, birth: &str) -> bool {
-        self.certifies || Topic::new(birth).is_ok_and(|birth| self.claims.concern(birth))
+    /// Returns whether births get certificates. An edge keeps all, even if it is not aware: its grant may cover them later.
+    #[inline]
+    pub(super) fn keeps_certificates(&self) -> bool {
+        self.certifies | self.claims.is_on()
     }
 
     /// Returns the delay in a topic and the rest of it, if delayed publishes are on.
@@ -115,8 +116,7 @@ impl TopicResolver {
         let is_own_state = resolved.is_none()
             && (is_own_bridge_state(topic.as_str(), client.own_id())
                 || is_own_edge_state(topic.as_str(), client.id()));
-        let is_certificate =
-            destination.as_str().strip_prefix(CERTIFICATES).is_some_and(|birth| self.has_certificate(birth));
+        let is_certificate = self.keeps_certificates() && destination.as_str().starts_with(CERTIFICATES);
         // The guard of an edge has checked this topic.
         let is_of_edge = resolved.is_none() && edge_name(client.id()).is_some();
         if destination.levels().next() == Some(ROOT) && !is_own_state || is_certificate && !is_of_edge {

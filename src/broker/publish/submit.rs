@@ -142,7 +142,7 @@ impl Publishing {
             acknowledge(publisher, message.qos, ReasonCode::Success, batch);
             return Ok(!source.matches(router, message.topic, cached, &mut uncached).is_empty());
         }
-        if self.topics.certifies | self.topics.claims.is_on() {
+        if self.topics.keeps_certificates() {
             self.certify(&message, batch);
         }
         let mut retained = None;
@@ -212,7 +212,6 @@ impl Publishing {
     #[inline(never)]
     fn certify(&self, message: &ApplicationMessage<'_>, batch: &mut Batch) {
         if let Some((topic, true)) = sparkplug::certificate_for(message.topic.as_str())
-            && self.topics.has_certificate(message.topic.as_str())
             && let Ok(topic) = Topic::new(&topic)
         {
             let certificate = ApplicationMessage {

@@ -82,6 +82,20 @@ fn data_gets_the_names_of_its_own_birth_across_an_outage() {
 }
 
 #[test]
+fn a_birth_outside_the_grant_replaces_the_certificate_too() {
+    let hub = start_hub("births-grant", |launch| launch);
+    let shop = hub.connected(hub.add("a"));
+    is_born(&shop, "heat", 1);
+    awaits("the first certificate", PATIENCE, || has_certificate(&hub, "heat"));
+    hub.apply(GRANT);
+    shop.logs(&["has changed the grant"]);
+    hub.awaits("a", "state", "connected");
+    is_born(&shop, "tilt", 2);
+    hub.apply(&(GRANT.replace("sales/#", "spBv1.0/#") + NAMES));
+    awaits("the second certificate", 3 * PATIENCE, || has_certificate(&hub, "tilt"));
+}
+
+#[test]
 fn data_of_a_released_box_gets_no_names_rather_than_wrong_ones() {
     let Some(command) = released() else { return };
     let mut hub = start_hub("births-released-box", |launch| launch);
