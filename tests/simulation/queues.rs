@@ -263,7 +263,20 @@ fn a_worker_that_acknowledges_in_batches_goes_on_after_restarts() {
             stand.script.nodes.world.kill(host);
         }
         stand.hire(worker);
-        stand.await_counts(1, [0; 3], 20_000);
+        // Its window needs 55 s to grow to a batch.
+        stand.await_counts(1, [0; 3], 75_000);
+    });
+}
+
+#[test]
+fn a_lone_worker_with_long_jobs_leaves_the_queue_to_later_ones() {
+    isolated(|seed| {
+        let mut stand = Stand::new(seed, 2);
+        stand.post(1, 0..2000);
+        stand.hire(Worker { takes: 10_000, ..Worker::on(2) });
+        stand.run(30_000);
+        let [waiting, in_flight, _] = stand.counts(1);
+        assert!(waiting > 1950 && in_flight <= 32, "{waiting} wait, {in_flight} are in flight");
     });
 }
 

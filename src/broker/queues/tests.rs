@@ -98,7 +98,8 @@ fn a_window_grows_with_quick_answers_and_not_with_slow_ones() {
 fn a_silent_worker_gets_its_batch_within_its_receive_maximum() {
     let mut stand = Stand::new(1);
     stand.offer(0..2000, Attempts::default());
-    assert_eq!([(); 11].map(|()| stand.sent_after(1000).len()), [4, 4, 8, 16, 32, 64, 128, 256, 512, 0, 0]);
+    assert_eq!([(); 14].map(|()| stand.sent_after(1000).len()).iter().sum::<usize>(), 32, "it may be busy");
+    assert_eq!([(); 7].map(|()| stand.sent_after(10_000).len()), [32, 64, 128, 256, 512, 0, 0]);
 }
 
 #[test]

@@ -17,7 +17,8 @@ use crate::message::{JobFailure, LeaseId, ShareOutcome, TokenOrigin};
 const FIRST_WINDOW: usize = 4;
 /// Answers within this time count as given at a time.
 const BURST: Duration = Duration::from_millis(50);
-/// The silence after which the full window of a worker doubles, if neither it nor another answers. Otherwise it has to stall first.
+/// The silence after which the first window of a worker doubles, if neither it nor another answers. It grows with the window,
+/// because the worker may also be busy with one long job. If any worker answers, this one has to stall first.
 const FIRST_PATIENCE: Duration = Duration::from_secs(1);
 /// A worker has stalled when it is silent for this long, and four times as long as ever before.
 const STALL: Duration = Duration::from_secs(10);
@@ -132,8 +133,10 @@ impl<C> Worker<C> {
         if self.in_flight.is_empty() && now >= self.silent_since + STALL {
             (self.window, self.longest_silence) = (FIRST_WINDOW, None);
         }
-        let patience =
-            if has_relief || self.longest_silence.is_some() { self.stall_time() } else { FIRST_PATIENCE };
+        let patience = match has_relief || self.longest_silence.is_some() {
+            true => self.stall_time(),
+            false => STALL.min(FIRST_PATIENCE * (self.window / FIRST_WINDOW) as u32),
+        };
         if self.in_flight.len() >= self.window && now >= self.silent_since.max(self.grown_at) + patience {
             (self.window, self.grown_at) = (2 * self.window, now);
         }
