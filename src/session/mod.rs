@@ -666,7 +666,12 @@ impl Session {
                 self.send_again(packet_id, negotiated, now);
                 continue;
             }
-            if !self.window.has_room(receive_maximum, self.limits.max_inflight_bytes()) {
+            // The rest follows when the outbox is written. Messages with QoS 0 that fill it do not stop all others.
+            let max_bytes = match self.outbox.len() > outbox::REFILL_MAX {
+                true => self.limits.max_inflight_bytes().min(outbox::REFILL_MAX),
+                false => self.limits.max_inflight_bytes(),
+            };
+            if !self.window.has_room(receive_maximum, max_bytes) {
                 return;
             }
             let Some(queued) = self.queue.if_allocated().and_then(|queue| queue.pop(now, &mut self.expired))

@@ -162,6 +162,8 @@ impl Outbox {
 const SPARE_BYTES: usize = 4 << 20;
 /// Larger buffers are freed. A buffer doubles when it is full, so one read of 64 KiB from a publisher can lead to this size.
 const SPARE_BUFFER_MAX: usize = 128 << 10;
+/// The bytes up to which a backlog fills an outbox at a time. Larger buffers are not used again, and fragment the heap.
+pub(super) const REFILL_MAX: usize = SPARE_BUFFER_MAX / 2;
 
 thread_local! {
     static SPARE: RefCell<(usize, Vec<Vec<u8>>)> = const { RefCell::new((0, Vec::new())) };

@@ -125,6 +125,24 @@ fn a_full_outbox_drops_qos_0_and_queues_the_rest() {
     );
 }
 
+#[test]
+fn a_backlog_fills_the_outbox_in_small_parts() {
+    let sent = [1, 2, 3, 4].map(|id| format!("* message q1 a\n= Sent\n< PUBLISH {id} q1 a\n")).concat();
+    let backlog = format!("* message q1 {}\n= Queued\n", "x".repeat(40_000)).repeat(5);
+    run(&format!(
+        "
+        * connect receive=4
+        {sent}{backlog}* stall
+        > PUBACK 1
+        > PUBACK 2
+        > PUBACK 3
+        > PUBACK 4
+        * state
+        = in flight 2, queued 3, unacknowledged 0, expired 0
+    "
+    ));
+}
+
 /// The client's acknowledgements make room in the window, but not in the outbox.
 #[test]
 fn an_acknowledgement_does_not_fill_a_full_outbox() {
