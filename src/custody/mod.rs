@@ -70,7 +70,7 @@ pub use reader::{Action, Progress, Reader, Sources, Step};
 pub use returning::Settlement;
 pub use rounds::{Answers, Pace, RoundStep, Rounds, Way};
 pub use successors::Successors;
-pub use waking::{Pulse, Waking};
+pub use waking::{Pulse, Standstill, Waking};
 
 /// The rounds of questions in succession that count as evidence. A session or a run that moves during one may be in no
 /// answer.

@@ -6,7 +6,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::{Duration, Instant};
 
-use rumormq_gossip::{NodeName, ReplicaId};
+use rumormq_gossip::{NodeName, ReplicaId, Stamp};
 
 use super::{Answers, ClaimsAnswer};
 
@@ -33,6 +33,31 @@ pub struct Waking {
     claims: BTreeMap<ReplicaId, u64>,
 }
 
+/// A standstill that is over. The connections that have waited through it are still being accepted.
+#[derive(Clone, Copy, Debug)]
+pub struct Standstill {
+    began: Stamp,
+    recent_until: Instant,
+}
+
+impl Standstill {
+    /// Returns a standstill that ends now, unless it was shorter than the `patience` of clients. It is recent for that long.
+    pub fn new(length: Duration, patience: Duration, wall_ms: u64, now: Instant) -> Option<Standstill> {
+        let began = Stamp::at_ms(wall_ms.saturating_sub(length.as_millis() as u64));
+        (length >= patience).then_some(Standstill { began, recent_until: now + patience })
+    }
+
+    /// Returns whether a CONNECT that is read now may have waited through it.
+    pub fn is_recent(&self, now: Instant) -> bool {
+        now < self.recent_until
+    }
+
+    /// Returns whether such a CONNECT may be older than the client's connection with this claim.
+    pub fn may_precede(&self, connected: Stamp) -> bool {
+        connected >= self.began
+    }
+}
+
 impl Pulse {
     /// Handles a sign of life, with the peers that the node reaches. Returns the wait that begins, if it has stood still.
     pub fn handle_beat(&mut self, peers: BTreeSet<NodeName>, now: Instant) -> Option<Waking> {
@@ -45,6 +70,11 @@ impl Pulse {
             awaited,
             claims: BTreeMap::new(),
         })
+    }
+
+    /// Returns the last sign of life at which the node has reached a peer.
+    pub fn last_beat(&self) -> Option<Instant> {
+        self.last
     }
 
     /// Returns until when input is read without a further sign of life. `None` is for ever.

@@ -8,7 +8,7 @@ use tokio::sync::mpsc;
 
 use crate::isolation::isolated;
 use crate::laws::{leave_session, stop};
-use crate::mqtt::{self, Connection};
+use crate::mqtt::{self, Connection, Login};
 use crate::rules::lasting;
 use crate::script::{SOON, Script};
 use crate::world::{HostId, Line};
@@ -102,9 +102,10 @@ fn a_node_that_wakes_up_serves_the_clients_that_have_stayed_even_if_its_peers_ar
 fn a_client_that_waits_at_a_suspended_node_gets_its_session() {
     isolated(|seed| {
         let script = &mut Script::new(seed, 3, |_| {});
+        leave_session(script, 2, "d", "t");
+        script.nodes.world.run(1000);
         script.nodes.world.pause(1);
         script.nodes.world.run(12_000);
-        leave_session(script, 2, "d", "t");
         let (answer, mut answered) = mpsc::unbounded_channel();
         script.nodes.world.start(90, async move {
             let (_, is_present) = Connection::open(1, lasting("d")).await.expect("a CONNACK");
@@ -132,5 +133,27 @@ fn a_connect_that_was_given_up_at_a_suspended_node_takes_no_session() {
         script.nodes.world.resume(1);
         script.nodes.world.run(2 * SOON);
         assert!(script.nodes.world.is_running(client.host), "the client is disconnected");
+    });
+}
+
+#[test]
+fn a_connect_that_has_waited_at_a_suspended_node_ends_no_later_session() {
+    isolated(|seed| {
+        let script = &mut Script::new(seed, 3, |_| {});
+        script.nodes.world.pause(1);
+        script.nodes.world.run(9000);
+        // A proxy keeps this connection open, although its client has given up.
+        let (answer, mut answered) = mpsc::unbounded_channel();
+        script.nodes.world.start(90, async move {
+            let refusal = Connection::open(1, Login { lasts: false, ..lasting("d") }).await.err();
+            answer.send(refusal.map(|error| error.kind())).expect("the test waits");
+        });
+        script.nodes.world.run(1000);
+        let client = script.connect(2, lasting("d"));
+        script.nodes.world.resume(1);
+        script.nodes.world.run(2 * SOON);
+        assert_eq!(answered.try_recv(), Ok(Some(std::io::ErrorKind::ConnectionRefused)));
+        assert!(script.nodes.world.is_running(client.host), "the client is disconnected");
+        script.connect(1, lasting("d"));
     });
 }

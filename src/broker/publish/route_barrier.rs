@@ -47,6 +47,11 @@ impl RouteBarrier {
         self.context.cluster().is_some_and(|cluster| waited >= cluster.context.move_timeout())
     }
 
+    /// Returns whether a CONNECT of this client may be older than its connection to another node.
+    pub fn may_be_given_up(&self, id: &str) -> bool {
+        self.context.cluster().is_some_and(|cluster| cluster.sets.may_be_given_up(id))
+    }
+
     /// Returns whether a packet has to wait until the node has caught up.
     #[inline(always)]
     pub fn must_wait(&self, packet: &Packet<'_>) -> bool {

@@ -22,7 +22,7 @@ use crate::cluster::observe::{ClusterCounters, Events, LongWork};
 use crate::cluster::sites::{SiteConfig, SiteName, WaitFor};
 use crate::cluster::stamps::wall_clock_ms;
 use crate::cluster::wire::identity_of;
-use crate::custody::Phase;
+use crate::custody::{Phase, Standstill};
 use crate::machine::clock;
 use crate::router::PeerSet;
 pub(super) use sending::SESSION_MAX;
@@ -64,6 +64,8 @@ pub struct ClusterContext {
     /// The milliseconds after `created` until which the process is known not to have stood still.
     trusted_ms: AtomicU64,
     created: Instant,
+    /// The last standstill for which a client may have given up.
+    standstill: Mutex<Option<Standstill>>,
     /// The incarnation of the sets, for tasks that must not wait for a large merge.
     me: Mutex<ReplicaId>,
 }
@@ -75,6 +77,7 @@ impl ClusterContext {
             phase: AtomicU8::new(Phase::Starting as u8),
             trusted_ms: AtomicU64::new(u64::MAX),
             created: clock::now(),
+            standstill: Mutex::default(),
             numbers: AtomicU64::new(1),
             longest_delay_ms: AtomicU64::new(0),
             answers: Arc::default(),
@@ -199,6 +202,19 @@ impl ClusterContext {
     pub fn is_waking(&self) -> bool {
         let until = self.trusted_ms.load(Ordering::Acquire);
         until < u64::MAX && clock::since(self.created).as_millis() as u64 >= until
+    }
+
+    /// Notes that the node reads from its clients again, after it has not for this long.
+    pub(super) fn note_standstill(&self, length: Duration) {
+        if let Some(standstill) = Standstill::new(length, self.move_timeout(), wall_clock_ms(), clock::now())
+        {
+            *self.standstill.lock() = Some(standstill);
+        }
+    }
+
+    /// Returns the standstill through which a CONNECT that is read now may have waited.
+    pub(super) fn recent_standstill(&self) -> Option<Standstill> {
+        self.standstill.lock().filter(|standstill| standstill.is_recent(clock::now()))
     }
 
     /// See [`Pulse::trusted_until`](crate::custody::Pulse::trusted_until).

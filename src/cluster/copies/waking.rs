@@ -17,8 +17,10 @@ pub(in crate::cluster) async fn watch_pulse(copies: Arc<Copies>) {
     let mut pulse = Pulse::default();
     loop {
         let peers = copies.awaited_peers().into_iter().map(|peer| peer.name).collect();
+        let last_beat = pulse.last_beat();
         if let Some(waking) = pulse.handle_beat(peers, clock::now()) {
             copies.wake(waking).await;
+            copies.context.note_standstill(last_beat.map(clock::since).unwrap_or_default());
             pulse = Pulse::default();
             continue;
         }

@@ -257,6 +257,14 @@ impl Sets {
         self.owner_elsewhere(id).is_some()
     }
 
+    /// Returns whether a CONNECT that is read now may have waited through a standstill, while its client has gone on at another
+    /// node. Do not call this while a client is locked.
+    pub fn may_be_given_up(&self, id: &str) -> bool {
+        self.context.recent_standstill().is_some_and(|standstill| {
+            self.owner_elsewhere(id).is_some_and(|claim| standstill.may_precede(claim.connected()))
+        })
+    }
+
     /// Returns the client identifiers of claimed sessions that begin with `prefix`. It reads all claims. Do not call
     /// this while a client is locked.
     pub fn claimed_sessions(&self, prefix: &str) -> Vec<String> {

@@ -56,6 +56,10 @@ impl<T: Transport> Connection<T> {
         if !self.permit.is_open || is_going && !self.transport.is_internal() {
             return Err(refused(self.broker.intake.reason_to_go(ReasonCode::ServerBusy)));
         }
+        // It would end the later connection, or its session. A client that still waits tries again.
+        if !self.transport.is_internal() && self.broker.route_barrier.may_be_given_up(connect.client_id) {
+            return Err(refused(ReasonCode::ServerBusy));
+        }
         let certificate = self.transport.certificate().cloned();
         let attachment = Attachment {
             certificate: certificate.clone(),
