@@ -154,7 +154,8 @@ fn a_lossy_link_changes_to_quic_and_back_when_it_is_clean() {
         // A script looks every 100 ms. TCP would take 200 ms for each loss.
         assert!(script.nodes.world.now() < began + 100 * 130);
         assert_eq!(script.payloads(&subscriber).len(), count + 100);
-        set_lines(&mut script, &[(1, 2)], Line::LAN);
+        // Any delay varies here, so that datagrams overtake each other. QUIC takes that for loss.
+        set_lines(&mut script, &[(1, 2)], Line { delay: 0, ..Line::LAN });
         script.awaits("TCP is back", 180_000, |it| quic_links(it, 1) == 0.0);
         let numbers = publish_numbers(&mut script, &publisher, 5);
         assert_eq!(script.payloads(&subscriber), numbers);
