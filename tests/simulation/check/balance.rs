@@ -198,6 +198,12 @@ impl Judge<'_> {
                         .filter(|it| history.is_for(message.kind, *it))
                         .map(|it| history.arrivals(message, it).first().copied())
                         .collect(),
+                    // Other subscribers have their own copies.
+                    "group" => devices
+                        .filter(|it| !history.is_for(message.kind, *it))
+                        .flat_map(|it| history.arrivals(message, it))
+                        .min()
+                        .map(|at| vec![at]),
                     _ => message.delivered.first().map(|(at, _)| vec![*at]),
                 };
                 let Some(last) = arrivals.map(|all| all.into_iter().fold(loss.at, Millis::max)) else {
