@@ -38,7 +38,9 @@ impl Copies {
             // And a peer gets all messages until it has announced that it has its sessions.
             let are_missing = self.age.awaits_announcement(context)
                 || !context.config.known.is_empty() && context.lacks_announcements();
-            let has_peers = !context.peers.all().is_empty();
+            // The unknown members become peers only when the node begins to serve.
+            let has_peers =
+                !context.peers.all().is_empty() || !self.sets.unknown_members(clock::now()).is_empty();
             self.poll(|life| life.handle_announcements(are_missing, has_peers, clock::now()));
             context.phase() >= Phase::Serving
         };
