@@ -31,13 +31,18 @@ pub(super) fn announce_before(context: &ClusterContext, sets: &Sets, start: &Rep
     }
 }
 
-/// Announces the sessions of this node's [skipped](Accounted::skips) starts that no other start has claimed.
-pub(super) fn announce_skipped(context: &ClusterContext, sets: &Sets, found: &Accounted, disk: &FoundState) {
-    for start in sets.starts_of(context.name_of_node()).iter().filter(|start| found.skips(start, disk)) {
-        let is_unclaimed = |client: &str| {
-            context.host.session_claim(client).is_none()
-                && sets.session_owner(client).is_some_and(|claim| claim.owner == *start)
-        };
+/// Announces the sessions of a peer's [skipped](Accounted::skips) starts that no other start has claimed. The peer cannot do
+/// that itself, because a node keeps no claims of its own earlier starts.
+pub(super) fn announce_skipped(
+    context: &ClusterContext,
+    sets: &Sets,
+    peer: &ReplicaId,
+    found: &Accounted,
+    disk: &FoundState,
+) {
+    for start in sets.starts_of(&peer.name).iter().filter(|start| found.skips(start, disk)) {
+        let is_unclaimed =
+            |client: &str| sets.session_owner(client).is_some_and(|claim| claim.owner == *start);
         let claims = sets.lasting_sessions_of(start);
         claims
             .iter()

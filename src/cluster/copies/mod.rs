@@ -200,6 +200,10 @@ impl Copies {
             CustodyMessage::Accounted(found) => {
                 lost_sessions::announce_before(&self.context, &self.sets, from, &found)
             }
+            CustodyMessage::AccountedWithDisk(found, disk) => {
+                lost_sessions::announce_skipped(&self.context, &self.sets, from, &found, &disk);
+                lost_sessions::announce_before(&self.context, &self.sets, from, &found)
+            }
             CustodyMessage::LostClaims(claims) => {
                 _ = lost_sessions::announce_replaced(&self.context, &claims)
             }

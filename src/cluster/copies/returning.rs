@@ -8,6 +8,7 @@ use rumormq_gossip::{Incarnation, NodeName, ReplicaId};
 
 use super::questions::Asker;
 use super::{Copies, lost_sessions};
+use crate::cluster::link::MESH_PROTOCOL;
 use crate::cluster::wakeups;
 use crate::cluster::wire::custody::{CustodyMessage, CustodyQuestion};
 use crate::cluster::wire::{AWAITED, LAST_FOUND, RESUMED, RETURNING, origin_of};
@@ -201,7 +202,6 @@ impl Copies {
     fn announce_lost_sessions(&self, found: Accounted, has_earlier_start: bool) {
         let (me, Copies { context, sets, transport, .. }) = (self.context.me(), self);
         self.gaps.announce(context, &me.name, found.stored.as_ref().map(|start| start.incarnation));
-        lost_sessions::announce_skipped(context, sets, &found, &self.disk_state());
         if let Some(stored) = found.stored.as_ref().filter(|_| !has_earlier_start) {
             transport
                 .announce(LAST_FOUND, found.taken.iter().fold(stored, Ord::max).incarnation.0.to_string());
@@ -216,6 +216,9 @@ impl Copies {
             .filter(|it| context.is_understood(it))
             .min_by_key(|it| it.incarnation)
         {
+            Some(oldest) if context.protocol_of(oldest) >= Some(MESH_PROTOCOL) => {
+                context.tell(oldest, &CustodyMessage::AccountedWithDisk(found, self.disk_state()))
+            }
             Some(oldest) => context.tell(oldest, &CustodyMessage::Accounted(found)),
             None => lost_sessions::announce_before(context, sets, &me, &found),
         }

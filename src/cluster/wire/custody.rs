@@ -84,6 +84,8 @@ pub enum CustodyMessage {
     Evidence(NodeName, CopyEvidence),
     /// No disk and no copy has the sessions of this node. The receiver announces what it has kept for them.
     SessionsLost(NodeName),
+    /// Like `Accounted`, with the starts that the sender's disk has. Protocol 6 does not have this.
+    AccountedWithDisk(Accounted, FoundState),
 }
 
 /// The reason why a node asks all others what they hold.
