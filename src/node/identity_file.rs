@@ -70,6 +70,7 @@ impl Start {
     fn identity(node: NodeName, former: Option<StoredIdentity>) -> StoredIdentity {
         let founded_ms = former.as_ref().and_then(|former| former.founded_ms);
         let is_last = former.as_ref().is_some_and(|former| former.is_last);
+        let left = former.as_ref().map_or_else(Vec::new, |former| former.left.clone());
         let (last, peers) = former.map_or((0, Vec::new()), |former| (former.incarnation.0, former.peers));
         // If the clock was set back, the incarnation must not be one that was used before.
         let now = wall_clock_ms();
@@ -80,7 +81,7 @@ impl Start {
                 "the clock is behind this node's last start, and the node goes on as if it were later: check the clock (NTP)"
             );
         }
-        StoredIdentity { node, incarnation, peers, founded_ms, is_last }
+        StoredIdentity { node, incarnation, peers, founded_ms, is_last, left }
     }
 }
 
@@ -159,6 +160,7 @@ impl Book {
                         let mut present = self.present();
                         if last == Last::Incarnation {
                             (present.peers, present.founded_ms, present.is_last) = (Vec::new(), None, false);
+                            present.left.clear();
                         }
                         self.write(present).await;
                     }
@@ -180,6 +182,7 @@ impl Book {
             peers: self.cluster.transport.known_peers(),
             founded_ms: self.cluster.age.founded(),
             is_last: self.cluster.transport.is_last(),
+            left: self.cluster.sets.left_with_streams(),
         }
     }
 

@@ -712,6 +712,7 @@ fn cluster_config(
         known: start.peers.clone(),
         founded: start.founded_ms,
         was_last: start.is_last,
+        left: start.left.clone(),
         keys,
         tls: tls.map(Arc::new),
         gossip: rumormq_gossip::Config {

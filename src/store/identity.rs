@@ -27,6 +27,9 @@ pub struct StoredIdentity {
     /// Whether all other members that it has met have left, or were forgotten.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_last: bool,
+    /// The members that have left or were forgotten, and for whose sessions it still keeps messages.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub left: Vec<NodeName>,
 }
 
 /// Another member, as last known.

@@ -1,10 +1,22 @@
 //! A loss is reported if one is possible, and not otherwise.
 
+use std::time::Duration;
+
+use rumormq::config::Config;
+
 use crate::isolation::isolated;
 use crate::laws::{gets, leave_session, lost, publish, status, stop};
+use crate::nodes::name_of;
 use crate::rules::lasting;
 use crate::script::{SOON, Script};
-use crate::world::{Contents, HostId};
+use crate::world::{Contents, HostId, Millis};
+
+const HOUR: Millis = 3_600_000;
+
+/// Skipping the default of a week would take the nodes' timers a minute.
+fn keeps_for_an_hour(config: &mut Config) {
+    config.forward_buffer_age = Duration::from_millis(HOUR);
+}
 
 fn restart(script: &mut Script, node: HostId) {
     stop(script, node);
@@ -26,16 +38,39 @@ fn forget_after_a_restart(script: &mut Script) {
 #[test]
 fn forgetting_a_node_whose_sessions_go_on_is_no_loss() {
     isolated(|seed| {
-        let script = &mut Script::new(seed, 2, |_| {});
+        let script = &mut Script::new(seed, 2, keeps_for_an_hour);
         forget_after_a_restart(script);
         let client = script.connect(2, lasting("d"));
         gets(script, &client, 0..100, SOON);
         assert_eq!((lost(script, ""), status(script, 2, "config")), (0, vec![]));
         assert_eq!(script.nodes.metric(2, "backlog_bytes"), Some(0.0));
         restart(script, 2);
-        script.nodes.world.skip(8 * 86_400_000);
+        script.nodes.world.skip(2 * HOUR);
         script.nodes.world.run(2 * SOON);
         assert_eq!((lost(script, ""), status(script, 2, "config")), (0, vec![]));
+    });
+}
+
+#[test]
+fn a_restart_just_after_forgetting_leaves_no_backlog_for_the_node() {
+    isolated(|seed| {
+        let script = &mut Script::new(seed, 2, keeps_for_an_hour);
+        leave_session(script, 1, "d", "wanted");
+        script.nodes.world.power_off(1);
+        script.nodes.world.run(SOON);
+        publish(script, 2, "wanted", 0..50);
+        restart(script, 2);
+        publish(script, 2, "wanted", 50..100);
+        let forgetting = script.nodes.ask(2, |view| view.forget(name_of(1).as_str()).map(tokio::spawn));
+        let forgetting = forgetting.expect("the node runs").expect("the member is away");
+        script.awaits("it is forgotten", 4 * SOON, |_| forgetting.is_finished());
+        restart(script, 2);
+        let client = script.connect(2, lasting("d"));
+        gets(script, &client, 0..100, SOON);
+        script.nodes.world.run(2 * SOON);
+        script.nodes.world.skip(2 * HOUR);
+        script.nodes.world.run(2 * SOON);
+        assert_eq!((lost(script, ""), script.nodes.metric(2, "backlog_bytes")), (0, Some(0.0)));
     });
 }
 

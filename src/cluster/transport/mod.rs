@@ -149,6 +149,11 @@ impl ClusterTransport {
         }
     }
 
+    /// Returns whether a node is among the members that this one has met.
+    pub(super) fn has_met(&self, name: &NodeName) -> bool {
+        self.known_peers.lock().contains(name)
+    }
+
     /// Returns whether a member has left or is forgotten, also if the replicated sets have never had it.
     pub(super) fn has_forgotten(&self, name: &NodeName) -> bool {
         self.known_peers.lock().is_removed(name)
