@@ -54,7 +54,8 @@ impl<'a> Exits<'a> {
     fn is_lost_for_group(&self, payload: &str, group: &str, members: &[DeviceId]) -> bool {
         self.with(payload).filter(|it| it.is_loss()).any(|loss| match &*loss.kind {
             "client" => members.iter().any(|member| loss.receiver == self.history.client_id(*member)),
-            "group" => loss.receiver == group,
+            // A job may be lost as a dead letter.
+            "group" => loss.receiver.strip_suffix("/dead").unwrap_or(&loss.receiver) == group,
             _ => false,
         })
     }
