@@ -395,7 +395,7 @@ fn a_listener_whose_guard_has_no_counterpart_stays_closed() {
 
 #[test]
 fn generated_configurations_allow_no_more_than_in_mosquitto() {
-    let script = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/import/run");
+    let script = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/systems/import/run");
     let Ok(output) = Command::new(script).arg(env!("CARGO_BIN_EXE_rumormq")).output() else {
         return assert!(!is_installed(), "Python is missing");
     };

@@ -15,7 +15,7 @@ from pathlib import Path
 
 from kit.nodes import listens, until
 
-TARGET = Path(os.environ.get("CARGO_TARGET_DIR", Path(__file__).parents[2] / "target")).resolve()
+TARGET = Path(os.environ.get("CARGO_TARGET_DIR", Path(__file__).parents[3] / "target")).resolve()
 OPENER = urllib.request.build_opener(urllib.request.ProxyHandler({}))
 PASSWORD = "a-password"
 

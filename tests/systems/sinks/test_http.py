@@ -150,7 +150,7 @@ class HttpCases(Case):
                     return 500, str(error), {}
             return TAKEN
 
-        manual = (Path(__file__).parents[2] / "docs/reference/sinks.md").read_text()
+        manual = (Path(__file__).parents[3] / "docs/reference/sinks.md").read_text()
         recipe = re.search(r'http = "http://host:8123.*?(?=```)', manual, re.DOTALL)[0]
         target = recipe.replace("host:8123", f"127.0.0.1:{self.serve(serve)}")
         node = Node(self, sink("s", target, "timestamp, payload.n AS n, payload.four AS four, payload.six AS six")).start()

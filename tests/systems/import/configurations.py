@@ -5,7 +5,7 @@ import subprocess
 from dataclasses import dataclass, field
 from pathlib import Path
 
-TABLE = Path(__file__).resolve().parents[2] / "src/cli/import/mosquitto/keys.rs"
+TABLE = Path(__file__).resolve().parents[3] / "src/cli/import/mosquitto/keys.rs"
 FAR, FAR_BRIDGES = 2883, 2884
 # Values for the keys without effect. All others get 1.
 VALUES = {
