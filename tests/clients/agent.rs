@@ -17,12 +17,12 @@ use serde_json::{Value, json};
 use crate::peer::{Connected, Incoming, Library, Options, Outgoing, Peer, Transport, Wanted};
 use crate::world::may_go_on;
 
-/// Returns the directory in which `tests/clients/install` puts software that is not part of the system.
+/// Returns the directory in which `tests/systems/install` puts software that is not part of the system.
 fn installed() -> PathBuf {
     Path::new(env!("CARGO_TARGET_TMPDIR")).with_file_name("clients")
 }
 
-/// Returns the path of Python. It has the libraries that `tests/clients/install` installs, if that was run.
+/// Returns the path of Python. It has the libraries that `tests/systems/install` installs, if that was run.
 pub fn python() -> PathBuf {
     let own = installed().join("venv/bin/python3");
     if own.exists() { own } else { PathBuf::from("python3") }

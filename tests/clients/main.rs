@@ -3,7 +3,7 @@
 //! test --test clients ::paho` a column.
 //!
 //! If a client is not installed, its tests print that and pass, unless `RUMORMQ_REQUIRE_CLIENTS=1` is set.
-//! `tests/clients/install` installs all clients.
+//! `tests/systems/install` installs all clients.
 
 mod access;
 mod agent;

@@ -88,7 +88,7 @@ impl Browser {
         );
         let Ok(axe) = axe else {
             assert!(std::env::var("RUMORMQ_REQUIRE_CLIENTS").is_err(), "axe-core is required");
-            return eprintln!("SKIPPED: no axe-core; run tests/clients/install");
+            return eprintln!("SKIPPED: no axe-core; run tests/systems/install");
         };
         self.evaluate(&format!("if (!window.axe) {{ {axe}\n}}; 0"));
         for (scheme, width) in [("dark", 360), ("light", 1200)] {

@@ -1,4 +1,4 @@
-<!-- Apache Kafka for the tests of sinks: its server, and its tools. tests/systems/sinks/install fetches them. -->
+<!-- Apache Kafka for the tests of sinks: its server, and its tools. tests/systems/install fetches them. -->
 <project xmlns="http://maven.apache.org/POM/4.0.0">
   <modelVersion>4.0.0</modelVersion>
   <groupId>rumormq</groupId>

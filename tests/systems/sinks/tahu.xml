@@ -1,4 +1,4 @@
-<!-- Eclipse Tahu, whose payloads the tests of Sparkplug decode. tests/systems/sinks/install fetches it. -->
+<!-- Eclipse Tahu, whose payloads the tests of Sparkplug decode. tests/systems/install fetches it. -->
 <project xmlns="http://maven.apache.org/POM/4.0.0">
   <modelVersion>4.0.0</modelVersion>
   <groupId>rumormq</groupId>
