@@ -393,17 +393,6 @@ fn a_listener_whose_guard_has_no_counterpart_stays_closed() {
     assert!(matches!(frame.packet(), Packet::ConnAck(it) if it.reason == ReasonCode::NotAuthorized));
 }
 
-#[test]
-fn generated_configurations_allow_no_more_than_in_mosquitto() {
-    let script = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/systems/import/run");
-    let Ok(output) = Command::new(script).arg(env!("CARGO_BIN_EXE_rumormq")).output() else {
-        return assert!(!is_installed(), "Python is missing");
-    };
-    let said = String::from_utf8_lossy(&[output.stdout, output.stderr].concat()).into_owned();
-    println!("{said}");
-    assert!(output.status.success());
-}
-
 impl Home {
     /// Imports a configuration with further arguments. Returns the notes and the new configuration, which is empty after a refusal.
     fn import(&self, text: &str, arguments: &str) -> (String, String) {

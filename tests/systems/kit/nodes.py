@@ -1,9 +1,11 @@
 """Node processes, their ports and their HTTP interface, and waiting for conditions."""
 
 import json
+import os
 import random
 import socket
 import subprocess
+import threading
 import time
 from collections.abc import Callable, Iterable, Iterator
 from contextlib import closing, nullcontext, suppress
@@ -11,6 +13,8 @@ from http.client import HTTPConnection, HTTPException
 from itertools import islice
 from pathlib import Path
 from typing import Any
+
+from kit.network import end_with_parent
 
 LISTENERS = ("mqtt", "cluster", "http")
 
@@ -44,6 +48,9 @@ class Node:
         command += [f"--{listener}={self.address(listener)}" for listener in LISTENERS]
         command += [f"--join={seed.address('cluster')}" for seed in self.seeds]
         command += [f"--data-dir={self.disk}"] if self.has_disk else []
+        # Another thread may end while the node is still needed.
+        if threading.current_thread() is threading.main_thread():
+            options.setdefault("preexec_fn", end_with_parent)
         with self.log.open("a") if self.log else nullcontext() as log:
             options.setdefault("stdout", log)
             self.process = subprocess.Popen(command, stdin=subprocess.DEVNULL, stderr=log, **options)
@@ -133,7 +140,10 @@ def listens(port: int, host: str = "127.0.0.1") -> bool:
 
 def free_ports() -> Iterator[int]:
     """Yields free ports below the ephemeral range, where no connection takes the port of a stopped node."""
-    for port in random.SystemRandom().sample(range(20000, 32000), 12000):
+    # Each worker of pytest has its own share of the ports.
+    worker = int(os.environ.get("PYTEST_XDIST_WORKER", "gw0").removeprefix("gw"))
+    ports = range(20000 + worker, 32000, int(os.environ.get("PYTEST_XDIST_WORKER_COUNT", "1")))
+    for port in random.SystemRandom().sample(ports, len(ports)):
         with socket.socket() as probe:
             try:
                 probe.bind(("127.0.0.1", port))

@@ -13,15 +13,19 @@ import urllib.parse
 import urllib.request
 from pathlib import Path
 
+from kit.lan import start_process
 from kit.nodes import listens, until
 
 TARGET = Path(os.environ.get("CARGO_TARGET_DIR", Path(__file__).parents[3] / "target")).resolve()
 OPENER = urllib.request.build_opener(urllib.request.ProxyHandler({}))
 PASSWORD = "a-password"
+INITDB = "/usr/lib/postgresql/*/bin/initdb"
 
 
 class Server:
     """A target. `directory` has `ca.pem`, `server.pem` with its key, and `password`."""
+
+    NEEDS = ()  # The arguments of the marker `needs`.
 
     def __init__(self, directory, ports):
         self.directory, self.port, self.processes = directory, next(ports), {}
@@ -29,7 +33,7 @@ class Server:
 
     def spawn(self, name, command, **options):
         with open(self.directory / f"{name}.log", "a") as log:
-            self.processes[name] = subprocess.Popen(command, stdout=log, stderr=log, cwd=self.directory, **options)
+            self.processes[name] = start_process(command, stdout=log, stderr=log, cwd=self.directory, **options)
 
     def stop(self, name=None, how=signal.SIGKILL):
         for process in [self.processes.pop(it) for it in ([name] if name else list(self.processes))]:
@@ -47,10 +51,6 @@ class Webhook(Server):
         super().__init__(directory, ports)
         self.taken, self.server = [], None
         self.sink = f'http = "http://127.0.0.1:{self.port}/rows"\ntoken_file = "{directory}/password"'
-
-    @staticmethod
-    def is_there():
-        return True
 
     def start(self):
         taken = self.taken
@@ -82,16 +82,14 @@ class Webhook(Server):
 class Postgres(Server):
     """It asks for TLS and SCRAM."""
 
+    NEEDS = (INITDB,)
+
     def __init__(self, directory, ports):
         super().__init__(directory, ports)
-        self.programs, self.data = Path(self.is_there()[-1]).parent, directory / "postgres"
+        self.programs, self.data = Path(max(glob.glob(INITDB))).parent, directory / "postgres"
         self.user = "nobody" if os.getuid() == 0 else None
         self.url = f"postgres://iot@localhost:{self.port}/postgres"
         self.sink = f'postgres = "{self.url}"\ntable = "air"\n{self.secrets}'
-
-    @staticmethod
-    def is_there():
-        return sorted(glob.glob("/usr/lib/postgresql/*/bin/initdb"))
 
     def start(self):
         if is_new := not self.data.exists():
@@ -124,14 +122,12 @@ class Postgres(Server):
 
 
 class InfluxDb(Server):
+    NEEDS = ("influxd",)
+
     def __init__(self, directory, ports):
         super().__init__(directory, ports)
         self.other_port, self.url = next(ports), f"http://127.0.0.1:{self.port}"
         self.sink = f'influxdb = "{self.url}"\ndatabase = "plant"\ntags = ["clientid", "topic"]\nintegers = ["n"]'
-
-    @staticmethod
-    def is_there():
-        return shutil.which("influxd")
 
     def start(self):
         settings = {"BIND_ADDRESS": f"127.0.0.1:{self.other_port}", "HTTP_BIND_ADDRESS": f"127.0.0.1:{self.port}"}
@@ -154,16 +150,14 @@ class InfluxDb(Server):
 class Kafka(Server):
     """Two brokers, of which the first is the controller. Sinks use TLS and SCRAM."""
 
+    NEEDS = ("java", "kafka/kafka-tools-4*")
+
     def __init__(self, directory, ports):
         super().__init__(directory, ports)
         self.listeners = {number: (next(ports), next(ports)) for number in (1, 2)}
         self.plain = f"127.0.0.1:{self.listeners[1][0]}"
         servers = [f"localhost:{secure}" for _, secure in self.listeners.values()]
         self.sink = f'kafka = {json.dumps(servers)}\ntopic = "air"\nusername = "iot"\n{self.secrets}'
-
-    @staticmethod
-    def is_there():
-        return shutil.which("java") and glob.glob(f"{TARGET}/clients/kafka/kafka-tools-4*")
 
     @staticmethod
     def java(words):

@@ -3,35 +3,20 @@
 import http.server
 import json
 import os
-import shutil
 import ssl
 import subprocess
 import tempfile
 import threading
-import unittest
 from contextlib import closing
 from pathlib import Path
-from unittest import mock
 
 from kit import nodes
+from kit.lan import start_process
 from kit.mqtt import Client
-from kit.nodes import listens, until
+from kit.nodes import PORTS, listens, until
 from servers import make_secrets
 
-BINARY = os.environ["RUMORMQ_BINARY"]
 PATIENCE = int(os.environ.get("PATIENCE", "120"))
-
-
-def require(is_there, what):
-    if not is_there:
-        assert os.environ.get("RUMORMQ_REQUIRE_CLIENTS") != "1", f"{what} is missing"
-        raise unittest.SkipTest(f"SKIPPED: no {what}; see CONTRIBUTING.md")
-
-
-def program(name):
-    path = shutil.which(name, path=f"{os.environ['PATH']}:/usr/sbin")
-    require(path, name)
-    return path
 
 
 def sink(name, target, fields="payload.n AS n"):
@@ -42,12 +27,13 @@ def sink(name, target, fields="payload.n AS n"):
 class Node:
     """A node that is a cluster of its own."""
 
-    def __init__(self, test, configuration, environment=None):
-        directory = Path(test.enterContext(tempfile.TemporaryDirectory()))
+    def __init__(self, stand, configuration, environment=None):
+        directory = Path(tempfile.mkdtemp(prefix="node-", dir=stand.directory))
         self.file, self.environment = directory / "rumormq.toml", environment or {}
         self.file.write_text(configuration)
-        self.node = nodes.Node(BINARY, "n", directory, f"--config={self.file}")
-        test.addCleanup(self.node.end)
+        self.node = nodes.Node(stand.binary, "n", directory, f"--config={self.file}")
+        self.node.log = directory.with_suffix(".log")
+        stand.stack.callback(self.node.end)
 
     def start(self):
         self.node.spawn(env=os.environ | self.environment)
@@ -57,12 +43,12 @@ class Node:
 
     def check(self):
         """Returns the complaints of `check --sinks`."""
-        command = [BINARY, "check", "--sinks", "--config", self.file]
+        command = [self.node.binary, "check", "--sinks", "--config", self.file]
         result = subprocess.run(command, capture_output=True, text=True, check=False, env=os.environ | self.environment)
         return result.stderr if result.returncode else ""
 
     def command(self, words):
-        command = [BINARY, *words.split(), "--http", f"127.0.0.1:{self.node.http}"]
+        command = [self.node.binary, *words.split(), "--http", f"127.0.0.1:{self.node.http}"]
         return subprocess.run(command, capture_output=True, text=True, check=True).stdout
 
     def publish(self, topic, payloads):
@@ -88,15 +74,19 @@ class Node:
         return state
 
 
-class Case(unittest.TestCase):
-    """`directory` has the files of `make_secrets`."""
+class Stand:
+    """The servers of one test, which end with `stack`. `directory` has the files of `make_secrets`."""
 
-    @classmethod
-    def setUpClass(cls):
-        cls.directory = Path(cls.enterClassContext(tempfile.TemporaryDirectory()))
-        make_secrets(cls.directory)
-        without_proxies = {name: value for name, value in os.environ.items() if not name.lower().endswith("_proxy")}
-        cls.enterClassContext(mock.patch.dict(os.environ, without_proxies, clear=True))
+    def __init__(self, binary, directory, stack):
+        self.binary, self.directory, self.stack = binary, directory, stack
+        make_secrets(directory)
+
+    def start(self, kind):
+        """Starts a target of this class, and returns it."""
+        server = kind(self.directory, PORTS)
+        self.stack.callback(server.stop)
+        server.start()
+        return server
 
     def serve(self, answer, has_tls=False):
         """Starts a service, and returns its port. `answer` gets a request and its body, and returns a status, a body and
@@ -122,15 +112,15 @@ class Case(unittest.TestCase):
             context.load_cert_chain(self.directory / "server.pem")
             server.socket = context.wrap_socket(server.socket, server_side=True)
         threading.Thread(target=server.serve_forever, args=[0.02], daemon=True).start()
-        self.addCleanup(server.server_close)
-        self.addCleanup(server.shutdown)
+        self.stack.callback(server.server_close)
+        self.stack.callback(server.shutdown)
         return server.server_port
 
     def spawn(self, command, port, **options):
         """Starts a server that listens at this port, until the test ends."""
-        process = subprocess.Popen(command, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL, **options)
-        self.addCleanup(process.wait)
-        self.addCleanup(process.terminate)
+        process = start_process(command, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL, **options)
+        self.stack.callback(process.wait)
+        self.stack.callback(process.terminate)
         until("the server listens", lambda: listens(port))
 
 

@@ -1,15 +1,17 @@
 """Metrics of Sparkplug B reach sinks with their names and values."""
 
 import json
-import shutil
 import subprocess
 from contextlib import closing
 from pathlib import Path
 
+import pytest
 from kit import mqtt
-from kit.nodes import PORTS, Cluster, until
+from kit.nodes import until
 from servers import TARGET, Postgres
-from stand import BINARY, Case, Node, require
+from stand import Node
+
+pytestmark = pytest.mark.needs("openssl")
 
 PYTHON = TARGET / "clients/sparkplug/bin/python"
 CONFIGURATION = """[broker]
@@ -37,68 +39,64 @@ PLAIN = SCALARS | {
 }  # fmt: skip
 
 
-class SparkplugCases(Case):
-    def test_all_types_of_eclipse_tahu_keep_their_values(self):
-        require(shutil.which("javac") and (TARGET / "clients/tahu").exists(), "Eclipse Tahu")
-        command = ["java", "-cp", f"{TARGET}/clients/tahu/*", Path(__file__).with_name("TahuPayloads.java")]
-        lines = subprocess.run(command, capture_output=True, text=True, check=True).stdout.splitlines()
-        messages = [(topic, bytes.fromhex(payload)) for topic, payload in (it.split() for it in lines if it.startswith("spBv1.0/"))]
-        rows = []
-        port = self.serve(lambda _, body: rows.extend(json.loads(body)) or (200, "", {}))
-        rule = """[[rule]]\nname = 'r'\nsql = 'SELECT topic, spb_decode(payload).metrics AS metrics FROM "spBv1.0/#"'\nto = ['s']\n"""
-        node = Node(self, f"[broker]\nsparkplug_aware = true\n{rule}[[sink]]\nname = 's'\nhttp = 'http://127.0.0.1:{port}/'\n").start()
-        with closing(mqtt.Client(node.node.mqtt).connect("device")) as device:
-            for message in messages:
-                device.publish([message])
-        until("all payloads are decoded", lambda: len(rows) == len(messages) == 8, 30)
-        for row in rows:
-            metrics = {it["name"]: it for it in row["metrics"]}
-            values = {name: it.get("value") for name, it in metrics.items()}
-            self.assertEqual(values, PLAIN | {"DataSet": [SCALARS], "Template": {"inner": PLAIN}}, row["topic"])
-            template, properties = metrics["Template"]["template_value"], metrics["Int8"]["properties"]
-            for found in [
-                {it["name"]: it["value"] for it in template["parameters"]} | {"UInt32": SCALARS["UInt32"]},
-                {key: it["value"] for key, it in zip(properties["keys"], properties["values"], strict=True)},
-                {key: it["value"] for key, it in zip(SCALARS, metrics["DataSet"]["dataset_value"]["rows"][0]["elements"], strict=True)},
-            ]:
-                self.assertEqual(found, SCALARS, row["topic"])
-            self.assertEqual({it["name"]: it.get("value") for it in template["metrics"][0]["template_value"]["metrics"]}, PLAIN)
+@pytest.mark.needs("javac", "tahu/*.jar")
+def test_all_types_of_eclipse_tahu_keep_their_values(stand):
+    command = ["java", "-cp", f"{TARGET}/clients/tahu/*", Path(__file__).with_name("TahuPayloads.java")]
+    lines = subprocess.run(command, capture_output=True, text=True, check=True).stdout.splitlines()
+    messages = [(topic, bytes.fromhex(payload)) for topic, payload in (it.split() for it in lines if it.startswith("spBv1.0/"))]
+    rows = []
+    port = stand.serve(lambda _, body: rows.extend(json.loads(body)) or (200, "", {}))
+    rule = """[[rule]]\nname = 'r'\nsql = 'SELECT topic, spb_decode(payload).metrics AS metrics FROM "spBv1.0/#"'\nto = ['s']\n"""
+    node = Node(stand, f"[broker]\nsparkplug_aware = true\n{rule}[[sink]]\nname = 's'\nhttp = 'http://127.0.0.1:{port}/'\n").start()
+    with closing(mqtt.Client(node.node.mqtt).connect("device")) as device:
+        for message in messages:
+            device.publish([message])
+    until("all payloads are decoded", lambda: len(rows) == len(messages) == 8, 30)
+    for row in rows:
+        metrics = {it["name"]: it for it in row["metrics"]}
+        values = {name: it.get("value") for name, it in metrics.items()}
+        assert values == PLAIN | {"DataSet": [SCALARS], "Template": {"inner": PLAIN}}, row["topic"]
+        template, properties = metrics["Template"]["template_value"], metrics["Int8"]["properties"]
+        for found in [
+            {it["name"]: it["value"] for it in template["parameters"]} | {"UInt32": SCALARS["UInt32"]},
+            {key: it["value"] for key, it in zip(properties["keys"], properties["values"], strict=True)},
+            {key: it["value"] for key, it in zip(SCALARS, metrics["DataSet"]["dataset_value"]["rows"][0]["elements"], strict=True)},
+        ]:
+            assert found == SCALARS, row["topic"]
+        assert {it["name"]: it.get("value") for it in template["metrics"][0]["template_value"]["metrics"]} == PLAIN
 
-    def test_aliases_get_their_names_on_another_node_and_after_a_restart(self):
-        require(Postgres.is_there(), "PostgreSQL")
-        require(PYTHON.exists(), "pysparkplug")
-        server, cluster = Postgres(self.directory, PORTS), Cluster(BINARY, self.directory)
-        self.addCleanup(server.stop)
-        self.addCleanup(cluster.close)
-        server.start()
-        server.query("CREATE TABLE metrics (name text, value real)")
-        (file := self.directory / "rumormq.toml").write_text(CONFIGURATION + server.sink.replace('"air"', '"metrics"'))
-        for node in cluster.nodes:
-            node.flags = (f"--config={file}",)
 
-        def rows():
-            return {tuple(json.loads(line)) for line in server.query("SELECT json_build_array(name, value) FROM metrics").splitlines()}
+@pytest.mark.needs(*Postgres.NEEDS, "sparkplug/bin/python")
+def test_aliases_get_their_names_on_another_node_and_after_a_restart(stand, cluster):
+    server = stand.start(Postgres)
+    server.query("CREATE TABLE metrics (name text, value real)")
+    (file := stand.directory / "rumormq.toml").write_text(CONFIGURATION + server.sink.replace('"air"', '"metrics"'))
+    for node in cluster.nodes:
+        node.flags = (f"--config={file}",)
 
-        def report(node, first, end):
-            command = [PYTHON, "-B", Path(__file__).with_name("sparkplug_device.py"), *map(str, (node.mqtt, first, end))]
-            with subprocess.Popen(command, stdin=subprocess.PIPE):
-                until("the rows arrive", lambda: len(rows()) >= 2 * end)
-            self.assertEqual(rows(), {row for n in range(end) for row in [("depth", -n), ("oil/heat", n + 0.5)]})
+    def rows():
+        return {tuple(json.loads(line)) for line in server.query("SELECT json_build_array(name, value) FROM metrics").splitlines()}
 
-        first, second, _ = cluster.nodes
-        cluster.start(*cluster.nodes)
-        report(first, 0, 10)
-        first.end()
-        report(second, 10, 20)
-        cluster.close()
-        cluster.start(*cluster.nodes)
-        report(first, 20, 30)
+    def report(node, first, end):
+        command = [PYTHON, "-B", Path(__file__).with_name("sparkplug_device.py"), *map(str, (node.mqtt, first, end))]
+        with subprocess.Popen(command, stdin=subprocess.PIPE):
+            until("the rows arrive", lambda: len(rows()) >= 2 * end)
+        assert rows() == {row for n in range(end) for row in [("depth", -n), ("oil/heat", n + 0.5)]}
 
-        certificate = "$sparkplug/certificates/spBv1.0/plant/DBIRTH/line/press"
-        forger = mqtt.ThreadedClient(second.mqtt, second.host)
-        self.addCleanup(forger.socket.close)
-        forger.connect("forger").send(mqtt.publish_packet(certificate, b"", 1, True))
-        forger.wait()
-        shown = second.view("retained/messages?filter=$sparkplug/certificates/%23")["messages"]
-        self.assertEqual([it["topic"] for it in shown], [certificate, "$sparkplug/certificates/spBv1.0/plant/NBIRTH/line"])
-        self.assertEqual([it["name"] for it in json.loads(shown[0]["sparkplug"])["metrics"]], ["depth", "oil/heat"])
+    first, second, _ = cluster.nodes
+    cluster.start(*cluster.nodes)
+    report(first, 0, 10)
+    first.end()
+    report(second, 10, 20)
+    cluster.close()
+    cluster.start(*cluster.nodes)
+    report(first, 20, 30)
+
+    certificate = "$sparkplug/certificates/spBv1.0/plant/DBIRTH/line/press"
+    forger = mqtt.ThreadedClient(second.mqtt, second.host)
+    stand.stack.callback(forger.socket.close)
+    forger.connect("forger").send(mqtt.publish_packet(certificate, b"", 1, True))
+    forger.wait()
+    shown = second.view("retained/messages?filter=$sparkplug/certificates/%23")["messages"]
+    assert [it["topic"] for it in shown] == [certificate, "$sparkplug/certificates/spBv1.0/plant/NBIRTH/line"]
+    assert [it["name"] for it in json.loads(shown[0]["sparkplug"])["metrics"]] == ["depth", "oil/heat"]

@@ -139,6 +139,12 @@ class Trial:
         self.rate, self.full_rate, self.paused = 0, rate, None
         self.deadline, self.thread = time.time() + RUN_MAX, ThreadPoolExecutor(1)
 
+    def close(self):
+        self.thread.shutdown()
+        for client in self.offline + self.devices + self.sensors + self.witnesses + self.publishers:
+            if client.paho and client.paho.socket():
+                client.paho.socket().close()
+
     def poll(self):
         if time.time() > self.deadline:
             raise TimeoutError(f"the run did not end within {RUN_MAX} s")

@@ -1,24 +1,11 @@
 """Three node processes on loopback, and the firewall between them."""
 
-import ctypes
 import os
 import subprocess
 import time
 from datetime import UTC, datetime
 
 from kit import nodes
-
-CLONE_NEWNET = 0x40000000
-
-
-def enter_namespace():
-    """Moves this process to a new network namespace. Returns whether it can use iptables there."""
-    if subprocess.call("command -v ip && command -v iptables", shell=True, stdout=subprocess.DEVNULL):
-        return False
-    if ctypes.CDLL(None).unshare(CLONE_NEWNET):
-        return False
-    subprocess.check_call(["ip", "link", "set", "lo", "up"])
-    return subprocess.call(["iptables", "-F"]) == 0
 
 
 def clock(at):
@@ -56,5 +43,5 @@ class Cluster(nodes.Cluster):
         self.firewall("-F INPUT")
 
     def firewall(self, rule):
-        assert self.has_firewall, "iptables runs only in the namespace of this process"
+        assert self.has_firewall, "iptables runs only in the namespace of the test"
         subprocess.check_call(["iptables", *rule.split()])

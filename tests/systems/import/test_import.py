@@ -1,34 +1,27 @@
-#!/usr/bin/env python3
 """Runs generated configurations on a real Mosquitto and on their import, and compares the verdicts of the same probes.
 
-The import may allow less if it has named a line that matters, and never more. All runs in a network namespace of its own, so this needs
-root, `ip` and `openssl`.
+The import may allow less if it has named a line that matters, and never more.
 """
 
-import argparse
-import os
 import random
 import re
 import shutil
 import subprocess
-import sys
-import tempfile
 from collections import Counter
 from contextlib import contextmanager
 from pathlib import Path
 
-sys.dont_write_bytecode = True
-sys.path.append(str(Path(__file__).resolve().parents[1]))
 import configurations
 import probes
-from kit.network import Namespace, clean_up_on_signals, missing
+import pytest
+from kit.lan import start_process
 from kit.nodes import listens, until
 
 
 @contextmanager
 def running(command, log, is_ready):
     """Runs a broker. Yields a function that returns whether it runs."""
-    with log.open("w") as file, subprocess.Popen(command, stdout=file, stderr=file) as process:
+    with log.open("w") as file, start_process(command, stdout=file, stderr=file) as process:
         try:
             until("the broker starts", lambda: process.poll() is not None or is_ready(log.read_text()))
             yield lambda: process.poll() is None
@@ -92,29 +85,14 @@ class Comparison:
             self.judge(case, *found)
 
 
-def main():
-    parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("binary", type=os.path.abspath)
-    parser.add_argument("--mosquitto", default=shutil.which("mosquitto", path=f"{os.environ['PATH']}:/usr/sbin"))
-    parser.add_argument("--first", type=int, default=1, help="the first seed")
-    parser.add_argument("--seeds", type=int, default=4)
-    parser.add_argument("--only", choices=["listeners", "bridge"])
-    options = parser.parse_args()
-    if lacking := missing("openssl") + ([] if options.mosquitto else ["mosquitto"]):
-        assert os.environ.get("RUMORMQ_REQUIRE_CLIENTS") != "1", f"{lacking} is missing"
-        print(f"SKIPPED: no {', '.join(lacking)}")
-        return
-    clean_up_on_signals()
-    Namespace().enter()
-    with tempfile.TemporaryDirectory() as directory:
-        comparison = Comparison(options.binary, options.mosquitto, Path(directory))
-        for seed in range(options.first, options.first + options.seeds):
-            for part in [options.only] if options.only else ["listeners", "bridge"]:
-                print(f"seed {seed}: {part}", flush=True)
-                getattr(comparison, part)(seed)
+@pytest.mark.needs("root", "ip", "openssl", "mosquitto")
+@pytest.mark.usefixtures("namespace")
+@pytest.mark.parametrize("compare", [Comparison.listeners, Comparison.bridge])
+def test_generated_configurations_allow_no_more_than_in_mosquitto(pytestconfig, binary, directory, compare):
+    options = pytestconfig.option
+    comparison, first = Comparison(binary, shutil.which(options.mosquitto), directory), 1 if options.seed is None else options.seed
+    for seed in range(first, first + options.seeds):
+        print(f"seed {seed}", flush=True)
+        compare(comparison, seed)
     print(dict(comparison.counts))
     assert comparison.counts["allowed"] > 0 and comparison.counts["refused by Mosquitto"] < comparison.counts["configurations"]
-
-
-if __name__ == "__main__":
-    main()

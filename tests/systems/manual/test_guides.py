@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 """Runs the commands of every guide in docs/guides, verbatim and in order, and checks their results.
 
 Each guide gets machines with its own addresses, in namespaces, so nothing changes on this machine. They have the files of the
@@ -6,36 +5,29 @@ Debian package. `systemctl` and `apt` are the stand-ins in this folder: the firs
 without its sandbox, and the second only sets up programs that are installed. So an upgrade installs the same binary again.
 `journalctl` prints the service's log file, and each `users add` gets the password `secret`.
 
-A guide fails if it has no function here, or a code block or an inline command that its function does not use. The test needs
-root, `mosquitto-clients` and the programs in NEEDS, and takes about a minute.
+A guide fails if it has no function here, or a code block or an inline command that its function does not use.
 """
 
-import argparse
 import contextlib
 import json
 import os
 import re
 import signal
 import subprocess
-import sys
-import threading
-import time
 from collections.abc import Callable
 from pathlib import Path
 from typing import Any
 
-sys.dont_write_bytecode = True
-sys.path.append(str(Path(__file__).resolve().parents[1]))
+import pytest
 from kit.lan import Lan
 from kit.machine import Machine
-from kit.network import clean_up_on_signals, missing
 from kit.nodes import poll
+
+pytestmark = pytest.mark.needs("root", "ip", "iptables", "nsenter", "systemd-sysusers", "mosquitto_sub", "curl")
 
 TOP = Path(__file__).resolve().parents[3]
 # Seconds after which a command or a wait fails.
 PATIENCE = 90
-# The guides that run at once. They mostly wait.
-PARALLEL = 4
 CODE_BLOCK = re.compile(r"^( *)```(\w*)\n(.*?)^ *```$", re.MULTILINE | re.DOTALL)
 INLINE_COMMAND = re.compile(r"`((?:rumormq|systemctl|ip|curl|journalctl|mosquitto_[ps]ub)\s[^`]*)`")
 # The files of each machine: their sources, their paths and their modes.
@@ -51,10 +43,6 @@ ALICE = "-u alice -P secret -q 1"
 TLS = "-p 8883 --cafile ca.pem"
 
 
-class Failure(Exception):
-    """A guide does not work as it is written."""
-
-
 class Page:
     """The code blocks and inline commands of a guide that have not been used yet."""
 
@@ -67,13 +55,13 @@ class Page:
     def block(self, language: str = "") -> str:
         """Returns the next code block. Those with commands have no language."""
         if not self.blocks or self.blocks[0][0] != language:
-            raise Failure(f"the next code block of {self.name}.md is not {language or 'shell'}: {self.blocks[:1]}")
+            pytest.fail(f"the next code block of {self.name}.md is not {language or 'shell'}: {self.blocks[:1]}")
         return self.blocks.pop(0)[1]
 
     def quote(self, code: str) -> str:
         """Returns a command, a name or an output, which the prose must have as inline code."""
         if f"`{code}`" not in self.prose:
-            raise Failure(f"{self.name}.md does not mention `{code}`")
+            pytest.fail(f"{self.name}.md does not mention `{code}`")
         self.commands.pop(code, None)
         return code
 
@@ -81,9 +69,8 @@ class Page:
 class Case:
     """The network and the machines of one guide."""
 
-    def __init__(self, name: str, options: argparse.Namespace, stack: contextlib.ExitStack) -> None:
-        self.name, self.options, self.stack = name, options, stack
-        self.lan = stack.enter_context(contextlib.closing(Lan()))
+    def __init__(self, binary: Path, lan: Lan, stack: contextlib.ExitStack) -> None:
+        self.binary, self.lan, self.stack = binary, lan, stack
         self.machines: list[Machine] = []
         self.latest = ""  # The latest command and its output.
 
@@ -92,7 +79,7 @@ class Case:
         host = self.lan.add_host()
         host.assign(address)
         host.ip("link delete docker0", "route add default dev eth0")
-        machine = self.stack.enter_context(contextlib.closing(Machine(host, f"m{len(self.lan.hosts)}", self.options.binary)))
+        machine = self.stack.enter_context(contextlib.closing(Machine(host, f"m{len(self.lan.hosts)}", self.binary)))
         self.machines.append(machine)
         for source, path, mode in FILES:
             machine.write(path, (TOP / source).read_text(), mode)
@@ -103,15 +90,13 @@ class Case:
         # A block may have several `users add`, and each needs an input of its own.
         typing = 'rumormq() { if [ "$1 ${2:-}" = "users add" ]; then command rumormq "$@" <<< secret; else command rumormq "$@"; fi; }\n'
         ended = machine.run(typing + script, PATIENCE)
-        self.latest = f"{machine.name}# {script.strip()}\n{ended.stdout}(exit code {ended.returncode})"
-        if self.options.verbose:
-            print(self.latest, flush=True)
+        self.show(f"{machine.name}# {script.strip()}\n{ended.stdout}(exit code {ended.returncode})")
         return ended
 
     def run(self, machine: Machine, script: str) -> str:
         """Runs a script, which must succeed. Returns its output."""
         if (ended := self.attempt(machine, script)).returncode:
-            raise Failure("a command fails")
+            pytest.fail("a command fails")
         return ended.stdout
 
     def prints(self, what: str, machine: Machine, script: str, *lines: str) -> None:
@@ -135,18 +120,22 @@ class Case:
         terminal = machine.open_terminal(script, "/var/log/terminal.log")
         is_ready = lambda: re.search(pattern, terminal_output(machine), re.MULTILINE)
         poll(lambda: is_ready() or terminal.poll() is not None, PATIENCE)
-        self.latest = f"{machine.name}# {script.strip()}\n{terminal_output(machine)}"
+        self.show(f"{machine.name}# {script.strip()}\n{terminal_output(machine)}")
         if not is_ready():
-            raise Failure("a command does not start")
+            pytest.fail("a command does not start")
         return terminal
 
     def wait(self, what: str, holds: Callable[[], Any]) -> None:
         self.check(what, poll(holds, PATIENCE, 0.3))
 
     def check(self, what: str, holds: Any) -> None:
-        if not holds:
-            raise Failure(what)
-        report(f"manual/{self.name}: {what} ... ok")
+        assert holds, what
+
+    def show(self, transcript: str) -> None:
+        """Prints a command and its output, unless a wait only repeats them."""
+        if transcript != self.latest:
+            print(transcript, flush=True)
+        self.latest = transcript
 
 
 def home(case: Case, page: Page) -> None:
@@ -439,59 +428,19 @@ NEEDS = {
     "edge": ["openssl"],
     "from-mosquitto": ["mosquitto"],
 }
+NAMES = dict.fromkeys([*GUIDES, *sorted(page.stem for page in TOP.glob("docs/guides/*.md"))])
 
 
-def run(name: str, options: argparse.Namespace) -> bool:
-    """Runs a guide. Returns whether it has passed or was skipped."""
-    if name not in GUIDES:
-        report(f"FAIL: manual/{name}: tests/systems/manual/guides has no function for this guide")
-        return False
-    if lacking := missing("nsenter", "systemd-sysusers", "mosquitto_sub", "curl", *NEEDS.get(name, [])):
-        is_required = bool(os.environ.get("RUMORMQ_REQUIRE_CLIENTS"))
-        report(f"{'FAIL' if is_required else 'SKIPPED'}: manual/{name} needs {' and '.join(lacking)}")
-        return not is_required
-    began = time.monotonic()
-    with contextlib.ExitStack() as stack:
-        case = Case(name, options, stack)
-        try:
-            GUIDES[name](case, page := Page(name))
-            case.latest = "\n".join([*(code for _, code in page.blocks), *page.commands])
-            case.check("the test uses all code blocks and inline commands", not case.latest)
-        except (Failure, OSError, subprocess.SubprocessError) as error:
-            logs = [(machine, log) for machine in case.machines for log in machine.path("/var/log").glob("*.log")]
-            tails = [f"{machine.name} {log.name}: {line}" for machine, log in logs for line in log.read_text().splitlines()[-8:]]
-            report("\n  ".join([f"FAIL: manual/{name}: {error}", *case.latest.splitlines(), *tails]))
-            return False
-    report(f"  {name} has ended after {time.monotonic() - began:.1f} s")
-    return True
-
-
-def report(text: str) -> None:
-    """Prints in one call, so that the lines of several threads do not mix."""
-    print(f"{text}\n", end="", flush=True)
-
-
-def main() -> None:
-    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("binary", type=lambda path: Path(path).resolve())
-    parser.add_argument("names", nargs="*", metavar="NAME", help=f"{', '.join(GUIDES)}; default: all")
-    parser.add_argument("--verbose", action="store_true", help="print each command and its output")
-    options = parser.parse_intermixed_args()
-    known = dict.fromkeys([*GUIDES, *(page.stem for page in TOP.glob("docs/guides/*.md"))])
-    if unknown := [name for name in options.names if name not in known]:
-        parser.error(f"there is no guide {unknown[0]}; choose from {', '.join(known)}")
-    clean_up_on_signals()
-    names, passed = options.names or list(known), []
-    waiting = iter(names)
-    # After a signal, the process ends without these threads, and the kernel ends their machines.
-    work = lambda: passed.extend([run(name, options) for name in waiting])
-    threads = [threading.Thread(target=work, daemon=True) for _ in range(PARALLEL)]
-    for thread in threads:
-        thread.start()
-    for thread in threads:
-        thread.join()
-    sys.exit(sum(passed) != len(names))
-
-
-if __name__ == "__main__":
-    main()
+@pytest.mark.parametrize("name", [pytest.param(name, marks=pytest.mark.needs(*NEEDS.get(name, []))) for name in NAMES])
+def test_guide(binary, directory, lan, stack, name):
+    assert name in GUIDES, "this file has no function for the guide"
+    case, page = Case(binary, lan, stack), Page(name)
+    try:
+        GUIDES[name](case, page)
+    finally:
+        # The files of a machine end with it.
+        for machine in case.machines:
+            if machine.process.poll() is None:
+                for log in machine.path("/var/log").glob("*.log"):
+                    (directory / f"{machine.name}-{log.name}").write_bytes(log.read_bytes())
+    assert not page.blocks and not page.commands, "the test uses all code blocks and inline commands"

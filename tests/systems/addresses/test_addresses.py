@@ -1,23 +1,17 @@
-#!/usr/bin/env python3
 """Checks that nodes start with one command and work on any address: real nodes, each in a network namespace.
 
-It needs root, `ip` and `iptables`, for failover also `keepalived`, `curl` and tests/systems/install, and takes about three
-minutes. Nodes have default settings. All machines have the same host name, and 172.17.0.1 on an interface that leads nowhere.
+Nodes have default settings. All machines have the same host name, and 172.17.0.1 on an interface that leads nowhere.
 """
 
-import argparse
 import base64
 import contextlib
 import hashlib
 import json
 import os
 import re
-import shutil
 import signal
 import socket
 import struct
-import subprocess
-import sys
 import tempfile
 import time
 from collections.abc import Callable
@@ -25,17 +19,17 @@ from itertools import permutations
 from pathlib import Path
 from typing import Any
 
-sys.dont_write_bytecode = True
-sys.path.append(str(Path(__file__).resolve().parents[1]))
+import pytest
 from kit.device import Device
 from kit.lan import Capture, Lan, LanHost, LanNode, start_process
 from kit.mqtt import CONNACK, Client, ThreadedClient, connect_packet, read_packet
-from kit.network import clean_up_on_signals, missing
 from kit.nodes import listens, poll
 from kit.stream import Stream
+from paho.mqtt import client as paho
+
+pytestmark = [pytest.mark.timed, pytest.mark.needs("root", "ip", "iptables")]
 
 TOP = Path(__file__).resolve().parents[3]
-PAHO = list(Path(os.environ.get("CARGO_TARGET_DIR", TOP / "target")).glob("clients/venv/lib/*/site-packages/paho"))
 # The promises, in seconds: links are direct after a change of addresses, and a client of the floating address is back.
 RELINK, FAILOVER = 15, 10
 # Seconds after which any other wait fails.
@@ -52,10 +46,9 @@ REFUSALS = {4, 5}
 class Case:
     """The network, the nodes and the clients of one case, and its verdicts."""
 
-    def __init__(self, name: str, binary: Path, directory: Path, stack: contextlib.ExitStack) -> None:
-        self.name, self.binary, self.directory, self.stack = name, binary, directory, stack
-        self.lan: Lan = self.own(Lan(has_ipv6=name.endswith("ipv6")))
-        self.began, self.has_failed, self.devices = time.monotonic(), False, 0
+    def __init__(self, binary: Path, directory: Path, stack: contextlib.ExitStack, lan: Lan, check: Callable[..., None]) -> None:
+        self.binary, self.directory, self.stack, self.lan, self.check = binary, directory, stack, lan, check
+        self.began, self.devices = time.monotonic(), 0
 
     def own(self, part: Any) -> Any:
         """Returns the part, and closes it at the end of the case."""
@@ -91,13 +84,13 @@ class Case:
         lines = [line for line in lines if "client refused" not in line and "this node was paused" not in line]
         self.check(promise, not lines, "; ".join([f"{len(lines)} warnings", *lines[:3]]))
 
-    def check(self, promise: str, holds: bool, figures: str = "") -> None:
-        line = f"addresses/{self.name}: {promise}" + (f" ({figures})" if figures else "")
-        print(f"{line} ... ok" if holds else f"FAIL: {line}", flush=True)
-        self.has_failed |= not holds
+
+@pytest.fixture
+def case(binary, directory, stack, lan, check):
+    return Case(binary, directory, stack, lan, check)
 
 
-def four_commands(case: Case) -> None:
+def test_four_commands(case: Case) -> None:
     """Makes a cluster with the commands of the README, and destroys a machine."""
     nodes, visitor = case.start_cluster(3), case.lan.add_host()
     names, addresses = sorted(nodes[0].members()), [node.namespace.address for node in nodes]
@@ -124,7 +117,8 @@ def four_commands(case: Case) -> None:
     case.check("a persistent session survives the loss of its machine", is_present and is_whole, figures)
 
 
-def moves(case: Case) -> None:
+@pytest.mark.parametrize("lan", ["ipv4", "ipv6"], indirect=True)
+def test_moves(case: Case) -> None:
     """Changes addresses under traffic: one by one, all at once, and while all nodes are down."""
     nodes = case.start_cluster(3)
     add_user(nodes)
@@ -211,7 +205,7 @@ def watch_wills(node: LanNode) -> ThreadedClient:
     return watcher
 
 
-def two_clusters(case: Case) -> None:
+def test_two_clusters(case: Case) -> None:
     """Runs two clusters with the same name on one network, and restarts each at the addresses of the other."""
     clusters = [case.start_cluster(2), case.start_cluster(2)]
     nodes = [node for cluster in clusters for node in cluster]
@@ -234,7 +228,7 @@ def two_clusters(case: Case) -> None:
     case.check_quiet("no node warns of the other cluster at a member's former address", nodes)
 
 
-def join_mdns(case: Case) -> None:
+def test_join_mdns(case: Case) -> None:
     """Starts nodes with a cookie file and no address of each other. Another program has port 5353 already, as Avahi does."""
     nodes, cookie = [case.add_node() for _ in range(3)], case.directory / "cookie"
     nodes[0].command("cookie", str(cookie))
@@ -277,7 +271,7 @@ def mdns_socket(case: Case, host: LanHost) -> socket.socket:
     return udp
 
 
-def capture(case: Case) -> None:
+def test_capture(case: Case) -> None:
     """Searches all traffic of a new node for the cookie and for the secret of its invitation."""
     nodes, guest = case.start_cluster(1), case.add_node()
     frames = case.own(Capture(guest.namespace))
@@ -313,7 +307,7 @@ def reveals(traffic: bytes, secret: bytes) -> bool:
     return any(encode(secret[at : at + 12]).lower() in traffic for at in range(len(secret) - 11) for encode in encodings)
 
 
-def replay(case: Case) -> None:
+def test_replay(case: Case) -> None:
     """Repeats a member's gossip from another host, while the member runs and after its power is cut."""
     (node, member), stranger = case.start_cluster(2), case.lan.add_host()
     heard, lured = case.own(Capture(node.namespace)), case.own(Capture(stranger))
@@ -339,7 +333,8 @@ def replay(case: Case) -> None:
     case.check("replayed gossip changes no remembered address", holds, f"{count} datagrams, remembers {remembered()}")
 
 
-def failover(case: Case) -> None:
+@pytest.mark.needs("keepalived", "curl")
+def test_keepalived(case: Case) -> None:
     """Cuts the power of the machine with the floating address. After its return, kills only the node of the other machine."""
     nodes, visitor = case.start_cluster(2), case.lan.add_host()
     add_user(nodes)
@@ -404,8 +399,6 @@ class Paho:
     """A client of the floating address with a persistent session. Paho reconnects it, with its default delays."""
 
     def __init__(self, host: LanHost, name: str, keep_alive: int) -> None:
-        from paho.mqtt import client as paho
-
         self.name, self.client = name, paho.Client(paho.CallbackAPIVersion.VERSION2, name, clean_session=False)
         self.connacks: list[tuple[float, bool]] = []  # The time and Session Present of each accepted connection.
         self.received: set[bytes] = set()
@@ -429,6 +422,7 @@ class Paho:
 
     def close(self) -> None:
         self.client.disconnect()
+        self.client.loop_stop()
 
 
 def invite(nodes: list[LanNode], guest: LanNode) -> str:
@@ -471,59 +465,3 @@ def await_formed(nodes: list[LanNode]) -> None:
 def wait(what: str, holds: Callable[[], Any]) -> None:
     if not poll(holds, PATIENCE, 0.1):
         raise TimeoutError(f"not within {PATIENCE} s: {what}")
-
-
-CASES: dict[str, Callable[[Case], None]] = {
-    "four-commands": four_commands,
-    "moves": moves,
-    "moves-ipv6": moves,
-    "two-clusters": two_clusters,
-    "join-mdns": join_mdns,
-    "capture": capture,
-    "replay": replay,
-    "keepalived": failover,
-}
-
-
-def run(name: str, options: argparse.Namespace) -> bool:
-    """Runs a case. Returns whether it has passed or was skipped."""
-    lacking = missing()
-    if name == "keepalived":
-        lacking = missing("keepalived", "curl") + ([] if PAHO else ["Paho from tests/systems/install"])
-    if lacking:
-        is_required = bool(os.environ.get("RUMORMQ_REQUIRE_CLIENTS"))
-        print(f"{'FAIL' if is_required else 'SKIPPED'}: addresses/{name} needs {' and '.join(lacking)}")
-        return not is_required
-    with tempfile.TemporaryDirectory(prefix="rumormq-addresses-") as directory:
-        with contextlib.ExitStack() as stack:
-            case = Case(name, options.binary, Path(directory), stack)
-            try:
-                CASES[name](case)
-            except (OSError, subprocess.SubprocessError) as error:
-                case.check("the case runs to its end", False, str(error))
-        print(f"  {name} has ended after {time.monotonic() - case.began:.1f} s", flush=True)
-        if options.logs:
-            (kept := options.logs / name).mkdir(parents=True, exist_ok=True)
-            for log in Path(directory).glob("*.log"):
-                shutil.copy(log, kept)
-    if case.has_failed:
-        print(f"  repeat it with logs: RUMORMQ_LOG_LEVEL=info,rumormq::cluster=debug tests/systems/addresses/run BINARY {name} --logs DIR")
-    return not case.has_failed
-
-
-def main() -> None:
-    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("binary", type=lambda path: Path(path).resolve())
-    parser.add_argument("cases", nargs="*", metavar="CASE", help=f"{', '.join(CASES)}; default: all")
-    parser.add_argument("--logs", type=Path, metavar="DIR", help="copy the logs to this directory")
-    options = parser.parse_intermixed_args()
-    if unknown := [name for name in options.cases if name not in CASES]:
-        parser.error(f"there is no case {unknown[0]}; choose from {', '.join(CASES)}")
-    sys.path[:0] = [str(package.parent) for package in PAHO]
-    clean_up_on_signals()
-    passed = [run(name, options) for name in options.cases or CASES]
-    sys.exit(not all(passed))
-
-
-if __name__ == "__main__":
-    main()

@@ -1,44 +1,30 @@
-#!/usr/bin/env python3
 """Checks that any connected network delivers: real nodes, each in a network namespace, while links break and lose packets.
 
-It needs root, `ip`, `iptables` and `openssl`, and takes about three minutes. Nodes have default settings, a cookie and
-data directories. Each node reaches only its neighbours, and joins one of them. Clients lose no packets.
+Nodes have default settings, a cookie and data directories. Each node reaches only its neighbours, and joins one of them.
+Clients lose no packets.
 """
 
-import argparse
 import contextlib
 import os
 import random
 import re
-import shutil
 import subprocess
-import sys
-import tempfile
 import time
-from collections.abc import Callable, Iterable
+from collections.abc import Iterable
 from datetime import datetime
-from functools import partial
 from itertools import permutations
 from pathlib import Path
 from typing import Any
 
-sys.dont_write_bytecode = True
-sys.path.append(str(Path(__file__).resolve().parents[1]))
+import pytest
 from kit.device import Device
 from kit.hosted import HostedCluster
 from kit.mqtt import Client
-from kit.network import (
-    Link,
-    Network,
-    chain,
-    clean_up_on_signals,
-    full_mesh,
-    grid,
-    missing,
-    ring,
-)
+from kit.network import Link, Network, chain, full_mesh, grid, ring
 from kit.nodes import poll
 from kit.stream import Stream
+
+pytestmark = [pytest.mark.timed, pytest.mark.needs("root", "ip", "iptables")]
 
 # The promises, in seconds: traffic takes another path, and a lossy link changes to QUIC.
 REROUTE, CHANGE_TO_QUIC = 5, 2
@@ -51,16 +37,16 @@ QUEUED = 5
 class Case:
     """The network, the nodes and the clients of one case, and its verdicts."""
 
-    def __init__(self, name: str, options: argparse.Namespace, directory: Path, stack: contextlib.ExitStack) -> None:
-        self.name, self.options, self.directory, self.stack = name, options, directory, stack
-        self.chance, self.began, self.has_failed = random.Random(f"{options.seed} {name}"), time.monotonic(), False
+    def __init__(self, binary, directory, stack, make_network, check, seed) -> None:
+        self.binary, self.directory, self.stack, self.make_network, self.check = binary, directory, stack, make_network, check
+        self.chance, self.began = random.Random(seed), time.monotonic()
         self.streams: list[Stream] = []
         self.devices = 0
 
     def set_up(self, links: list[Link], binary: Path | None = None, **settings: Any) -> None:
         """Makes the network with these settings, and nodes that do not run yet."""
-        self.network = self.stack.enter_context(contextlib.closing(Network(links, **settings)))
-        self.cluster = HostedCluster(binary or self.options.binary, self.network, self.directory)
+        self.network = self.make_network(links, **settings)
+        self.cluster = HostedCluster(binary or self.binary, self.network, self.directory)
         self.stack.callback(self.cluster.close)
         self.nodes, self.hosts = self.cluster.nodes, self.network.hosts
 
@@ -128,11 +114,6 @@ class Case:
         figures = f"{len(changes)} of {ends} ends" + (f", the last after {took:.2f} s" if changes else "")
         self.check(what, len(changes) == ends and took <= seconds, figures)
 
-    def check(self, promise: str, holds: bool, figures: str = "") -> None:
-        line = f"mesh/{self.name}: {promise}" + (f" ({figures})" if figures else "")
-        print(f"{line} ... ok" if holds else f"FAIL: {line}", flush=True)
-        self.has_failed |= not holds
-
     def say(self, what: str) -> None:
         print(f"  {time.monotonic() - self.began:5.1f} s: {what}", flush=True)
 
@@ -165,7 +146,22 @@ class Roamer:
         self.case.check(f"a session follows from n{self.there} to n{self.here} {when}", is_present and arrived == QUEUED, figures)
 
 
-def breaking_links(links: list[Link], case: Case) -> None:
+@pytest.fixture
+def case(binary, directory, stack, make_network, check, seed):
+    return Case(binary, directory, stack, make_network, check, seed)
+
+
+@pytest.mark.parametrize(
+    "links",
+    [
+        pytest.param(full_mesh(4), id="full"),
+        # These need an optimised build.
+        pytest.param(chain(8), id="chain", marks=pytest.mark.long),
+        pytest.param(ring(8), id="ring", marks=pytest.mark.long),
+        pytest.param(grid(4), id="grid", marks=pytest.mark.long),
+    ],
+)
+def test_breaking_links(links: list[Link], case: Case) -> None:
     """Breaks and repairs links between the first node and the node that is farthest from it."""
     case.set_up(links)
     hops = distances(case.network)
@@ -242,7 +238,16 @@ def check_commands(case: Case) -> None:
     case.check("`rumormq export` has the sessions of all nodes", not error and found == count, f"{found} of {count}{error}")
 
 
-def heavy_loss(case: Case, has_tls: bool = False, **settings: Any) -> None:
+@pytest.mark.parametrize(
+    ("has_tls", "settings"),
+    [
+        pytest.param(False, {}, id="plain"),
+        pytest.param(True, {}, id="tls", marks=pytest.mark.needs("openssl")),
+        pytest.param(False, {"mtu": 1280}, id="mtu"),
+        pytest.param(False, {"mtu": 1280, "has_ipv6": True}, id="ipv6", marks=pytest.mark.needs("ip6tables")),
+    ],
+)
+def test_heavy_loss(case: Case, has_tls: bool, settings: dict[str, Any]) -> None:
     """Loses 30 % of the packets between three nodes, until all messages have arrived."""
     case.set_up(full_mesh(3), **settings)
     if "mtu" in settings:
@@ -261,7 +266,8 @@ def start_losing(case: Case) -> None:
     case.check_transport(f"at 30 % loss, links change to QUIC within {CHANGE_TO_QUIC} s", "quic", time.time(), CHANGE_TO_QUIC)
 
 
-def without_udp(deaf: list[int], case: Case) -> None:
+@pytest.mark.parametrize("deaf", [[0, 1, 2], [0]], ids=["blocked", "one-way"])
+def test_without_udp(deaf: list[int], case: Case) -> None:
     """Lets no datagram reach these nodes, while loss makes QUIC look better."""
     case.set_up(full_mesh(3))
     case.network.set(no_udp_to=deaf)
@@ -275,7 +281,7 @@ def without_udp(deaf: list[int], case: Case) -> None:
     case.check_streams()
 
 
-def udp_stops(case: Case) -> None:
+def test_udp_stops(case: Case) -> None:
     """Blocks UDP when the links have changed to QUIC."""
     case.set_up(full_mesh(3))
     start_losing(case)
@@ -287,7 +293,7 @@ def udp_stops(case: Case) -> None:
     case.check_streams()
 
 
-def one_way(case: Case) -> None:
+def test_one_way(case: Case) -> None:
     """Has a link of a ring work in one direction only, so that the way between two neighbours has four hops."""
     case.set_up(ring(5))
     case.start([(0, 1), (1, 0)])
@@ -300,7 +306,7 @@ def one_way(case: Case) -> None:
     case.check_streams()
 
 
-def thin_link(case: Case) -> None:
+def test_thin_link(case: Case) -> None:
     """Has retained messages cross a link of 1 Mbit/s after a partition. That takes longer than a request waits for its answer."""
     case.set_up(chain(4))
     case.start([(0, 3)])
@@ -318,14 +324,14 @@ def thin_link(case: Case) -> None:
     case.check_streams()
 
 
-def upgrade(case: Case) -> None:
+def test_upgrade(case: Case, released: Path) -> None:
     """Upgrades three nodes one after the other, while two of them reach each other only through the third."""
-    case.set_up(chain(3), case.options.old)
+    case.set_up(chain(3), released)
     case.start([(0, 2), (2, 0), (1, 0)])
     for node in case.chance.sample(case.nodes, 3):
         node.process.terminate()
         status = node.process.wait(60)
-        node.binary = case.options.binary
+        node.binary = case.binary
         node.start()
         case.cluster.await_formed()
         case.check(f"messages flow after the upgrade of {node.name}", case.await_flow() and not status, f"exit code {status}")
@@ -359,68 +365,3 @@ def distances(network: Network) -> dict[int, int]:
 
 def names(links: list[Link]) -> str:
     return ", ".join(f"n{one}-n{other}" for one, other in links)
-
-
-CASES: dict[str, Callable[[Case], None]] = {
-    "full": partial(breaking_links, full_mesh(4)),
-    "chain": partial(breaking_links, chain(8)),
-    "ring": partial(breaking_links, ring(8)),
-    "grid": partial(breaking_links, grid(4)),
-    "one-way": one_way,
-    "loss": heavy_loss,
-    "loss-tls": partial(heavy_loss, has_tls=True),
-    "loss-mtu": partial(heavy_loss, mtu=1280),
-    "loss-ipv6": partial(heavy_loss, mtu=1280, has_ipv6=True),
-    "udp-blocked": partial(without_udp, [0, 1, 2]),
-    "udp-one-way": partial(without_udp, [0]),
-    "udp-stops": udp_stops,
-    "thin": thin_link,
-    "upgrade": upgrade,
-}
-
-
-def run(name: str, options: argparse.Namespace) -> bool:
-    """Runs a case. Returns whether it has passed or was skipped."""
-    if lacking := " and ".join(missing(*{"loss-tls": ["openssl"], "loss-ipv6": ["ip6tables"]}.get(name, []))):
-        is_required = bool(os.environ.get("RUMORMQ_REQUIRE_CLIENTS"))
-        print(f"{'FAIL' if is_required else 'SKIPPED'}: mesh/{name} needs {lacking}")
-        return not is_required
-    if name == "upgrade" and not options.old:
-        print("SKIPPED: mesh/upgrade needs the previous release, with --old")
-        return True
-    with tempfile.TemporaryDirectory(prefix="rumormq-mesh-") as directory:
-        with contextlib.ExitStack() as stack:
-            case = Case(name, options, Path(directory), stack)
-            try:
-                CASES[name](case)
-            except (OSError, subprocess.SubprocessError) as error:
-                case.check("the case runs to its end", False, str(error))
-        case.say(f"{name} has ended")
-        if options.logs:
-            (kept := options.logs / name).mkdir(parents=True, exist_ok=True)
-            for log in Path(directory).glob("*.log"):
-                shutil.copy(log, kept)
-    if case.has_failed:
-        print(f"  repeat it, and keep the nodes' logs: tests/systems/mesh/run BINARY {name} --seed {options.seed} --logs DIR")
-    return not case.has_failed
-
-
-def main() -> None:
-    program = lambda path: Path(path).resolve() if path else None
-    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("binary", type=program)
-    parser.add_argument("cases", nargs="*", metavar="CASE", help=f"{', '.join(CASES)}; default: all")
-    parser.add_argument("--old", type=program, metavar="BINARY", help="the previous release, for the case upgrade")
-    parser.add_argument("--seed", type=int, default=random.randrange(1_000_000), help="repeats a schedule of faults")
-    parser.add_argument("--logs", type=Path, metavar="DIR", help="copy the nodes' logs to this directory")
-    options = parser.parse_intermixed_args()
-    if unknown := [name for name in options.cases if name not in CASES]:
-        parser.error(f"there is no case {unknown[0]}; choose from {', '.join(CASES)}")
-    clean_up_on_signals()
-    print(f"mesh: seed {options.seed}", flush=True)
-    passed = [run(name, options) for name in options.cases or CASES]
-    sys.exit(not all(passed))
-
-
-if __name__ == "__main__":
-    main()

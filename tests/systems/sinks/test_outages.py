@@ -1,29 +1,24 @@
-#!/usr/bin/env python3
 """Checks sinks against real servers, with three nodes that have default settings and data directories.
 
 Rows flow while the target is stopped, a node is killed and another loses its disk. Then come awkward texts, and a change of
-the configuration. A target whose server is missing is skipped, unless RUMORMQ_REQUIRE_CLIENTS is 1.
+the configuration.
 """
 
-import argparse
 import base64
 import collections
 import json
-import os
 import shutil
 import signal
 import subprocess
-import sys
-import tempfile
 import time
 from concurrent.futures import ThreadPoolExecutor
-from pathlib import Path
 
-sys.dont_write_bytecode = True
-sys.path.append(str(Path(__file__).resolve().parents[1]))
+import pytest
 from kit.mqtt import WINDOW, Client, windows
-from kit.nodes import PORTS, Cluster, until
-from servers import SERVERS, make_secrets
+from kit.nodes import until
+from servers import SERVERS
+
+pytestmark = [pytest.mark.heavy, pytest.mark.timed, pytest.mark.needs("openssl")]
 
 RULES = """
 [[rule]]
@@ -43,13 +38,13 @@ TEXTS = ["plain", "it's \"so\"", "a\\", 'a\\"b\\\\', "a, b=c d", "${topic}", "')
 PAYLOADS = [text.encode() for text in TEXTS] + [b"a\0b", b"a\nair n=1i\r\n", b"\xff\xfe\0"]
 
 
-class Stand:
-    def __init__(self, binary, directory, kind):
-        make_secrets(directory)
-        self.cluster, self.binary, self.file = Cluster(binary, directory), binary, directory / "rumormq.toml"
-        self.server, self.nodes = SERVERS[kind](directory, PORTS), self.cluster.nodes
-        self.file.write_text(RULES + self.server.sink)
-        os.environ["RUMORMQ_CONFIG"] = str(self.file)
+class Trial:
+    """Three nodes with a sink, and its target."""
+
+    def __init__(self, binary, cluster, server):
+        self.binary, self.cluster, self.nodes, self.server = binary, cluster, cluster.nodes, server
+        self.file = server.directory / "rumormq.toml"
+        self.file.write_text(RULES + server.sink)
         self.resent = set()
 
     def sink(self):
@@ -128,18 +123,17 @@ def content(row):
     return row["clientid"], row["topic"], text.encode() if isinstance(text, str) else base64.b64decode(text["base64"])
 
 
-def check(stand, kind, count, outage):
-    stand.server.start()
-    stand.cluster.start(*stand.nodes)
-    waiting = stand.faults(count, outage)
-    sent, letters = stand.awkward(count)
-    rows = stand.server.rows()
+def check_rows(trial, kind, count, outage):
+    trial.cluster.start(*trial.nodes)
+    waiting = trial.faults(count, outage)
+    sent, letters = trial.awkward(count)
+    rows = trial.server.rows()
     copies = collections.Counter(row["n"] for row in rows)
     missing = [n for n in range(count) if not copies[n]]
     assert not missing, f"{len(missing)} rows are missing, the first is {missing[0]}"
     # A message that its publisher has sent again is a new row.
     ids = collections.Counter(n for n, _ in {(row["n"], row.get("id") or row["time"]) for row in rows})
-    assert all(ids[n] == 1 for n in range(count) if n not in stand.resent), "a row has several identifiers"
+    assert all(ids[n] == 1 for n in range(count) if n not in trial.resent), "a row has several identifiers"
     repeated = len(rows) - ids.total()
     assert repeated == 0 or kind in ("http", "kafka"), f"{repeated} rows are there twice"
     undisturbed = list(dict.fromkeys(row["n"] for row in rows if row["clientid"] == "gateway-2"))
@@ -155,64 +149,43 @@ def check(stand, kind, count, outage):
     )
 
 
-def check_slow_table(stand):
+def check_slow_table(trial):
     """A trigger takes 10 ms for each row, and refuses one with the error code of a wrong statement."""
-    stand.server.query(
+    trial.server.query(
         "TRUNCATE air; CREATE FUNCTION slow() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN PERFORM pg_sleep(0.01);"
         " IF NEW.n = 7 THEN PERFORM ('a & (' || NEW.n)::tsquery; END IF; RETURN NEW; END $$;"
         " CREATE TRIGGER slow BEFORE INSERT ON air FOR EACH ROW EXECUTE FUNCTION slow()"
     )
-    stand.file.write_text(f"{RULES}timeout_secs = 1\nbatch_wait_ms = 500\n{stand.server.sink}")
-    stand.nodes[2].process.send_signal(signal.SIGHUP)
-    before = stand.await_empty()["dead_letters"]
-    Client(stand.nodes[2].mqtt).connect("slow").publish([("farm/1/air", b'{"n":%d}' % n) for n in range(300)])
-    assert stand.await_empty()["dead_letters"] == before + 1
-    assert [row["n"] for row in stand.server.rows()] == [n for n in range(300) if n != 7]
+    trial.file.write_text(f"{RULES}timeout_secs = 1\nbatch_wait_ms = 500\n{trial.server.sink}")
+    trial.nodes[2].process.send_signal(signal.SIGHUP)
+    before = trial.await_empty()["dead_letters"]
+    Client(trial.nodes[2].mqtt).connect("slow").publish([("farm/1/air", b'{"n":%d}' % n) for n in range(300)])
+    assert trial.await_empty()["dead_letters"] == before + 1
+    assert [row["n"] for row in trial.server.rows()] == [n for n in range(300) if n != 7]
 
 
-def check_changed_table(stand):
+def check_changed_table(trial):
     """The table gets a column, a deferrable constraint, and a trigger with an error code of its own."""
-    publisher = Client(stand.nodes[2].mqtt).connect("changed")
-    stand.server.query("TRUNCATE air; ALTER TABLE air DROP t")
+    publisher = Client(trial.nodes[2].mqtt).connect("changed")
+    trial.server.query("TRUNCATE air; ALTER TABLE air DROP t")
     publisher.publish([("farm/1/air", b'{"n":0}')])
-    before = stand.await_empty()["dead_letters"]
-    stand.server.query(
+    before = trial.await_empty()["dead_letters"]
+    trial.server.query(
         "ALTER TABLE air ADD t numeric, ADD UNIQUE (n) DEFERRABLE; CREATE OR REPLACE FUNCTION slow() RETURNS trigger"
         " LANGUAGE plpgsql AS $$ BEGIN IF NEW.n = 2 THEN RAISE USING errcode = '45000'; END IF; RETURN NEW; END $$"
     )
     publisher.publish([("farm/1/air", b'{"n":%d,"t":%d}' % (n, 10**20 + n)) for n in (1, 2, 3)])
-    assert stand.await_empty()["dead_letters"] == before + 1
-    assert [row["t"] for row in stand.server.rows()] == [None, 10**20 + 1, 10**20 + 3]
+    assert trial.await_empty()["dead_letters"] == before + 1
+    assert [row["t"] for row in trial.server.rows()] == [None, 10**20 + 1, 10**20 + 3]
 
 
-def main():
-    parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("binary", type=Path)
-    parser.add_argument("kinds", nargs="*", metavar="TARGET", help=f"{', '.join(SERVERS)}; default: all")
-    parser.add_argument("--rows", type=int, default=200_000)
-    parser.add_argument("--outage", type=int, default=120, metavar="SECONDS")
-    args = parser.parse_intermixed_args()
-    for kind in args.kinds or SERVERS:
-        if not SERVERS[kind].is_there():
-            assert os.environ.get("RUMORMQ_REQUIRE_CLIENTS") != "1", f"the server for {kind} is missing"
-            print(f"SKIPPED: no server for {kind}; see CONTRIBUTING.md")
-            continue
-        with tempfile.TemporaryDirectory() as directory:
-            stand = Stand(args.binary.resolve(), Path(directory), kind)
-            try:
-                check(stand, kind, args.rows, args.outage)
-                if kind == "postgres":
-                    check_slow_table(stand)
-                    check_changed_table(stand)
-            except BaseException:
-                for log in sorted(Path(directory).glob("*.log")):
-                    print(f"---- {log.name}", *log.read_text().splitlines()[-25:], sep="\n")
-                raise
-            finally:
-                stand.cluster.close()
-                stand.server.stop()
-        print(f"{kind} ... ok")
-
-
-if __name__ == "__main__":
-    main()
+@pytest.mark.parametrize("length", ["short", pytest.param("long", marks=[pytest.mark.long, pytest.mark.timeout(2400)])])
+@pytest.mark.parametrize("kind", [pytest.param(kind, marks=pytest.mark.needs(*it.NEEDS)) for kind, it in SERVERS.items()])
+def test_rows_outlive_an_outage(pytestconfig, monkeypatch, binary, stand, cluster, kind, length):
+    rows, seconds = (9000, 8) if length == "short" else (pytestconfig.option.rows, pytestconfig.option.outage)
+    trial = Trial(binary, cluster, stand.start(SERVERS[kind]))
+    monkeypatch.setenv("RUMORMQ_CONFIG", str(trial.file))
+    check_rows(trial, kind, rows, seconds)
+    if kind == "postgres":
+        check_slow_table(trial)
+        check_changed_table(trial)
