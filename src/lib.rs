@@ -63,6 +63,7 @@
 //   suspicion    the failures that count against a row, a packet or a job, and the pauses after them
 //   machine      clocks, sockets, files and threads: those of the system, or simulated ones
 //   expiring_map a table with a limit and deadlines      log_throttle   one log line in a given time
+//   thin         sorts and collects with little generated code
 //
 //   gossip       (crate rumormq_gossip) replicated OR-set, membership, anti-entropy; it does not know MQTT
 //
@@ -140,5 +141,6 @@ pub mod suspicion;
 pub mod team;
 #[doc(hidden)]
 pub mod text_file;
+mod thin;
 pub mod topic;
 mod unit;

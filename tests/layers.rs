@@ -5,7 +5,8 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 /// The modules, lowest first. Each may use those before it.
-const LAYERS: [&str; 35] = [
+const LAYERS: [&str; 36] = [
+    "thin",
     "machine",
     "expiring_map",
     "log_throttle",

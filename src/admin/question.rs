@@ -18,6 +18,7 @@ use super::view::{
 use super::{Kick, NodeView};
 use crate::cluster::AccessWatermark;
 use crate::machine::spawn_blocking;
+use crate::thin::ThinSort;
 
 /// A question that every node answers for itself. Nodes of other versions may not know it, or may know more fields.
 #[derive(Clone, Debug, Serialize, Deserialize)]
@@ -153,7 +154,7 @@ impl Question {
                 Err(reason) => missing.push(Missing { node, reason }),
             }
         }
-        missing.sort();
+        missing.thin_sort();
         Replies { replies, missing }
     }
 }
@@ -188,7 +189,7 @@ impl Replies {
             _ => None,
         });
         let mut nodes: Vec<NodeStats> = stats.collect();
-        nodes.sort_by(|a, b| a.node.cmp(&b.node));
+        nodes.thin_sort_by(|a, b| a.node.cmp(&b.node));
         StatsView { nodes, missing: self.missing }
     }
 
@@ -238,7 +239,7 @@ impl Replies {
     pub(super) fn into_kicked(self) -> (Vec<String>, Vec<Missing>) {
         let kicked = self.replies.into_iter().filter(|(_, reply)| matches!(reply, Reply::Kicked(true)));
         let mut nodes: Vec<String> = kicked.map(|(node, _)| node).collect();
-        nodes.sort();
+        nodes.thin_sort();
         (nodes, self.missing)
     }
 }
@@ -258,7 +259,7 @@ fn join<T>(
         }
         all.extend(entries.into_iter().map(|entry| (key(&entry), entry)));
     }
-    all.sort_by(|(a, _), (b, _)| a.cmp(b));
+    all.thin_sort_by(|(a, _), (b, _)| a.cmp(b));
     let had = all.len();
     all.retain(|(key, _)| end.as_ref().is_none_or(|end| key <= end));
     if let Some(last) = all.get(limit.saturating_sub(1)).map(|(key, _)| key.clone()) {

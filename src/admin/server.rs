@@ -18,6 +18,7 @@ use tokio::time::{sleep, timeout};
 use super::authorization::{Caller, Guard};
 use super::{NodeView, router};
 use crate::machine::socket::SocketListener;
+use crate::machine::{spawn, spawn_in};
 use crate::net::tls::Tls;
 
 /// A bound address that answers HTTP/1.1 requests.
@@ -78,7 +79,7 @@ impl HttpServer {
     /// Answers requests in a new task.
     pub(crate) fn spawn(self, view: Arc<dyn NodeView>, guard: Guard) -> RunningServer {
         let (stop, mut stopping) = watch::channel(());
-        let task = tokio::spawn(async move {
+        let task = spawn(async move {
             let mut connections = Default::default();
             tokio::select! {
                 () = self.accept(router(view, guard), stopping.clone(), &mut connections) => {}
@@ -122,12 +123,18 @@ async fn accept(
                 let router =
                     router.clone().layer(Extension(Caller { address, reached, is_encrypted: tls.is_some() }));
                 let (stopping, acceptor) = (stopping.clone(), tls.map(|tls| tls.acceptor()));
-                connections.spawn(async move {
+                spawn_in(connections, async move {
                     let _permit = permit;
                     let Some(acceptor) = acceptor else { return serve(stream, router, stopping).await };
-                    match timeout(HANDSHAKE_MAX, acceptor.accept(stream)).await.map_err(io::Error::from).flatten() {
+                    match timeout(HANDSHAKE_MAX, acceptor.accept(stream))
+                        .await
+                        .map_err(io::Error::from)
+                        .flatten()
+                    {
                         Ok(stream) => serve(stream, router, stopping).await,
-                        Err(error) => tracing::info!(peer = %address.ip(), %error, "a TLS handshake at the https address has failed"),
+                        Err(error) => {
+                            tracing::info!(peer = %address.ip(), %error, "a TLS handshake at the https address has failed")
+                        }
                     }
                 });
                 tokio::task::yield_now().await; // A flood of connections must not hold up clients.

@@ -16,6 +16,7 @@ use super::histogram::Histogram;
 use super::plan::Plan;
 use super::report::Times;
 use crate::codec::packet::{Ack, Packet, PacketId, Properties, ProtocolVersion, Publish, QoS, ReasonCode};
+use crate::machine::spawn_in;
 use crate::topic::Topic;
 
 /// How often a device tries to connect to a broker that says it is busy.
@@ -110,7 +111,7 @@ impl Fleet {
         };
         for task in 0..count {
             let (fleet, next) = (self.clone(), next.clone());
-            tasks.spawn(async move {
+            spawn_in(&mut tasks, async move {
                 match step {
                     Step::Enroll | Step::Return => fleet.visit_all(step, &next).await,
                     Step::Command | Step::Broadcast => fleet.publish_all(step, task).await,

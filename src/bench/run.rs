@@ -19,6 +19,7 @@ use super::report::{Report, ReportCounts, Times};
 use super::stamp::Clock;
 use super::subscriber::BenchSubscriber;
 use super::tally::{Sums, Tally};
+use crate::machine::spawn_in;
 
 /// How often progress is reported.
 const PROGRESS_EVERY: Duration = Duration::from_secs(1);
@@ -144,7 +145,7 @@ impl Run {
         let mut opening = JoinSet::new();
         for number in 0..count {
             let (plan, room) = (plan.clone(), room.clone());
-            opening.spawn(async move {
+            spawn_in(&mut opening, async move {
                 let _permit = room.acquire().await;
                 let began = Instant::now();
                 let opened = open(&plan, role, number).await;
@@ -194,17 +195,17 @@ impl Run {
         let (mut publishing, mut receiving) = (JoinSet::new(), JoinSet::new());
         for (connection, tally) in clients.subscribers.into_iter().zip(&self.tallies) {
             let subscriber = BenchSubscriber::new(plan, connection, tally.clone(), self.flows.clone(), clock);
-            receiving.spawn(subscriber.run(ending.clone()));
+            spawn_in(&mut receiving, subscriber.run(ending.clone()));
         }
         let start = Instant::now();
         for (number, connection) in clients.publishers.into_iter().enumerate() {
             match self.flows.get(number) {
                 Some(flow) => {
                     let publisher = BenchPublisher::new(plan, number, connection, flow.clone(), clock)?;
-                    publishing.spawn(publisher.run(start, stopping.clone()));
+                    spawn_in(&mut publishing, publisher.run(start, stopping.clone()));
                 }
                 None => {
-                    receiving.spawn(hold(connection, ending.clone()));
+                    spawn_in(&mut receiving, hold(connection, ending.clone()));
                 }
             }
         }

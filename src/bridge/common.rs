@@ -9,6 +9,7 @@ use super::local::LocalSession;
 use super::{BridgeConfig, Node, OptionsByBridge, WAIT_MAX, run};
 use crate::access::lane::Lane;
 use crate::broker::BRIDGE_CLIENTS;
+use crate::machine::spawn_in;
 
 /// Those of the cluster's bridges that run on this node. They end when this is dropped.
 pub struct CommonBridges {
@@ -56,7 +57,7 @@ impl CommonBridges {
                     tracing::info!(bridge = config.name, "a bridge of the cluster runs on this node");
                     let ((_stopping, stopping), mut task) = (watch::channel(false), JoinSet::new());
                     // Each node would have a file of another age.
-                    task.spawn(bridge.run(None, preparing.clone(), stopping));
+                    spawn_in(&mut task, bridge.run(None, preparing.clone(), stopping));
                     self.running
                         .insert(config.name.clone(), RunningBridge { shown: show(config), _stopping, task });
                 }

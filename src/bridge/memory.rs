@@ -6,14 +6,13 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use serde::{Deserialize, Serialize};
-use tokio::task::JoinHandle;
 
 use super::config::BridgeConfig;
 use super::exchange::Lasting;
 use super::retained::RetainedEntry;
 use super::topics::TopicMapping;
 use crate::access::lane::{Lane, LaneTopics};
-use crate::machine::{clock, spawn_blocking};
+use crate::machine::{BlockingTask, clock, spawn_blocking};
 use crate::store::DataDir;
 
 const PREFIX: &str = "bridge-";
@@ -46,7 +45,7 @@ pub struct Memory {
     /// The last content, without `retained`.
     head: Saved,
     next_write: Instant,
-    writing: Option<JoinHandle<()>>,
+    writing: Option<BlockingTask<()>>,
 }
 
 impl Memory {
@@ -87,7 +86,7 @@ impl Memory {
 
     /// Begins to write changes if it is time. Returns when to call it again.
     pub fn poll(&mut self, lasting: &mut Lasting, now: Instant) -> Option<Instant> {
-        if now >= self.next_write && self.writing.as_ref().is_none_or(JoinHandle::is_finished) {
+        if now >= self.next_write && self.writing.as_ref().is_none_or(BlockingTask::is_finished) {
             self.write(lasting, now);
         }
         let has_changed =

@@ -51,8 +51,9 @@ use crate::access::lane::Lane;
 use crate::backlog::{Exit, LossReason, Publishes, Receiver};
 use crate::broker::{BRIDGE_CLIENTS, Broker};
 use crate::edge::Uplink;
-use crate::machine::{clock, spawn_blocking};
+use crate::machine::{clock, spawn, spawn_blocking};
 use crate::store::DataDir;
+use crate::thin::ThinCollect;
 
 /// Longest time for which the node waits for its bridges when it starts or stops. They may wait for a failing disk.
 const WAIT_MAX: Duration = Duration::from_secs(10);
@@ -141,10 +142,10 @@ impl Bridges {
         let names: Vec<String> = self.prepared.iter().map(|bridge| bridge.name().to_owned()).collect();
         for bridge in self.prepared.drain(..) {
             let task = bridge.run(self.dir.clone(), preparing.clone(), self.stopping.subscribe());
-            self.running.push(tokio::spawn(task));
+            self.running.push(spawn(task));
         }
         let (dir, mut stopping) = (self.dir.take(), self.stopping.subscribe());
-        self.running.push(tokio::spawn(async move {
+        self.running.push(spawn(async move {
             let mut kept: HashSet<String> =
                 names.iter().flat_map(|name| Lane::BOTH.map(|lane| lane.session(name))).collect();
             local::retire_others(&broker, &node, &mut kept).await;
@@ -211,7 +212,14 @@ impl BridgeStates {
             let is_behind = is_late(bridge, &self.0.name) || is_late(bridge, &common::owner(&self.0.cluster));
             Some((bridge.to_owned(), gauge.get_gauge().get_value() > 0.0 && !is_behind))
         };
-        self.0.metrics.up.collect().iter().flat_map(|family| family.get_metric()).filter_map(state).collect()
+        self.0
+            .metrics
+            .up
+            .collect()
+            .iter()
+            .flat_map(|family| family.get_metric())
+            .filter_map(state)
+            .collect_map()
     }
 }
 

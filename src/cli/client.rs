@@ -23,6 +23,7 @@ use crate::admin::{ListPage, MAX_LIMIT};
 use crate::config::unquoted;
 use crate::http_client::{HttpClient, HttpError, ServiceUrl, read_body};
 use crate::text_file::{self, Kind};
+use crate::thin::ThinSort;
 
 /// The node that is asked, and the format of the output.
 #[derive(Debug, Args)]
@@ -89,7 +90,7 @@ impl ApiClient {
             missing.extend(missed);
             next = after;
         }
-        missing.sort();
+        missing.thin_sort();
         missing.dedup_by(|one: &mut Missing, other| one.node == other.node);
         Ok(T::from_parts(entries, None, missing))
     }

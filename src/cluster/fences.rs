@@ -16,6 +16,7 @@ use super::sets::{LOCAL_RETAINED, RETAINED, Sets};
 use super::stream::grace_period;
 use super::wire::handover::HandoverMessage;
 use super::wire::origin_of;
+use crate::machine::{spawn, spawn_in};
 
 /// The time between two checks whether a link is still up, and whether a claim still counts.
 pub(super) const CHECK_EVERY: Duration = Duration::from_millis(50);
@@ -79,14 +80,17 @@ impl Fences {
             }
             let (fences, to) = (self.clone(), to.clone());
             let known = asked.as_ref().filter(|(asked, _)| *asked == replica).map(|(_, fenced)| *fenced);
-            nodes.spawn(timeout(patience, async move {
-                let fenced = match known {
-                    Some(fenced) => fenced,
-                    None => fences.ask_fence(&replica, to).await?,
-                };
-                fences.streams.receive(&replica, fenced.sequence).await;
-                Some((replica, fenced))
-            }));
+            spawn_in(
+                &mut nodes,
+                timeout(patience, async move {
+                    let fenced = match known {
+                        Some(fenced) => fenced,
+                        None => fences.ask_fence(&replica, to).await?,
+                    };
+                    fences.streams.receive(&replica, fenced.sequence).await;
+                    Some((replica, fenced))
+                }),
+            );
         }
         while let Some(joined) = nodes.join_next().await {
             // While this node stops, the tasks are cancelled.
@@ -105,7 +109,7 @@ impl Fences {
     pub(super) fn answer_fence(self: &Arc<Self>, asker: ReplicaId, token: u64, to: Option<(ReplicaId, u64)>) {
         let Some(answers) = self.context.enter_answer() else { return };
         let fences = self.clone();
-        tokio::spawn(async move {
+        spawn(async move {
             // The owner has announced its routes, but they may not arrive in time.
             if let Some((owner, routes)) = &to
                 && *owner != fences.context.me()
@@ -131,7 +135,7 @@ impl Fences {
     pub(super) fn answer_nothing(self: &Arc<Self>, asker: ReplicaId, id: Box<str>) {
         let Some(answers) = self.context.enter_answer() else { return };
         let fences = self.clone();
-        tokio::spawn(async move {
+        spawn(async move {
             grace_period::wait().await;
             fences.settle_publishes().await;
             drop(answers);

@@ -21,7 +21,7 @@ use super::transport::ClusterTransport;
 use super::wire::custody::{CustodyMessage, HeirForward, HeirMessage};
 use super::wire::forward::{Addressees, Publication};
 use super::wire::origin_of;
-use crate::machine::clock;
+use crate::machine::{clock, spawn};
 use crate::message::{PublishId, ShareOutcome, TokenOrigin};
 
 /// The time between two checks whether subscribers have taken a batch.
@@ -66,7 +66,7 @@ impl Heirs {
             return self.context.tell(to, &CustodyMessage::Heir(message));
         }
         let (heirs, me) = (self.clone(), to.clone());
-        tokio::spawn(async move { heirs.handle_heir(&me, message) });
+        spawn(async move { heirs.handle_heir(&me, message) });
     }
 
     fn take_from_heir(self: &Arc<Self>, heir: &ReplicaId, origin: ReplicaId, forwards: Vec<HeirForward>) {
@@ -91,7 +91,7 @@ impl Heirs {
         }
         inbound.finish();
         let (heirs, heir) = (self.clone(), heir.clone());
-        tokio::spawn(async move {
+        spawn(async move {
             let mut held = HeldAck::default();
             while !held.may_send(inbound.crowd(), clock::now()) {
                 tokio::time::sleep(CHECK_EVERY).await;
@@ -130,7 +130,7 @@ impl Heirs {
     fn send_inherited(self: &Arc<Self>, name: &StreamName, to: &ReplicaId, now: Instant) {
         let load = |run| {
             let (heirs, name, to) = (self.clone(), name.clone(), to.clone());
-            tokio::spawn(async move {
+            spawn(async move {
                 heirs.streams.load_inherited(&name, run).await;
                 heirs.send_inherited(&name, &to, clock::now());
             });

@@ -17,6 +17,7 @@ use super::sets::{LINKS, Replication, Sets};
 use super::transport::ClusterTransport;
 use super::wire::origin_of;
 use super::wire::relay::RoutedHead;
+use crate::thin::ThinCollect;
 
 /// Within this time after an answer on a link, it does not matter whether datagrams arrive as well.
 const ANSWERED_LATELY: Duration = Duration::from_secs(1);
@@ -184,7 +185,7 @@ impl State {
     fn members(&mut self, node: &mut Node, now: Instant) -> Vec<Member> {
         let near = node.replicas().filter(|replica| !node.is_far(replica));
         let mut paths: BTreeMap<_, _> =
-            near.map(|it| (it.clone(), self.paths.get(&origin_of(it)).cloned())).collect();
+            near.map(|it| (it.clone(), self.paths.get(&origin_of(it)).cloned())).collect_map();
         self.add_old_relays(node, &mut paths, now);
         let reached = || paths.iter().filter(|(_, path)| is_sound(path)).map(|(replica, _)| replica);
         if !reached().eq(&self.reached) {

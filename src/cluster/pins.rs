@@ -18,6 +18,7 @@ use super::sets::Sets;
 use super::wire::handover::{HandoverMessage, PINS_MAX};
 use crate::custody::{NotNeeded, Pin, PinId, SessionPart, StreamPosition};
 use crate::machine::clock;
+use crate::thin::ThinCollect;
 use crate::topic::{SubscriptionFilter, TopicFilter};
 
 /// How often owners are asked whether their sessions still need pins, and about how many each time. They also tell by
@@ -96,7 +97,7 @@ impl Pins {
         let (present, me, behind) = (self.sets.present_replicas(), self.streams.number(), session.behind());
         let open = fence.missing.iter().chain(&behind);
         let open: BTreeMap<&ReplicaId, u64> =
-            open.filter_map(|origin| Some((present.get(origin)?, *origin))).collect();
+            open.filter_map(|origin| Some((present.get(origin)?, *origin))).collect_map();
         // This node keeps what its own publishers send to a session that is behind in a stream to itself.
         let kept = self.context.peers.find(self.context.name_of_node()).map_or(0, |it| it.last_forward());
         let kept = behind.contains(&me).then_some((me, StreamPosition { sequence: kept, from: 0 }));

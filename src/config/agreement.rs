@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use super::{Acl, ClientListener, Config, SETTINGS, Section, Setting};
+use crate::thin::ThinCollect;
 
 /// The limits and settings that suit one machine.
 const OF_ONE_NODE: [&str; 15] = [
@@ -68,7 +69,7 @@ impl Config {
                 ]
                 .map(|(setting, value)| (format!("[[listener]] {} {setting}", it.name), value))
             });
-        settings.chain(lists.map(|(name, value)| (name.to_owned(), value))).chain(listeners).collect()
+        settings.chain(lists.map(|(name, value)| (name.to_owned(), value))).chain(listeners).collect_map()
     }
 
     fn agreed_value(&self, setting: &Setting) -> String {

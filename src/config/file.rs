@@ -12,6 +12,7 @@ use super::list::{LISTS, List};
 use super::not_toml::{advice, other_broker};
 use super::{Config, ConfigError, Origin, Place, SETTINGS, Section, Setting};
 use crate::text_file::{self, Kind};
+use crate::thin::ThinSort;
 
 /// Most errors that are reported for a file that is not valid TOML.
 const MAX_ERRORS: usize = 20;
@@ -97,7 +98,7 @@ impl Parser<'_> {
             return self.file;
         }
         let mut entries: Vec<(Key<'_>, Element<'_>)> = table.into_inner().into_iter().collect();
-        entries.sort_by_key(|(key, _)| key.span().start);
+        entries.thin_sort_by_key(|(key, _)| key.span().start);
         for (key, value) in entries {
             if self.gives_up() {
                 break;
@@ -225,7 +226,7 @@ impl Parser<'_> {
 /// Returns the entries in the order of the file. A table is sorted by its keys.
 fn in_order<'a, 'i>(table: &'a DeTable<'i>) -> Vec<(&'a Key<'i>, &'a Element<'i>)> {
     let mut entries: Vec<_> = table.iter().collect();
-    entries.sort_by_key(|(key, _)| key.span().start);
+    entries.thin_sort_by_key(|(key, _)| key.span().start);
     entries
 }
 

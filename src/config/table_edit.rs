@@ -8,6 +8,7 @@ use serde_json::{Map, Value};
 use toml::de::DeTable;
 
 use super::element::Element;
+use crate::thin::ThinSort;
 
 /// A table of TOML, as JSON.
 pub type JsonTable = Map<String, Value>;
@@ -96,7 +97,7 @@ impl TableEdit {
             }
             (Some(at), to) => {
                 let mut replacements = self.replacements(&edited, at).ok_or_else(unwritable)?;
-                replacements.sort_by_key(|(range, _)| (range.start, range.end));
+                replacements.thin_sort_by_key(|(range, _)| (range.start, range.end));
                 for (range, new) in replacements.into_iter().rev() {
                     edited.replace_range(range, &new);
                 }
@@ -208,7 +209,7 @@ fn has_null(value: &Value) -> bool {
 
 pub(super) fn lines_of<'a>(entries: impl Iterator<Item = (&'a String, &'a Value)>) -> String {
     let mut entries: Vec<_> = entries.collect();
-    entries.sort_by_key(|(key, _)| LEADING_KEYS.iter().position(|it| it == key).unwrap_or(usize::MAX));
+    entries.thin_sort_by_key(|(key, _)| LEADING_KEYS.iter().position(|it| it == key).unwrap_or(usize::MAX));
     entries.into_iter().map(|entry| entry_of(entry) + "\n").collect()
 }
 

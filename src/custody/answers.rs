@@ -7,6 +7,7 @@ use rumormq_gossip::NodeName;
 
 use super::Answers;
 use crate::store::KnownPeer;
+use crate::thin::ThinCollect;
 use crate::topic::SubscriptionFilter;
 
 /// A node's holdings of another one. It is the answer to the request to take that one over.
@@ -118,7 +119,7 @@ impl<A: AsRef<Holdings>> Answers<A> {
 
     /// Returns the origins that any session needs.
     pub fn needs(&self) -> BTreeSet<u64> {
-        self.all().flat_map(|answer| &answer.as_ref().needs).copied().collect()
+        self.all().flat_map(|answer| &answer.as_ref().needs).copied().collect_set()
     }
 
     /// Returns whether all have answered, none is busy, and no session waits for one of the origins that can be reached.

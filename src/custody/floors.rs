@@ -9,6 +9,7 @@ use std::ops::Bound;
 use serde::{Deserialize, Serialize};
 
 use super::SessionPart;
+use crate::thin::ThinCollect;
 use crate::topic::TopicFilter;
 
 /// The position after which a session needs an origin's stream.
@@ -110,7 +111,8 @@ impl Floors {
     pub fn meet(&mut self, origin: u64) {
         let moves =
             self.pins.iter().flat_map(|(client, pins)| pins.keys().map(move |(_, claim)| (client, *claim)));
-        let moves: BTreeSet<_> = moves.filter(|(_, claim)| !SessionPart::is_passed_over(*claim)).collect();
+        let moves: BTreeSet<_> =
+            moves.filter(|(_, claim)| !SessionPart::is_passed_over(*claim)).collect_set();
         let moves: Vec<_> = moves.into_iter().map(|(client, claim)| (client.clone(), claim)).collect();
         moves.into_iter().for_each(|(client, claim)| self.pin(&client, Pin { claim, origin, position: 0 }));
     }

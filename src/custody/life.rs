@@ -17,6 +17,7 @@ use rumormq_gossip::{NodeName, ReplicaId};
 
 use super::returning::{Return, ReturnStep, Round};
 use super::{Accounted, Answers, Outdated, Patience, ReturnAnswer, Settlement};
+use crate::thin::ThinCollect;
 
 /// The phase of a node's start. Phases only follow each other in this order.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -261,7 +262,7 @@ impl Life {
             .absent
             .iter()
             .filter(|(name, is_near)| rounds.may_have_copy(name, self.is_restored && **is_near));
-        let unheard: BTreeSet<NodeName> = unheard.map(|(name, _)| name.clone()).collect();
+        let unheard: BTreeSet<NodeName> = unheard.map(|(name, _)| name.clone()).collect_set();
         let mut round = round_of(answers, &outlook, !unheard.is_empty());
         round.is_quiet &= !(awaits_copies && outlook.has_moves);
         let (due, has_earlier_start) = (rounds.handle_round(round, now), rounds.has_earlier_start());
@@ -329,7 +330,7 @@ impl Life {
     /// Returns the keepers that these answers or earlier ones have named.
     pub fn named_keepers(&self, answers: &Answers<ReturnAnswer>) -> BTreeSet<NodeName> {
         let new = answers.all().flat_map(|answer| answer.keepers.iter().flatten());
-        self.rounds.iter().flat_map(Return::keepers).chain(new).cloned().collect()
+        self.rounds.iter().flat_map(Return::keepers).chain(new).cloned().collect_set()
     }
 
     /// Returns the members whose sessions have needed streams to this node when they last answered.

@@ -14,6 +14,7 @@ use serde::{Deserialize, Serialize};
 
 use super::{Read, ReadEntry, ReadStream};
 use crate::message::{PublishId, QueuedMessage};
+use crate::thin::ThinCollect;
 use crate::topic::{Topic, TopicFilter};
 
 /// The most messages of one origin that stay in memory after they were passed over, and their bytes. They are those that
@@ -136,12 +137,12 @@ impl Positions {
 
     /// Returns the origins in which the session is behind.
     pub fn behind(&self) -> BTreeSet<u64> {
-        self.parts.iter().flat_map(|part| part.after.keys().copied()).collect()
+        self.parts.iter().flat_map(|part| part.after.keys().copied()).collect_set()
     }
 
     /// Returns the origins in which the session has a position of its own.
     pub fn origins(&self) -> BTreeSet<u64> {
-        self.behind().into_iter().chain(self.had.keys().copied()).collect()
+        self.behind().into_iter().chain(self.had.keys().copied()).collect_set()
     }
 
     // Publishes that arrive at the session's node.
@@ -306,7 +307,7 @@ impl Positions {
     /// Notes that the session's node has received all that was on its way when the session arrived, except from these
     /// origins.
     pub fn finish_arrival(&mut self, missing: &[u64]) {
-        let open: BTreeSet<u64> = self.behind().into_iter().chain(missing.iter().copied()).collect();
+        let open: BTreeSet<u64> = self.behind().into_iter().chain(missing.iter().copied()).collect_set();
         self.had.retain(|origin, _| open.contains(origin));
         missing.iter().for_each(|origin| self.raise(*origin, 0));
     }

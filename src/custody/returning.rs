@@ -16,6 +16,7 @@ use std::time::{Duration, Instant};
 use rumormq_gossip::NodeName;
 
 use super::QUIET_ROUNDS;
+use crate::thin::ThinCollect;
 
 /// The time for which a node waits for a way to all nodes that its peers reach. A keeper that it knows of has no limit.
 const MET_WITHIN: Duration = Duration::from_secs(10);
@@ -139,7 +140,11 @@ impl Return {
 
     /// Returns the members whose sessions have needed streams to this node when they last answered.
     pub fn needing(&self) -> BTreeSet<NodeName> {
-        self.told.iter().filter(|(_, needs)| !needs.is_empty()).map(|(member, _)| member.clone()).collect()
+        self.told
+            .iter()
+            .filter(|(_, needs)| !needs.is_empty())
+            .map(|(member, _)| member.clone())
+            .collect_set()
     }
 
     /// Returns whether a member may have a copy that is not accounted for. `is_likely` decides if no node knows an

@@ -6,6 +6,8 @@ use std::time::{Duration, Instant};
 
 use rumormq_gossip::{NodeName, ReplicaId};
 
+use crate::thin::ThinCollect;
+
 /// The longest time for the answers to one question, beside four round trips.
 const ANSWER_MAX: Duration = Duration::from_secs(2);
 /// The time after which a question is first repeated, beside two round trips.
@@ -157,7 +159,7 @@ impl<A> Answers<A> {
 
     /// Returns whether all these members have answered. One that stops still answers pings, but is not asked.
     pub fn are_from(&self, members: &BTreeSet<NodeName>) -> bool {
-        let heard: BTreeSet<_> = self.others.keys().map(|from| &from.name).collect();
+        let heard: BTreeSet<_> = self.others.keys().map(|from| &from.name).collect_set();
         members.iter().all(|member| heard.contains(member))
     }
 

@@ -5,6 +5,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::QUIET_ROUNDS;
+use crate::thin::ThinCollect;
 
 /// The streams to one node that wait for the word of all members, by origin, each with its quiet rounds in succession.
 #[derive(Debug, Default)]
@@ -18,7 +19,7 @@ impl Successors {
         let rounds =
             kept.iter().filter(is_quiet).map(|origin| (*origin, self.0.get(origin).map_or(1, |it| it + 1)));
         self.0 = rounds.collect();
-        self.0.extract_if(.., |_, rounds| *rounds >= QUIET_ROUNDS).map(|(origin, _)| origin).collect()
+        self.0.extract_if(.., |_, rounds| *rounds >= QUIET_ROUNDS).map(|(origin, _)| origin).collect_set()
     }
 }
 

@@ -14,6 +14,7 @@ use super::Control;
 use crate::access::edge::EdgeTopics;
 use crate::access::lane::{Lane, LaneTopics};
 use crate::sparkplug::{CERTIFICATES, certified_birth};
+use crate::thin::ThinCollect;
 use crate::topic::{Topic, TopicFilter};
 
 /// The time from a connect to the first round, in which backlogs show, and the time between two rounds.
@@ -201,7 +202,7 @@ impl Mirror {
         for way in self.sent.iter().filter(|way| filters.iter().any(|filter| *filter == way.name())) {
             let is_of_way = |topic: &&String| way.has(topic);
             let mut cleared: BTreeSet<&str> =
-                inventory.keys().filter(is_of_way).map(String::as_str).collect();
+                inventory.keys().filter(is_of_way).map(String::as_str).collect_set();
             for_each(way, store, &mut |topic, digest, change| {
                 cleared.remove(topic);
                 if inventory.get(topic).map_or(!is_full, |theirs| *theirs != digest) && change <= last_change

@@ -18,6 +18,7 @@ use percent_encoding::percent_decode_str;
 
 use super::{AGENT, innermost};
 use crate::machine::socket::{self, SocketStream};
+use crate::machine::spawn_in;
 
 /// The proxy for each scheme, or the reason why its setting cannot be used.
 pub(super) struct Proxies {
@@ -101,7 +102,7 @@ impl Proxy {
         let (mut sender, connection) =
             http1::Builder::new().title_case_headers(true).handshake(stream).await?;
         let mut task = tokio::task::JoinSet::new();
-        task.spawn(connection.with_upgrades());
+        spawn_in(&mut task, connection.with_upgrades());
         let response = sender.send_request(request.body(Empty::<Bytes>::new())?).await?;
         let status = response.status();
         if !status.is_success() {

@@ -10,6 +10,7 @@ pub mod files;
 mod hasher;
 pub mod mdns;
 pub mod socket;
+mod task;
 
 use std::cell::RefCell;
 use std::io;
@@ -18,11 +19,10 @@ use std::pin::Pin;
 use std::sync::{Arc, OnceLock};
 use std::time::{Duration, Instant, SystemTime};
 
-use tokio::task::JoinHandle;
-
 use files::Files;
 pub use hasher::FastHasher;
 use socket::{SimulatedDatagrams, SimulatedListener, SimulatedStream};
+pub use task::{BlockingTask, spawn, spawn_blocking, spawn_in};
 
 /// A result that a simulated machine has later.
 pub type Pending<T> = Pin<Box<dyn Future<Output = T> + Send>>;
@@ -89,14 +89,4 @@ pub fn processor_time() -> Option<Duration> {
     let time =
         simulated().is_none().then(|| rustix::time::clock_gettime(rustix::time::ClockId::ProcessCPUTime))?;
     time.try_into().ok()
-}
-
-/// Does work on a thread that may block.
-pub fn spawn_blocking<T: Send + 'static>(work: impl FnOnce() -> T + Send + 'static) -> JoinHandle<T> {
-    let Some(machine) = simulated() else { return tokio::task::spawn_blocking(work) };
-    tokio::spawn(async move {
-        let result = work();
-        machine.disk_done().await;
-        result
-    })
 }

@@ -10,6 +10,7 @@ use crate::broker::client::Client;
 use crate::cluster::Cluster;
 use crate::machine::clock::Clocks;
 use crate::sink::Sinks;
+use crate::thin::ThinSort;
 
 /// Returns the budgets, the losses and the `limit` largest backlogs. Unless that is 0, it reads each session briefly.
 pub(super) fn list(broker: &Broker, cluster: &Cluster, sinks: &Sinks, limit: usize) -> BacklogsView {
@@ -79,11 +80,11 @@ pub(super) fn list(broker: &Broker, cluster: &Cluster, sinks: &Sinks, limit: usi
 fn with_largest_queues(broker: &Broker, limit: usize) -> impl Iterator<Item = Arc<Client>> {
     let mut all: Vec<_> =
         broker.sessions.clients().map(|it| (it.queued_bytes().0, it)).filter(|it| it.0 > 0).collect();
-    all.sort_by_key(|(bytes, _)| Reverse(*bytes));
+    all.thin_sort_by_key(|(bytes, _)| Reverse(*bytes));
     all.into_iter().take(limit).map(|(_, client)| client)
 }
 
 fn keep_largest(backlogs: &mut Vec<BacklogView>, limit: usize) {
-    backlogs.sort_by_key(|backlog| Reverse(backlog.bytes));
+    backlogs.thin_sort_by_key(|backlog| Reverse(backlog.bytes));
     backlogs.truncate(limit);
 }

@@ -20,7 +20,7 @@ use tokio::task::AbortHandle;
 use crate::admin::view::{BackupList, BackupPage};
 use crate::admin::{Guard, MemberPageError, MemberPageRequest};
 use crate::cluster::{Cluster, Unanswered};
-use crate::machine::clock;
+use crate::machine::{clock, spawn};
 use crate::text_file::Kind;
 
 /// The longest time for a transfer. The member drops the page after it.
@@ -103,7 +103,7 @@ impl OfferedPages {
             drop(pages);
             let json = serde_json::to_vec(&make(list, after)).expect("a page is plain data");
             let expiring = self.pages.clone();
-            let expiry = tokio::spawn(async move {
+            let expiry = spawn(async move {
                 tokio::time::sleep(TRANSFER_MAX).await;
                 expiring.lock().remove(&transfer);
             });

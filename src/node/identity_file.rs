@@ -11,6 +11,7 @@ use tokio::task::JoinHandle;
 
 use super::blocking::blocking;
 use crate::cluster::{Cluster, wall_clock_ms};
+use crate::machine::spawn;
 use crate::store::{DataDir, FoundIdentity, StoreError, StoredIdentity};
 
 /// Time between two checks for changes. New members are written at once: after a crash, a node that knows none
@@ -117,7 +118,7 @@ impl IdentityWriter {
     ) -> IdentityWriter {
         let (stop, stopping) = oneshot::channel();
         let book = Book { dir, cluster, written, failing: false, errors };
-        IdentityWriter { stop, task: tokio::spawn(book.keep(stopping)) }
+        IdentityWriter { stop, task: spawn(book.keep(stopping)) }
     }
 
     /// Writes the data of a node that stops, and ends the task.

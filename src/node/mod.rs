@@ -56,7 +56,7 @@ use crate::cluster::stream::ForwardLimits;
 use crate::cluster::{Answerer, Cluster, ClusterConfig, Endpoint, NameTaken, SecretsError};
 use crate::config::{Config, ConfigError, HostPort, SETTINGS};
 use crate::edge::{self, Uplink};
-use crate::machine::{clock, spawn_blocking};
+use crate::machine::{clock, spawn, spawn_blocking};
 pub use crate::message::Message;
 use crate::net::tls::TlsError;
 use crate::net::{Admission, TrustedProxies};
@@ -360,24 +360,24 @@ impl Node {
         cluster.admin_rpc.answer_by(Arc::downgrade(&answerer));
         let http_server = http.spawn(view.clone(), guard.clone());
         let mut tasks = vec![
-            tokio::spawn(tick(broker.clone(), audit.clone())),
-            tokio::spawn(serving),
-            tokio::spawn(configuration.clone().follow()),
-            tokio::spawn(inspector.clone().watch_paths()),
-            tokio::spawn(inspector.record()),
-            tokio::spawn(spread::run(broker.clone(), cluster.clone())),
-            tokio::spawn(histories.clone().serve_subscribers()),
-            tokio::spawn(histories.follow_clocks()),
-            tokio::spawn(paging::load_runs(broker.clone())),
-            tokio::spawn(paging::serve_queues(broker.clone(), cluster.clone())),
-            tokio::spawn(paging::serve_groups(broker.clone(), cluster.clone())),
-            tokio::spawn({
+            spawn(tick(broker.clone(), audit.clone())),
+            spawn(serving),
+            spawn(configuration.clone().follow()),
+            spawn(inspector.clone().watch_paths()),
+            spawn(inspector.record()),
+            spawn(spread::run(broker.clone(), cluster.clone())),
+            spawn(histories.clone().serve_subscribers()),
+            spawn(histories.follow_clocks()),
+            spawn(paging::load_runs(broker.clone())),
+            spawn(paging::serve_queues(broker.clone(), cluster.clone())),
+            spawn(paging::serve_groups(broker.clone(), cluster.clone())),
+            spawn({
                 let broker = broker.clone();
                 async move { broker.routing.remove_leftovers().await }
             }),
         ];
         cluster.start(endpoint).await?;
-        tasks.extend(enrolled.open.map(|open| tokio::spawn(open.redeem(cookies.clone()))));
+        tasks.extend(enrolled.open.map(|open| spawn(open.redeem(cookies.clone()))));
         let identity_writer =
             dir.map(|(dir, errors)| IdentityWriter::start(dir, start.identity, cluster.clone(), errors));
         cluster.transport.ready(|| cluster.sets.arriving_lanes()).await?;
@@ -389,14 +389,14 @@ impl Node {
         view.set_ready();
         note(&cluster, "ready for clients");
         broker.permissions.remember_queues();
-        tasks.push(tokio::spawn(edge::serve(broker.clone(), own_topics)));
+        tasks.push(spawn(edge::serve(broker.clone(), own_topics)));
         bridges.start();
         bridges.ready().await;
-        tasks.push(tokio::spawn(placement.clone().run()));
+        tasks.push(spawn(placement.clone().run()));
         configuration.ready().await;
         let admission = Admission::new(broker.clone(), TrustedProxies::new(config.trusted_proxies));
         let listening =
-            clients.into_iter().map(|(_, listener)| tokio::spawn(listener.run(admission.clone()))).collect();
+            clients.into_iter().map(|(_, listener)| spawn(listener.run(admission.clone()))).collect();
         tracing::info!(node = %name, %mqtt, http = %http_addr, "started");
         Ok(Node {
             name,
@@ -415,7 +415,7 @@ impl Node {
             cluster,
             view,
             departure,
-            drain: tokio::spawn(drain.run()),
+            drain: spawn(drain.run()),
             listening,
             bridges,
             sinks,

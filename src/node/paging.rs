@@ -8,7 +8,7 @@ use tokio::task::JoinSet;
 use crate::backlog::Run;
 use crate::broker::Broker;
 use crate::cluster::Cluster;
-use crate::machine::clock;
+use crate::machine::{clock, spawn_in};
 use crate::topic::SubscriptionFilter;
 
 /// The time between two offers of all backlogs of groups, which finds members that have come within reach.
@@ -20,7 +20,7 @@ pub(super) async fn load_runs(broker: Arc<Broker>) {
     loop {
         for (client, run) in broker.context.loads.next().await {
             let broker = broker.clone();
-            loads.spawn(async move {
+            spawn_in(&mut loads, async move {
                 let loaded = broker.context.blocks.load(run).await;
                 client.upgrade().inspect(|client| broker.delivery.handle_loaded(client, &loaded));
             });
@@ -43,7 +43,7 @@ pub(super) async fn serve_groups(broker: Arc<Broker>, cluster: Arc<Cluster>) {
         }
         for share in due {
             if let Some(run) = broker.shares.give_backlog(&share, clock::now()) {
-                loads.spawn(load_for_group(broker.clone(), share, run));
+                spawn_in(&mut loads, load_for_group(broker.clone(), share, run));
             }
             tokio::task::consume_budget().await;
         }
@@ -64,7 +64,7 @@ pub(super) async fn serve_queues(broker: Arc<Broker>, cluster: Arc<Cluster>) {
         // The tasks that are ready add their input first, so that a worker gets many jobs with one write.
         tokio::task::yield_now().await;
         for (share, run) in broker.queues.serve(&cluster, clock::now()) {
-            loads.spawn(load_for_group(broker.clone(), share, run));
+            spawn_in(&mut loads, load_for_group(broker.clone(), share, run));
         }
         while loads.try_join_next().is_some() {}
     }

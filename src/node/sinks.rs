@@ -10,6 +10,7 @@ use crate::broker::Broker;
 use crate::cluster::Cluster;
 use crate::rules::Value;
 use crate::sink::{SinkStatus, Sinks};
+use crate::thin::ThinSort;
 
 /// The most dead letters in an answer.
 const LETTERS_MAX: usize = 100;
@@ -56,9 +57,9 @@ pub(super) async fn of_cluster(mut view: SinksView, cluster: &Cluster) -> SinksV
         view.sinks.extend(part.sinks);
         view.rules.extend(part.rules);
     }
-    view.sinks.sort_by(|one, other| one.name.cmp(&other.name));
+    view.sinks.thin_sort_by(|one, other| one.name.cmp(&other.name));
     view.sinks.dedup_by(|part, sum| part.name == sum.name && add_sink(sum, std::mem::take(part)));
-    view.rules.sort_by(|one, other| one.name.cmp(&other.name));
+    view.rules.thin_sort_by(|one, other| one.name.cmp(&other.name));
     view.rules.dedup_by(|part, sum| part.name == sum.name && add_rule(sum, part));
     view
 }

@@ -9,6 +9,7 @@ use crate::config::{Change, Config, Counts};
 use crate::pki::certificate::{self, Expiry};
 use crate::pki::files;
 use crate::text_file::{self, Kind};
+use crate::thin::ThinSort;
 
 /// Most certificates of a file whose end is kept: those that end first. A system's file of authorities has hundreds.
 const EXPIRIES_MAX: usize = 20;
@@ -100,7 +101,7 @@ impl TlsFilesInUse {
         let certificates = has_certificates.then(|| files::certificates(path, "").ok()).flatten();
         let mut expiries: Vec<Expiry> =
             certificates.iter().flatten().filter_map(certificate::expiry).collect();
-        expiries.sort_by_key(|expiry| expiry.at);
+        expiries.thin_sort_by_key(|expiry| expiry.at);
         expiries.truncate(EXPIRIES_MAX);
         self.0.push(FileInUse { key, path: path.to_owned(), counts, digest, expiries });
     }

@@ -40,12 +40,13 @@ use crate::cluster::observe::{EventSubject, Newest, Occurrence};
 use crate::cluster::sets::SETS;
 use crate::cluster::sets::is_shown;
 use crate::cluster::{AccessWatermark, Answerer, Cluster, ClusterStatus};
-use crate::machine::clock;
+use crate::machine::{clock, spawn};
 use crate::message::Message;
 use crate::observation::top_topics::{Counted, CountsFull};
 use crate::observation::trace::{Order, Part as TracePart, TracerFull};
 use crate::router::{MatchingFilter, MemberCount, PeerIndex};
 use crate::sink::Sinks;
+use crate::thin::{ThinCollect, ThinSort};
 use crate::topic::Topic;
 
 /// The longest wait until a change of users, bans, edges or the configuration is written.
@@ -139,7 +140,7 @@ impl NodeView for View {
             view.copy = self.cluster.copies.copy_of(replica);
         }
         members.extend(self.cluster.sets.unheard_members().iter().map(unheard));
-        members.sort_by(|a, b| (&a.name, a.incarnation).cmp(&(&b.name, b.incarnation)));
+        members.thin_sort_by(|a, b| (&a.name, a.incarnation).cmp(&(&b.name, b.incarnation)));
         ClusterView {
             node: me.name.to_string(),
             incarnation: me.incarnation.0,
@@ -167,7 +168,7 @@ impl NodeView for View {
         let indices = matching.iter().flat_map(|matching| matching.peers.iter());
         let (live, gone) = self.cluster.sets.replicas_by_presence(indices);
         let names = |matching: &MatchingFilter, among: &BTreeMap<PeerIndex, ReplicaId>| -> BTreeSet<String> {
-            matching.peers.iter().filter_map(|index| Some(among.get(&index)?.name.to_string())).collect()
+            matching.peers.iter().filter_map(|index| Some(among.get(&index)?.name.to_string())).collect_set()
         };
         let (mut matches, mut away) = (Vec::new(), Vec::new());
         for matching in matching {
@@ -183,8 +184,8 @@ impl NodeView for View {
             }
         }
         matches.extend(self.matching_shares(topic, &me));
-        matches.sort();
-        away.sort();
+        matches.thin_sort();
+        away.thin_sort();
         MatchView { topic: topic.as_str().to_owned(), matches, away }
     }
 
@@ -422,7 +423,7 @@ impl NodeView for View {
         }
         tracing::info!(member = %name, "the operator has the member forgotten");
         let cluster = self.cluster.clone();
-        let forgetting = tokio::spawn(async move { cluster.copies.forget(&name).await });
+        let forgetting = spawn(async move { cluster.copies.forget(&name).await });
         Ok(Box::pin(async move { forgetting.await.unwrap_or_default() }))
     }
 
@@ -484,7 +485,7 @@ impl View {
                 let replica = replicas.get(&peer.peer)?;
                 Some((replica.name.to_string(), peer.members.total()))
             });
-            let mut members: BTreeMap<String, u32> = visible.collect();
+            let mut members: BTreeMap<String, u32> = visible.collect_map();
             if share.members != MemberCount::default() {
                 members.insert(me.to_string(), share.members.total());
             }
@@ -551,7 +552,7 @@ fn member(status: &MemberStatus) -> MemberView {
         .iter()
         .filter(|lane| is_shown(lane.set, lane.known.seq))
         .map(|lane| (SETS[usize::from(lane.set.0)].name.to_owned(), set(lane)))
-        .collect();
+        .collect_map();
     MemberView {
         name: status.replica.name.to_string(),
         incarnation: status.replica.incarnation.0,
@@ -575,7 +576,7 @@ fn own(snapshot: &ClusterStatus) -> MemberView {
     };
     let named = SETS.iter().zip(&snapshot.heads).filter(|(_, (set, head))| is_shown(*set, head.seq));
     let sets: BTreeMap<String, SetView> =
-        named.map(|(set, (_, head))| (set.name.to_owned(), view(head))).collect();
+        named.map(|(set, (_, head))| (set.name.to_owned(), view(head))).collect_map();
     MemberView {
         name: snapshot.me.name.to_string(),
         incarnation: snapshot.me.incarnation.0,

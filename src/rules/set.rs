@@ -8,6 +8,7 @@ use serde::Deserialize;
 use smol_str::SmolStr;
 
 use super::{RuleEvent, Statement};
+use crate::thin::ThinSort;
 use crate::topic::check_name;
 use crate::topic::{FilterIndex, Level, NodeId, SubscriptionFilter, Topic};
 
@@ -91,7 +92,7 @@ impl RuleConfig {
         check_name(name)?;
         let statement = Arc::new(Statement::parse(sql).map_err(|mistake| format!("rule {name}: {mistake}"))?);
         let mut to: Vec<String> = to.iter().map(|sink| sink.as_ref().to_owned()).collect();
-        to.sort();
+        to.thin_sort();
         to.dedup();
         if to.is_empty() {
             return Err(format!("rule {name}: to is empty, so its rows would go nowhere: name a sink"));

@@ -40,7 +40,7 @@ use tokio::task::JoinSet;
 
 use crate::broker::Broker;
 use crate::cluster::{Cluster, IncomingCall, wakeups};
-use crate::machine::clock;
+use crate::machine::{clock, spawn_in};
 use crate::rules::{RuleConfig, SinkKeys};
 use crate::topic::SubscriptionFilter;
 
@@ -130,8 +130,8 @@ impl Sinks {
         let Some(keys) = SinkKeys::of(name).filter(|_| !running.contains_key(name)) else { return };
         let (sink, orders) = Sink::new(keys, self.broker.clone(), self.cluster.clone());
         let mut tasks = JoinSet::new();
-        tasks.spawn(delivery::run(sink.clone()));
-        tasks.spawn(dead_letters::run(sink.clone(), orders));
+        spawn_in(&mut tasks, delivery::run(sink.clone()));
+        spawn_in(&mut tasks, dead_letters::run(sink.clone(), orders));
         running.insert(name.to_owned(), (sink, tasks));
     }
 
@@ -155,7 +155,7 @@ async fn serve(sinks: Weak<Sinks>, mut calls: mpsc::Receiver<IncomingCall>) {
         };
         let Some(sinks) = sinks.upgrade() else { return };
         match call {
-            Some(call) => _ = answering.spawn(courier::answer(sinks, call)),
+            Some(call) => _ = spawn_in(&mut answering, courier::answer(sinks, call)),
             None => sinks.review(),
         }
     }

@@ -6,6 +6,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::machine::clock;
 use crate::rules::{Row, RuleFailure};
+use crate::thin::ThinSort;
 
 /// After this time, an attempt that needs many requests reports what is done.
 const REPORT_AFTER: Duration = Duration::from_secs(1);
@@ -140,7 +141,7 @@ pub(super) async fn attempt<T: Target>(
     }
     result.done = indexes.get(next).copied().unwrap_or(rows.len());
     result.refused.retain(|(index, _)| *index < result.done);
-    result.refused.sort();
+    result.refused.thin_sort();
     result
 }
 

@@ -9,6 +9,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use super::TeamEntry;
+use crate::thin::ThinSort;
 
 const AUDIT: &str = "audit/";
 /// The most entries for changes, and for each other kind.
@@ -112,7 +113,7 @@ impl AuditLog {
             let entries = entries.range::<str, _>(range).rev().map(|(_, (entry, _))| entry);
             found.extend(entries.filter(|entry| filter.admits(entry)).take(limit));
         }
-        found.sort_by(|one, other| other.id.cmp(&one.id));
+        found.thin_sort_by(|one, other| other.id.cmp(&one.id));
         found.into_iter().take(limit).cloned().collect()
     }
 

@@ -9,6 +9,7 @@ use crate::access::emqx_topic::EmqxTopic;
 use crate::access::origin::Connections;
 use crate::access::pattern::{Subject, has_names};
 use crate::access::rule_filter::{RuleFilter, as_topic};
+use crate::thin::ThinSort;
 use crate::topic::TopicFilter;
 
 /// Most rules in a token. They are checked one after the other.
@@ -39,7 +40,7 @@ impl Reader<'_> {
     fn read_lines(&mut self, lines: &[Value]) -> Option<()> {
         let lines = lines.iter().map(|line| acl::permission("acl", line.as_str()?.trim()).ok());
         let mut lines: Vec<Permission<'_>> = lines.collect::<Option<_>>()?;
-        lines.sort_by_key(|line| line.effect == Effect::Allow);
+        lines.thin_sort_by_key(|line| line.effect == Effect::Allow);
         for Permission { connections, effect, actions, filter, is_exact } in lines {
             if connections != Connections::ALL || effect == Effect::Disconnect {
                 return None;

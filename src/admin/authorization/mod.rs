@@ -25,6 +25,7 @@ use self::credentials::RequestHead;
 use super::body::whole;
 use super::refusal::ApiError;
 use super::shared::Shared;
+use crate::machine::spawn;
 use crate::team::{AuditKind, Right};
 
 /// The treatment of the requests for a path.
@@ -69,7 +70,7 @@ pub(super) async fn authorize(
     match rule.audit {
         None => answer.await,
         // A caller that hangs up must not get a change without its entry.
-        Some(_) => tokio::spawn(answer).await.unwrap_or_else(|_| ApiError::cannot_answer().into_response()),
+        Some(_) => spawn(answer).await.unwrap_or_else(|_| ApiError::cannot_answer().into_response()),
     }
 }
 

@@ -9,6 +9,7 @@ use crate::admin::NodeView;
 use crate::admin::inspection::InspectionQuestion;
 use crate::admin::question::{Question, Replies, Reply, UNKNOWN};
 use crate::admin::view::{Confirmed, MemberState, Missing};
+use crate::thin::{ThinCollect, ThinSort};
 
 const EARLIER: &str = "it runs a release without operators, roles and audit log: upgrade it";
 
@@ -24,7 +25,7 @@ pub(in crate::admin) async fn confirmed_by_team<T>(
 ) -> Json<Confirmed<T>> {
     let (mut missing, unable) = tokio::join!(confirm_access(view), nodes_without_team(view));
     missing.extend(unable.into_iter().filter(|it| it.reason == EARLIER));
-    missing.sort();
+    missing.thin_sort();
     missing.dedup_by(|one, other| one.node == other.node);
     Json(Confirmed { change, missing })
 }
@@ -43,7 +44,7 @@ pub(in crate::admin) async fn confirm_access(view: &Arc<dyn NodeView>) -> Vec<Mi
     // Stopped nodes are not asked. If a later incarnation was asked, its result counts.
     let stopped = view.cluster().members.into_iter().filter(|member| member.state == MemberState::Stopped);
     let mut reasons: BTreeMap<String, String> =
-        stopped.map(|member| (member.name, "it is stopped".to_owned())).collect();
+        stopped.map(|member| (member.name, "it is stopped".to_owned())).collect_map();
     reasons.extend(missing.into_iter().map(|Missing { node, reason }| (node, reason)));
     for (node, reply) in replies {
         match reply {

@@ -26,6 +26,7 @@ use crate::admin::view::{
 use crate::machine::{clock, spawn_blocking};
 use crate::rules::{Statement, TrialMessage, Value};
 use crate::team::Right;
+use crate::thin::ThinSort;
 use crate::topic::TopicFilter;
 
 /// The most messages for trying a statement, and the most rows that are shown of each.
@@ -85,7 +86,7 @@ pub(in crate::admin) async fn diagnose(
         .collect();
     let mut incidents: Vec<_> =
         parts.iter_mut().flat_map(|part| std::mem::take(&mut part.incidents)).collect();
-    incidents.sort_by_key(|incident| Reverse(incident.at_ms));
+    incidents.thin_sort_by_key(|incident| Reverse(incident.at_ms));
     incidents.truncate(10);
     let newest = |part: &DiagnosisView| {
         (
@@ -105,7 +106,7 @@ pub(in crate::admin) async fn diagnose(
                 view.denied_publishes.extend(denied);
             }
         }
-        view.denied_publishes.sort_by_key(|denied| Reverse(denied.at_ms));
+        view.denied_publishes.thin_sort_by_key(|denied| Reverse(denied.at_ms));
         view.denied_publishes.truncate(10);
     }
     Ok(Json(view))

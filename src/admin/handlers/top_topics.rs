@@ -14,6 +14,7 @@ use crate::admin::question::{Question, Replies, Reply};
 use crate::admin::refusal::ApiError;
 use crate::admin::shared::ApiView;
 use crate::admin::view::{Missing, RankingView, TopTopicView, TopTopicsView};
+use crate::thin::ThinSort;
 
 /// Default and longest duration of a count, in seconds.
 const SECONDS: u64 = 5;
@@ -73,7 +74,7 @@ impl Replies {
                 _ => missing.push(Missing { node, reason: "it has not counted".to_owned() }),
             }
         }
-        missing.sort();
+        missing.thin_sort();
         TopTopicsView {
             seconds,
             by_messages: join(by_messages, limit),

@@ -29,6 +29,7 @@ use crate::admin::view::{Missing, MissingView, TraceEvent, TraceRequest, TraceVi
 use crate::admin::{Answers, Later, NodeView};
 use crate::observation::trace::Selector;
 use crate::text_file::without_rust_type;
+use crate::thin::ThinSort;
 
 /// Default duration of a trace, in seconds.
 const SECONDS: u64 = 600;
@@ -248,7 +249,7 @@ impl Watcher {
             missing.extend(reason.map(|reason| Missing { node, reason }));
         }
         self.ask = Instant::now() + if more { Duration::ZERO } else { PAUSE_OTHERS };
-        missing.sort();
+        missing.thin_sort();
         if missing != self.missing {
             message(&mut self.text, "missing", &MissingView { missing: missing.clone() });
             self.missing = missing;

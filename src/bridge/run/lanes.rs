@@ -22,8 +22,9 @@ use crate::bridge::remote::RemoteError;
 use crate::bridge::topics::TopicMapping;
 use crate::codec::packet::QoS;
 use crate::edge::Uplink;
-use crate::machine::clock;
+use crate::machine::{clock, spawn_in};
 use crate::store::DataDir;
+use crate::thin::ThinSort;
 use crate::topic::TopicFilter;
 
 /// The longest pause between two connections.
@@ -138,7 +139,7 @@ impl Bridge {
         let (ordinary, urgent) =
             (self.ordinary.local.clone(), self.urgent.as_ref().map(|it| it.local.clone()));
         if !ordinary.divide_with(urgent.as_ref()) {
-            self.dividing.spawn(async move {
+            spawn_in(&mut self.dividing, async move {
                 while !ordinary.divide_with(urgent.as_ref()) {
                     tokio::time::sleep(DIVIDE_EVERY).await;
                 }
@@ -252,7 +253,7 @@ impl LanePlan {
             }
         }
         // Two topics may have the same urgent part, which then has the higher QoS.
-        urgent.outward.sort_by(|one, other| other.cmp(one));
+        urgent.outward.thin_sort_by(|one, other| other.cmp(one));
         urgent.outward.dedup_by(|one, other| one.0 == other.0);
         LanePlan { topics, urgent_filters, ordinary, urgent }
     }

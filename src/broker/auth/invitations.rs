@@ -10,6 +10,7 @@ use parking_lot::RwLock;
 use serde::{Deserialize, Serialize};
 
 use super::Permissions;
+use crate::thin::ThinCollect;
 
 const INVITATION: &str = "invitation/";
 /// How long an invitation is remembered after it has expired, so that a refusal can name the reason.
@@ -78,7 +79,7 @@ impl Permissions {
         let (uses, prefix) = (self.replicated.invitations.uses.read(), format!("{id}/"));
         uses.range(prefix.clone()..)
             .map_while(|(key, it)| Some((key.strip_prefix(&prefix)?.to_owned(), it.node.clone())))
-            .collect()
+            .collect_map()
     }
 
     /// Adds or replaces an invitation on all nodes.

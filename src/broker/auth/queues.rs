@@ -9,6 +9,7 @@ use parking_lot::RwLock;
 
 use super::Permissions;
 use crate::broker::settings::{QueueConfig, QueueTerms};
+use crate::thin::ThinCollect;
 
 /// The prefix of the keys of queues.
 pub(super) const QUEUE: &str = "queue/";
@@ -47,7 +48,7 @@ impl Permissions {
         let KnownQueues { declared, remembered } = &self.replicated.queues;
         let (remembered, declared) = (remembered.read().clone(), declared.read().clone());
         let all = remembered.into_iter().map(|(name, terms)| (name, (terms, false)));
-        all.chain(declared.into_iter().map(|(name, terms)| (name, (terms, true)))).collect()
+        all.chain(declared.into_iter().map(|(name, terms)| (name, (terms, true)))).collect_map()
     }
 
     pub(in crate::broker) fn replace_queues(&self, queues: &[QueueConfig]) {

@@ -8,6 +8,7 @@ use super::replicated_access::{SavedUser, USER, UserRefused};
 use super::user_rights::{UserEdit, UserRights, UsersRefused};
 use crate::access::password::file::User;
 use crate::access::{Identity, Roles};
+use crate::thin::ThinCollect;
 
 impl Permissions {
     /// Adds a user on all nodes, or replaces the verifiers of one. They have the format of a password file.
@@ -41,7 +42,7 @@ impl Permissions {
         let access = self.access();
         let (known, given) = (access.roles(), edits.iter().flat_map(|edit| edit.roles.iter().flatten()));
         let unknown: BTreeSet<String> =
-            given.filter(|role| !known.contains(role.as_str())).cloned().collect();
+            given.filter(|role| !known.contains(role.as_str())).cloned().collect_set();
         for edit in edits {
             // A new user must not be able to connect before it has its limits.
             self.write_rights(&edit);

@@ -14,6 +14,7 @@ use crate::history::{Page, Part};
 use crate::machine::clock::{self, Clocks};
 use crate::message::{DeliveryToken, QueuedMessage};
 use crate::session::saved::SavedQueued;
+use crate::thin::ThinSort;
 use crate::topic::SubscriptionFilter;
 
 /// An imported backlog waits this long for the sessions of its members, which may be further down in the backup.
@@ -72,7 +73,7 @@ impl SessionsBackup {
                     loaded.entries::<GroupEntry>(clocks).0.into_iter().filter(|it| it.place >= first),
                 );
             }
-            loose.sort_by_key(|entry| entry.place);
+            loose.thin_sort_by_key(|entry| entry.place);
             entries.push((share, loose));
         }
         for (share, entries) in entries {

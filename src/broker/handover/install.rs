@@ -18,6 +18,7 @@ use crate::session::Session;
 use crate::session::image::NUMBER_MAX;
 use crate::session::saved::SavedMessages;
 use crate::session::version::Rank;
+use crate::thin::ThinCollect;
 use crate::topic::SubscriptionFilter;
 
 /// How long the will of a restored session waits at least. A keeper says by then that it has published the will.
@@ -273,5 +274,5 @@ fn is_older(former: &Client, claim: Stamp) -> bool {
 
 /// Returns for each origin the number below which the copy of a lost node has had all publishes.
 fn had_below(part: &SessionPart) -> BTreeMap<u64, u64> {
-    part.after.iter().map(|(origin, position)| (*origin, position.from)).collect()
+    part.after.iter().map(|(origin, position)| (*origin, position.from)).collect_map()
 }

@@ -7,6 +7,7 @@ use std::sync::atomic::Ordering::Relaxed;
 use super::Histories;
 use crate::backlog::{Exit, LossReason, Publishes, Receiver};
 use crate::history::{AFTERLIFE, Part};
+use crate::thin::{ThinCollect, ThinSort};
 use crate::topic::SubscriptionFilter;
 
 /// The most pages that end at a time. Other periodic work waits meanwhile.
@@ -40,7 +41,7 @@ impl Histories {
         }
         self.context.with_groups(|it| it.join_pages_of_ended_tracks());
         self.announce_damage();
-        parts.sort_by_key(|part| part.oldest);
+        parts.thin_sort_by_key(|part| part.oldest);
         // The records that a node has taken over must not displace its own, or a restart would halve a history.
         let mut bytes: BTreeMap<(&str, u64), usize> = BTreeMap::new();
         let named = || parts.iter().filter_map(|sized| Some((sized, Part::of(&sized.key)?)));
@@ -131,7 +132,7 @@ impl Histories {
 
     /// A page whose block no node has stays in its place, so that readers learn of the gap.
     fn announce_damage(&self) {
-        let lost: BTreeSet<u64> = self.context.blocks.lost().into_iter().collect();
+        let lost: BTreeSet<u64> = self.context.blocks.lost().into_iter().collect_set();
         let announced = std::mem::replace(&mut *self.announced.lock(), lost.clone());
         if lost.is_subset(&announced) {
             return;

@@ -15,6 +15,7 @@ use crate::cluster::host::GroupEntry;
 use crate::cluster::shared::WaitingShares;
 use crate::machine::clock::{self, Clocks};
 use crate::message::Message;
+use crate::thin::ThinSort;
 use crate::topic::SubscriptionFilter;
 
 /// A queue or a worker counts as stuck after this time, and the queue's `ack_wait` if it has one.
@@ -111,7 +112,7 @@ impl Queues {
                 );
             }
         }
-        entries.sort_by_key(|entry| entry.place);
+        entries.thin_sort_by_key(|entry| entry.place);
         messages.extend(entries.into_iter().map(|entry| entry.message));
         let shown = |message: Arc<Message>| {
             let attempts = Attempts::of(&message);

@@ -9,6 +9,7 @@ use crate::router::MatchOptions;
 use crate::session::Session;
 use crate::session::version::{Rank, Version};
 use crate::sparse::{Empty, Sparse};
+use crate::thin::ThinSort;
 use crate::topic::SubscriptionFilter;
 
 /// Most changes of subscriptions that are noted.
@@ -149,7 +150,7 @@ impl ForkNotes {
     fn keep_last(&mut self, keeps: impl Fn(&SubscriptionFilter) -> bool) {
         let mut kept: Vec<_> =
             std::mem::take(&mut self.changed).into_iter().filter(|(it, _)| keeps(it)).collect();
-        kept.sort_by_key(|(_, rank)| *rank);
+        kept.thin_sort_by_key(|(_, rank)| *rank);
         self.changed = kept.into_iter().rev().take(ENDED_MAX).collect();
     }
 }

@@ -4,19 +4,20 @@ use std::collections::BTreeSet;
 
 use super::Sessions;
 use crate::broker::naming::BRIDGE_CLIENTS;
+use crate::thin::ThinCollect;
 use crate::topic::Topic;
 
 impl Sessions {
     /// Returns the client identifiers of all bridges that have a session on any node. It reads all claims.
     pub fn bridge_sessions(&self) -> BTreeSet<String> {
         let claimed = self.context.cluster().map(|cluster| cluster.sets.claimed_sessions(BRIDGE_CLIENTS));
-        self.bridge_sessions_here().into_iter().chain(claimed.into_iter().flatten()).collect()
+        self.bridge_sessions_here().into_iter().chain(claimed.into_iter().flatten()).collect_set()
     }
 
     /// Returns those that have a session on this node. Such a session never sleeps.
     pub fn bridge_sessions_here(&self) -> BTreeSet<String> {
         let here = self.registry.awake().filter(|client| client.id().starts_with(BRIDGE_CLIENTS));
-        here.map(|client| client.id().to_owned()).collect()
+        here.map(|client| client.id().to_owned()).collect_set()
     }
 
     /// Returns whether any node has a session with this client identifier.

@@ -22,6 +22,7 @@ use super::lines::Lines;
 use super::loss::Loss;
 use super::owner;
 use super::shape::Shape;
+use crate::machine::{spawn_blocking, spawn_in};
 
 /// How often to look for a port that is free for both TCP and UDP.
 const ATTEMPTS: usize = 100;
@@ -78,15 +79,18 @@ impl Cables {
         let (cut, loss) = (watch::Sender::new(absent.clone()), watch::Sender::default());
         let mut carriers = JoinSet::new();
         for (to, listener) in (0..).zip(listeners) {
-            carriers.spawn(carry_datagrams(plugs.clone(), to, cut.subscribe(), loss.subscribe()));
-            carriers.spawn(carry_connections(
-                plugs.clone(),
-                listener,
-                to,
-                cut.subscribe(),
-                loss.subscribe(),
-                lines.clone(),
-            ));
+            spawn_in(&mut carriers, carry_datagrams(plugs.clone(), to, cut.subscribe(), loss.subscribe()));
+            spawn_in(
+                &mut carriers,
+                carry_connections(
+                    plugs.clone(),
+                    listener,
+                    to,
+                    cut.subscribe(),
+                    loss.subscribe(),
+                    lines.clone(),
+                ),
+            );
         }
         Ok(Cables { plugs, absent, cut, loss, lines, _carriers: carriers })
     }
@@ -191,7 +195,7 @@ async fn carry_connections(
             accepted = listener.accept() => match accepted {
                 Ok((stream, source)) => {
                     let (plugs, cut, loss, lines) = (plugs.clone(), cut.clone(), loss.clone(), lines.clone());
-                    connections.spawn(async move {
+                    spawn_in(&mut connections, async move {
                         let from = dialler(plugs.clone(), source, to).await;
                         // The connection has ended, which tells both ends.
                         let line = from.filter(|from| lines.site_of(*from) != lines.site_of(to)).map(|_| &*lines);
@@ -215,7 +219,7 @@ async fn dialler(plugs: Arc<[Plug]>, source: SocketAddr, to: u16) -> Option<u16>
             .find(|(_, plug)| plug.process.read().is_some_and(|process| owner::has(process, &socket)))
             .map(|(index, _)| index)
     };
-    tokio::task::spawn_blocking(look).await.ok()?
+    spawn_blocking(look).await.ok()?
 }
 
 async fn carry(

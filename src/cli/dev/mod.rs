@@ -32,6 +32,7 @@ use self::ports::Ports;
 use self::shape::Shape;
 use super::failure::Failure;
 use super::run::{StopSignals, runtime_with};
+use crate::machine::{spawn, spawn_blocking, spawn_in};
 use std::sync::atomic::Ordering;
 
 /// Arguments of `rumormq dev`.
@@ -126,7 +127,7 @@ impl Dev {
         for index in self.nodes..self.nodes + self.edges {
             let (name, hub) = (nodes.short_name(index), self.nodes);
             let file = nodes.data.file(&name);
-            let added = tokio::task::spawn_blocking(move || edges::add(&name, ports, hub, &file)).await;
+            let added = spawn_blocking(move || edges::add(&name, ports, hub, &file)).await;
             added.map_err(|error| Failure::Children(error.to_string()))??;
             nodes.start(index, &cables).await?;
         }
@@ -296,14 +297,14 @@ impl Nodes {
     /// Starts a node, and waits until it listens.
     async fn start(&mut self, index: u16, cables: &Cables) -> Result<(), Failure> {
         let name = format!("{}@127.0.0.1", self.short_name(index));
-        let mut child = spawn(&name, index, self, cables)
+        let mut child = start_process(&name, index, self, cables)
             .map_err(|error| Failure::System("cannot start a process for a node", error))?;
         if !self.is_edge(index) {
             cables.runs_as(index, child.id());
         }
         self.running.insert(index, Running { id: child.id(), _input: child.stdin.take() });
         let ready = prefix_lines(&name, &mut child);
-        let exit = self.processes.spawn(async move { (index, child.wait().await) });
+        let exit = spawn_in(&mut self.processes, async move { (index, child.wait().await) });
         match tokio::time::timeout(START_MAX, ready).await {
             Ok(Ok(())) => Ok(()),
             Ok(Err(_)) => Err(Failure::Children(format!("{name} did not start; its output is above"))),
@@ -349,7 +350,7 @@ fn name(index: u16) -> String {
     format!("node{}@127.0.0.1", index + 1)
 }
 
-fn spawn(name: &str, index: u16, nodes: &Nodes, cables: &Cables) -> io::Result<Child> {
+fn start_process(name: &str, index: u16, nodes: &Nodes, cables: &Cables) -> io::Result<Child> {
     let Nodes { ports, data, has_sites, has_config, .. } = nodes;
     let mut command = Command::new(std::env::current_exe()?);
     command.args(["run", "--until-stdin-ends", "--node", name]);
@@ -387,10 +388,10 @@ async fn next_line(lines: &mut Option<mpsc::Receiver<String>>) -> Option<String>
 fn prefix_lines(name: &str, child: &mut Child) -> oneshot::Receiver<()> {
     let (ready, is_ready) = oneshot::channel();
     if let Some(output) = child.stderr.take() {
-        tokio::spawn(pass_on(name.to_owned(), output, None));
+        spawn(pass_on(name.to_owned(), output, None));
     }
     if let Some(output) = child.stdout.take() {
-        tokio::spawn(pass_on(name.to_owned(), output, Some(ready)));
+        spawn(pass_on(name.to_owned(), output, Some(ready)));
     }
     is_ready
 }

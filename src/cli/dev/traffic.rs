@@ -14,6 +14,7 @@ use crate::codec::packet::{
     Ack, Connect, Packet, PacketId, Properties, ProtocolVersion, Publish, QoS, ReasonCode, RetainHandling,
     Subscribe, SubscriptionOptions,
 };
+use crate::machine::spawn_in;
 use crate::net::packet_stream::PacketStream;
 use crate::topic::Topic;
 
@@ -36,9 +37,9 @@ pub(super) fn start(ports: Ports, nodes: u16) -> JoinSet<Infallible> {
     for node in 1..=nodes {
         let address = ports.mqtt(node - 1);
         for room in ROOMS {
-            clients.spawn(again(move || sensor(address, node, room)));
+            spawn_in(&mut clients, again(move || sensor(address, node, room)));
         }
-        clients.spawn(again(move || dashboard(address, node)));
+        spawn_in(&mut clients, again(move || dashboard(address, node)));
     }
     clients
 }

@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 
 use crate::admin::view::{LinkView, MeshView, PathView};
 use crate::cli::table::TextTable;
+use crate::thin::ThinSort;
 
 /// The most links in the table.
 const LINKS_MAX: usize = 60;
@@ -33,9 +34,9 @@ pub(super) fn links(mesh: &MeshView, width: Option<usize>) -> String {
     let trouble = |ends: &[Option<&LinkView>; 2]| {
         ends.iter().flatten().map(|it| it.loss + f64::from(it.silent)).fold(0.0, f64::max)
     };
-    rows.sort_by(|(_, one), (_, other)| trouble(other).total_cmp(&trouble(one)));
+    rows.thin_sort_by(|(_, one), (_, other)| trouble(other).total_cmp(&trouble(one)));
     rows.truncate(LINKS_MAX);
-    rows.sort_by_key(|(pair, _)| *pair);
+    rows.thin_sort_by_key(|(pair, _)| *pair);
     let mut table = TextTable::new(&["FROM", "TO", "TRANSPORT", "RTT MS", "LOSS", "LOSS BACK"]);
     for ((from, to), ends) in rows {
         let Some(link) = ends[0].or(ends[1]) else { continue };

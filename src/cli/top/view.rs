@@ -1,6 +1,5 @@
 //! Draws the model.
 
-use std::collections::BTreeSet;
 use std::time::Instant;
 
 use ratatui::Frame;
@@ -14,6 +13,7 @@ use crate::admin::view::Finding;
 use crate::admin::view::{LinkKind, MemberState};
 use crate::cli::remote::ask::state_name;
 use crate::cli::table::printable;
+use crate::thin::{ThinCollect, ThinSort};
 
 const GOOD: Style = Style::new().fg(Color::Green);
 const DOUBTFUL: Style = Style::new().fg(Color::Yellow);
@@ -148,7 +148,7 @@ fn overview(frame: &mut Frame<'_>, model: &mut Model, area: Rect) {
 fn fitting(names: &[String], width: usize) -> Vec<&str> {
     let whole = || names.iter().map(String::as_str);
     let without_host = || whole().map(|name| name.split_once('@').map_or(name, |(name, _)| name));
-    let distinct = without_host().collect::<BTreeSet<_>>().len() == names.len();
+    let distinct = without_host().collect_set().len() == names.len();
     if distinct && whole().any(|name| name.chars().count() > width) {
         return without_host().collect();
     }
@@ -283,7 +283,7 @@ fn buffers(frame: &mut Frame<'_>, model: &mut Model, area: Rect) {
     let stats = model.stats.iter().flat_map(|stats| &stats.nodes);
     let mut pairs: Vec<_> =
         stats.flat_map(|node| node.peers.iter().map(move |peer| (node.node.clone(), peer.clone()))).collect();
-    pairs.sort_by_key(|(_, peer)| std::cmp::Reverse((peer.unacked_bytes, peer.unacked)));
+    pairs.thin_sort_by_key(|(_, peer)| std::cmp::Reverse((peer.unacked_bytes, peer.unacked)));
     scroll(model, pairs.len(), area);
     let rows = pairs.iter().skip(model.row).map(|(from, peer)| {
         let rates = model.peer_rates(from, &peer.node);

@@ -7,6 +7,7 @@ use std::time::Instant;
 use rumormq_gossip::{Incarnation, NodeName, ReplicaId};
 
 use super::ADDRESSES_MAX;
+use crate::thin::ThinSort;
 
 /// The hints for each node. `handle_*` takes news.
 #[derive(Debug, Default)]
@@ -114,7 +115,7 @@ impl AddressBook {
     pub fn candidates(&self, name: &NodeName, advertised: Option<SocketAddr>) -> Vec<SocketAddr> {
         let mut hints: Vec<_> =
             self.members.get(name).map(|it| &it.announced).into_iter().chain(self.found.get(name)).collect();
-        hints.sort_by_key(|it| std::cmp::Reverse(it.changed));
+        hints.thin_sort_by_key(|it| std::cmp::Reverse(it.changed));
         let hinted = hints.into_iter().flat_map(|it| &it.addresses).copied();
         let mut candidates = Vec::new();
         for address in self.proven(name).into_iter().chain(advertised).chain(hinted) {

@@ -14,7 +14,7 @@ use super::link;
 use crate::cluster::Cluster;
 use crate::cluster::link::{Accepts, Connection, Hello, LinkError};
 use crate::cluster::transport::{DialOutcome, DialPlan, connect_far};
-use crate::machine::socket;
+use crate::machine::{socket, spawn_in};
 
 /// Longest time for resolving a name.
 const RESOLVE_MAX: Duration = Duration::from_secs(5);
@@ -57,7 +57,7 @@ pub async fn dial_host(cluster: &Arc<Cluster>, host: &str, turn: usize) -> DialO
     };
     for address in socket::interleave_families(addresses).into_iter().take(ADDRESSES_MAX) {
         let dialling = cluster.clone();
-        attempts.spawn(async move {
+        spawn_in(&mut attempts, async move {
             let opened = if dialling.context.has_sites() {
                 connect_far(address).await
             } else {

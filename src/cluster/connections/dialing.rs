@@ -10,7 +10,7 @@ use crate::cluster::addresses::MDNS_SEED;
 use crate::cluster::mesh::Transport;
 use crate::cluster::transport::{DialOutcome, DialPlan, MemberTarget, SEED, Target};
 use crate::cluster::{Cluster, wakeups};
-use crate::machine::clock;
+use crate::machine::{clock, spawn};
 
 /// Dials until the task is dropped.
 pub async fn keep_dialling(cluster: Arc<Cluster>) {
@@ -46,7 +46,7 @@ fn dial_seed(cluster: &Arc<Cluster>, seed: String, now: Instant) {
     let target = Target::Seed(seed.clone());
     let Some(turn) = cluster.transport.dialer().begin(&target, SEED, now) else { return };
     let cluster = cluster.clone();
-    tokio::spawn(async move {
+    spawn(async move {
         let outcome = match &*seed {
             MDNS_SEED => {
                 DialOutcome::Failed("no node with this cookie has answered on the local network".to_owned())
@@ -72,7 +72,7 @@ fn dial_member(
     let Some(_) = cluster.transport.dialer().begin(&target, status, now) else { return };
     let candidates = cluster.transport.locator.book().candidates(&name, address);
     let cluster = cluster.clone();
-    tokio::spawn(async move {
+    spawn(async move {
         let is_answered = || cluster.context.is_answered(&name, now);
         let is_wanted = || match plan {
             DialPlan::Change(to) => {

@@ -16,6 +16,7 @@ use crate::cluster::link::Connection;
 use crate::cluster::mesh::TransportChoice;
 use crate::cluster::quic::QuicEndpoint;
 use crate::machine::socket::{DatagramSocket, SocketListener};
+use crate::machine::spawn;
 
 /// The sockets for other nodes: TCP and UDP on the same port.
 pub struct Endpoint {
@@ -67,7 +68,7 @@ async fn accept(cluster: Arc<Cluster>, listener: SocketListener) {
     loop {
         match listener.accept().await {
             Ok((stream, address)) => {
-                tokio::spawn(run_accepted(cluster.clone(), stream.into(), address));
+                spawn(run_accepted(cluster.clone(), stream.into(), address));
                 tokio::task::yield_now().await; // A flood of connections must not hold up clients.
             }
             Err(error) => {
@@ -82,7 +83,7 @@ async fn accept(cluster: Arc<Cluster>, listener: SocketListener) {
 async fn accept_quic(cluster: Arc<Cluster>, quic: Arc<QuicEndpoint>) {
     while let Some((address, opening)) = quic.accept().await {
         let cluster = cluster.clone();
-        tokio::spawn(async move {
+        spawn(async move {
             let place = cluster.transport.handshakes().enter();
             let opened = tokio::select! {
                 opened = opening => opened.ok(),

@@ -16,7 +16,7 @@ use crate::cluster::line::{Line, PollSets, Writer};
 use crate::cluster::link::{Carrier, Established, Halves, Hello, LinkError};
 use crate::cluster::sites::MEMBERS_MAX;
 use crate::cluster::wire::origin_of;
-use crate::machine::clock;
+use crate::machine::{clock, spawn_in};
 
 /// A connection whose handshake has shown that its ends are in different sites.
 pub struct Opening {
@@ -63,7 +63,7 @@ pub async fn run(
     let writer = Writer::new(poll_sets, line.clone(), (write, sealer), is_compressed, rate, dialled)?;
     let reader = Reader::new(&cluster, &line, opener, is_compressed)?;
     let mut writing = JoinSet::new();
-    writing.spawn(writer.run());
+    spawn_in(&mut writing, writer.run());
     tokio::select! {
         result = reader.run(read, input, plain) => result,
         Some(result) = writing.join_next() => result.map_err(io::Error::from)?,

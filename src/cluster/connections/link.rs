@@ -29,7 +29,7 @@ use crate::cluster::wire::forward::append_small;
 use crate::cluster::wire::frame::Frame;
 use crate::cluster::wire::kind;
 use crate::cluster::wire::relay::{self, RelayHead, RoutedHead};
-use crate::machine::clock;
+use crate::machine::{clock, spawn_in};
 
 /// Longest time for the handshake.
 const HANDSHAKE_MAX: Duration = Duration::from_secs(5);
@@ -103,7 +103,7 @@ pub async fn run(
     // The reader wakes the writer for each answer. If they were one task, that task would wake itself, and for that the
     // runtime wakes another thread. The writer ends when the set is dropped.
     let mut writer = JoinSet::new();
-    writer.spawn(write_frames(peer.clone(), link.clone(), write, sealer));
+    spawn_in(&mut writer, write_frames(peer.clone(), link.clone(), write, sealer));
     tokio::select! {
         result = reader.run(read) => result,
         Some(result) = writer.join_next() => result.map_err(io::Error::from)?,

@@ -20,8 +20,9 @@ use crate::cluster::sites::{
 };
 use crate::cluster::wire::relay::RoutedHead;
 use crate::cluster::wire::{STATUS, head_key, identity_of};
-use crate::machine::clock;
+use crate::machine::{clock, spawn};
 use crate::store::KnownPeer;
+use crate::thin::{ThinCollect, ThinSort};
 
 /// The time in which a node that starts has met its own site. Until then it dials no other.
 const MEETS_WITHIN: Duration = Duration::from_secs(1);
@@ -107,9 +108,9 @@ impl Cluster {
         };
         let members = node.replicas().filter(|replica| !node.is_far(replica));
         let sees: BTreeMap<_, _> =
-            members.filter_map(|replica| Some((replica.clone(), seen(replica)?))).collect();
+            members.filter_map(|replica| Some((replica.clone(), seen(replica)?))).collect_map();
         let there = sees.iter().filter(|(_, seen)| seen.is_there()).map(|(replica, _)| replica);
-        let near: BTreeSet<_> = there.chain([&me]).cloned().collect();
+        let near: BTreeSet<_> = there.chain([&me]).cloned().collect_set();
         let former = review.me.replace(me.clone()).and_then(|former| review.directory.remove(&former));
         let placement = former.as_ref().map(|entry| entry.placement.clone()).unwrap_or_else(|| {
             let empty = node
@@ -148,7 +149,7 @@ impl Cluster {
     fn apply_topology(&self, review: &mut Review, now: Instant) {
         let (Review { directory, near, far, .. }, context, me) = (&*review, &self.context, self.context.me());
         let routes: BTreeMap<_, _> =
-            far.iter().filter_map(|(it, member)| Some((it.clone(), member.route.clone()?))).collect();
+            far.iter().filter_map(|(it, member)| Some((it.clone(), member.route.clone()?))).collect_map();
         let longest = context.sites.set_routes(routes);
         let (mut unpushed, mut replaced) = (Vec::new(), BTreeMap::new());
         for line in context.sites.lines() {
@@ -169,9 +170,9 @@ impl Cluster {
                 **replica != me && !far.contains_key(*replica) && node.member_state(replica).is_none()
             };
             let unmet: Vec<_> = directory.keys().filter(is_unmet).cloned().collect();
-            let starts = node.replicas().chain(far.keys()).chain([&me]).collect::<BTreeSet<_>>();
+            let starts = node.replicas().chain(far.keys()).chain([&me]).collect_set();
             let newest: BTreeMap<NodeName, ReplicaId> =
-                starts.into_iter().map(|it| (it.name.clone(), it.clone())).collect();
+                starts.into_iter().map(|it| (it.name.clone(), it.clone())).collect_map();
             replication.set_silent(
                 far.iter().filter(|(_, it)| it.seen.is_none()).map(|(it, _)| it.clone()).collect(),
             );
@@ -300,12 +301,12 @@ impl Cluster {
         }
         let ordered = |(site, nodes): (SiteName, BTreeMap<NodeName, (bool, String)>)| {
             let mut nodes: Vec<_> = nodes.into_iter().collect();
-            nodes.sort_by_key(|(name, (is_doubtful, _))| {
+            nodes.thin_sort_by_key(|(name, (is_doubtful, _))| {
                 (*is_doubtful, turn(self.context.site().name(), name))
             });
             (site, nodes.into_iter().map(|(_, (_, address))| address).collect())
         };
-        sites.into_iter().map(ordered).collect()
+        sites.into_iter().map(ordered).collect_map()
     }
 
     fn dial_sites(self: &Arc<Self>, review: &mut Review, now: Instant) {
@@ -319,9 +320,9 @@ impl Cluster {
             near.iter().filter_map(|holder| directory.get(holder)).flat_map(|entry| entry.lines.keys());
         let held = self.context.sites.lines().into_iter().map(|line| line.site.clone());
         let lined: BTreeSet<SiteName> =
-            ends.filter_map(|end| Some(far.get(end)?.site.clone())).chain(held).collect();
+            ends.filter_map(|end| Some(far.get(end)?.site.clone())).chain(held).collect_set();
         let reached: BTreeSet<&SiteName> =
-            far.values().filter(|it| it.route.is_some()).map(|it| &it.site).collect();
+            far.values().filter(|it| it.route.is_some()).map(|it| &it.site).collect_set();
         dialers.retain(|site, _| addresses.contains_key(site));
         for (site, addresses) in addresses.iter() {
             let (has_line, own) = (lined.contains(site), turn(site, self.context.name_of_node()));
@@ -330,7 +331,7 @@ impl Cluster {
             let target = DialTarget { addresses, has_line, is_reached, rank, is_second };
             if let Some(address) = dialers.entry(site.clone()).or_default().poll(target, now).cloned() {
                 let (cluster, site) = (self.clone(), site.clone());
-                tokio::spawn(async move {
+                spawn(async move {
                     dial_site(&cluster, &address).await;
                     cluster
                         .site_review

@@ -18,7 +18,7 @@ use crate::custody::{
     ClaimsAnswer, Forgotten, FoundState, HeirsAnswer, Holdings, KeptCopy, LossesAnswer, NeededBlocks,
     NeedsAnswer, Pace, ReturnAnswer, Settlement, StopAnswer,
 };
-use crate::machine::clock;
+use crate::machine::{clock, spawn};
 
 /// The questions of other nodes that are being answered.
 #[derive(Default)]
@@ -43,7 +43,7 @@ impl Copies {
             this.context.tell(&open.0, &CustodyMessage::Held(number, answer));
         });
         if answering.as_mut().now_or_never().is_none() {
-            tokio::spawn(answering);
+            spawn(answering);
         }
     }
 

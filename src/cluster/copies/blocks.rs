@@ -25,7 +25,8 @@ use crate::cluster::wakeups;
 use crate::cluster::wire::DECLINED;
 use crate::cluster::wire::custody::{CustodyMessage, CustodyQuestion};
 use crate::custody::{KeptCopy, NeededBlocks, Pace, QUIET_ROUNDS};
-use crate::machine::clock;
+use crate::machine::{clock, spawn, spawn_in};
+use crate::thin::{ThinCollect, ThinSort};
 
 /// The time between two checks whether the asked node still answers.
 const CHECK_EVERY: Duration = Duration::from_millis(200);
@@ -71,7 +72,7 @@ pub(in crate::cluster) async fn fetch_blocks(copies: Arc<Copies>) {
                 sleep(CHECK_EVERY / 10).await;
             }
             if under_way.insert(name, blocks.size_of(name)).is_none() {
-                searches.spawn(search(copies.clone(), name, source.clone()));
+                spawn_in(&mut searches, search(copies.clone(), name, source.clone()));
             }
         }
         if under_way.is_empty() {
@@ -121,7 +122,7 @@ async fn search(copies: Arc<Copies>, name: u64, first: Option<ReplicaId>) -> (u6
     // A node that has announced its end still serves its blocks.
     let mut nodes: Vec<_> = copies.context.peers.all().iter().filter_map(|peer| peer.destination()).collect();
     nodes.retain(|node| copies.context.answers(node));
-    nodes.sort_by_key(|node| (Some(node) != first.as_ref(), copies.context.is_far(&node.name)));
+    nodes.thin_sort_by_key(|node| (Some(node) != first.as_ref(), copies.context.is_far(&node.name)));
     // A node that has just started has all its blocks, and its return may wait for this one.
     // So may `forget`, which is why a member that is to be forgotten is not awaited.
     let is_given_up = |name: &NodeName| copies.given_up.lock().get(name, clock::now()).is_some();
@@ -152,7 +153,7 @@ pub(in crate::cluster) async fn collect_blocks(copies: Arc<Copies>) {
         let reaches_all = copies.reaches_all_members(|_| false) && !copies.sets.has_returning();
         shared.retain(|block| reaches_all || !block.is_lent);
         for part in shared.chunks(QUESTION_MAX) {
-            let mut names: BTreeSet<u64> = part.iter().map(|block| block.name).collect();
+            let mut names: BTreeSet<u64> = part.iter().map(|block| block.name).collect_set();
             let mut asker = Asker::new(&copies, Pace::PROMPT);
             for _ in 0..QUIET_ROUNDS {
                 asker.next_round().await;
@@ -214,7 +215,7 @@ impl Copies {
     pub(super) fn serve_block(self: &Arc<Self>, to: &ReplicaId, name: u64) {
         let Some(answer) = self.context.enter_answer() else { return };
         let (copies, to) = (self.clone(), to.clone());
-        tokio::spawn(async move {
+        spawn(async move {
             let blocks = copies.context.blocks();
             let bytes = blocks.read_here(name).await;
             // Silence says that the block is here, and cannot be read just now.
@@ -229,7 +230,7 @@ impl Copies {
 
     /// Returns those of these blocks that are not safe here yet.
     pub(super) fn needed_blocks(&self, names: &[u64]) -> BTreeSet<u64> {
-        names.iter().copied().filter(|name| self.context.blocks().is_unsafe(*name)).collect()
+        names.iter().copied().filter(|name| self.context.blocks().is_unsafe(*name)).collect_set()
     }
 
     /// Waits until no node needs a block of this one, which ends, or none has fetched one for long. With a `deadline`, it
@@ -254,7 +255,7 @@ impl Copies {
     /// Tells all nodes of which ones this keeper has declined blocks.
     pub(super) fn announce_declined(&self, copies: &[KeptCopy]) {
         let nodes = copies.iter().filter(|copy| copy.has_declined).filter_map(|copy| copy.nodes.last());
-        let names = Vec::from_iter(nodes.map(|node| node.name.as_str()).collect::<BTreeSet<_>>()).join(" ");
+        let names = Vec::from_iter(nodes.map(|node| node.name.as_str()).collect_set()).join(" ");
         if !names.is_empty() || self.transport.has_announced(DECLINED) {
             self.transport.announce(DECLINED, names);
         }

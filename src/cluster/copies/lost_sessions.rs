@@ -10,6 +10,7 @@ use crate::cluster::forward::Streams;
 use crate::cluster::sets::Sets;
 use crate::cluster::wire::custody::CustodyMessage;
 use crate::custody::{Accounted, FoundState};
+use crate::thin::ThinCollect;
 
 /// The most claims in one message.
 const CLAIMS_MAX: usize = 100;
@@ -113,7 +114,7 @@ pub(super) fn announce_replaced(context: &ClusterContext, claims: &[(String, Sta
 }
 
 fn claims_of(sets: &Sets, starts: &[ReplicaId]) -> BTreeMap<String, Stamp> {
-    starts.iter().flat_map(|start| sets.lasting_sessions_of(start)).collect()
+    starts.iter().flat_map(|start| sets.lasting_sessions_of(start)).collect_map()
 }
 
 fn announce_one(context: &ClusterContext, client: &str) {

@@ -10,6 +10,7 @@ use super::{Copies, lost_sessions};
 use crate::cluster::wire::custody::CustodyQuestion;
 use crate::custody::{Forgotten, LossesAnswer, NeededBlocks, Pace, Stopping, Takeover};
 use crate::machine::clock;
+use crate::thin::ThinSort;
 
 impl Copies {
     /// Finds the nodes that had fallen silent, unnoticed, before this keeper began to stop. Their copies are not outdated.
@@ -66,7 +67,7 @@ impl Copies {
             return;
         }
         others.retain(|it| self.context.is_understood(it));
-        others.sort_by_key(|it| self.context.is_far(&it.name));
+        others.thin_sort_by_key(|it| self.context.is_far(&it.name));
         for other in others {
             let answers = Asker::new(self, Pace::PROMPT)
                 .ask::<LossesAnswer>(&[other], &CustodyQuestion::Losses(unseen))

@@ -16,6 +16,7 @@ use crate::cluster::wire::held::{Answer, Held};
 use crate::cluster::wire::origin_of;
 use crate::custody::{Answers, Pace, RoundStep, Rounds, Way};
 use crate::machine::clock;
+use crate::thin::ThinCollect;
 
 /// The time between two checks for news.
 const CHECK_EVERY: Duration = Duration::from_secs(1);
@@ -127,6 +128,6 @@ impl<'a> Asker<'a> {
 impl Copies {
     /// Returns this node and those that a round has asked, as origins.
     pub(super) fn origins_in<A>(&self, answers: &Answers<A>) -> BTreeSet<u64> {
-        answers.asked.iter().chain([&self.context.me()]).map(origin_of).collect()
+        answers.asked.iter().chain([&self.context.me()]).map(origin_of).collect_set()
     }
 }

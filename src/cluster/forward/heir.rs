@@ -15,6 +15,7 @@ use crate::cluster::wire::custody::HeirMessage;
 use crate::cluster::wire::{HEIR_OF, origin_of, write_origins};
 use crate::machine::clock;
 use crate::message::PortableMessage;
+use crate::thin::ThinCollect;
 
 impl Streams {
     /// Takes over a stored forward of an origin. Without a forward, its stored entry is deleted. `is_stored` says
@@ -85,7 +86,7 @@ impl Streams {
             .iter()
             .filter(|(_, it)| !it.log.is_empty())
             .map(|(name, _)| name.origin.clone())
-            .collect()
+            .collect_set()
     }
 
     /// Returns the key and the value with which the node announces these origins.
@@ -180,7 +181,7 @@ impl Streams {
             inherited.streams.iter().filter(|(name, _)| name.origin.name == me.name && name.origin != *me);
         let waiting = earlier
             .filter(|(name, stream)| !stream.is_accepted(None) && !stream.is_leftover && name.to != me.name);
-        let paused: BTreeSet<NodeName> = waiting.map(|(name, _)| name.to.clone()).collect();
+        let paused: BTreeSet<NodeName> = waiting.map(|(name, _)| name.to.clone()).collect_set();
         let former = std::mem::replace(&mut inherited.paused, paused.clone());
         drop(inherited);
         paused.iter().for_each(|name| self.context.peers.find_or_insert(name).pause_stream(true, now));

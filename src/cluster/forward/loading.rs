@@ -11,6 +11,7 @@ use crate::cluster::host::confirm_all;
 use crate::cluster::membership::Peer;
 use crate::cluster::stream::Forward;
 use crate::machine::clock::{self, Clocks};
+use crate::machine::spawn;
 
 async fn load_own(blocks: Arc<Blocks>, peer: Arc<Peer>, run: Run) {
     let (forwards, lost) = blocks.load(run.clone()).await.entries(Clocks::read());
@@ -45,9 +46,8 @@ impl Streams {
             self.context.peers.budget().load_wanted().await;
             for peer in self.context.peers.all().into_iter().filter(|peer| peer.destination().is_some()) {
                 let run = peer.stream().poll_load();
-                run.into_iter().for_each(|run| {
-                    drop(tokio::spawn(load_own(self.context.blocks().clone(), peer.clone(), run)))
-                });
+                run.into_iter()
+                    .for_each(|run| drop(spawn(load_own(self.context.blocks().clone(), peer.clone(), run))));
             }
         }
     }

@@ -11,14 +11,14 @@ use crate::cluster::host::SharedMessage;
 use crate::cluster::stream::{Scan, grace_period};
 use crate::cluster::wire::origin_of;
 use crate::custody::{ReadStream, StreamPosition};
-use crate::machine::clock;
+use crate::machine::{clock, spawn};
 use crate::topic::SubscriptionFilter;
 
 impl Streams {
     /// Handles the members of a group on another node.
     pub fn meet_group(self: &Arc<Self>, group: &SubscriptionFilter) {
         if let Some(has_served) = self.context.peers.newcomers.handle_group(group) {
-            tokio::spawn(self.clone().share_kept(Arc::new(group.clone()), has_served));
+            spawn(self.clone().share_kept(Arc::new(group.clone()), has_served));
         }
     }
 

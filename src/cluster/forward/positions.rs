@@ -7,6 +7,7 @@ use rumormq_gossip::ReplicaId;
 use super::streams::Streams;
 use crate::cluster::wire::origin_of;
 use crate::custody::StreamPosition;
+use crate::thin::ThinCollect;
 
 impl Streams {
     /// Notes that sessions are stored from now on. Other nodes then keep what they have sent until it is stored. The
@@ -34,7 +35,7 @@ impl Streams {
 
     /// Returns the positions up to which stored sessions have acknowledged their messages, or these are written.
     pub fn settled_positions(&self) -> BTreeMap<ReplicaId, StreamPosition> {
-        self.inbound.all().into_iter().map(|(origin, stream)| (origin, stream.lock().settled())).collect()
+        self.inbound.all().into_iter().map(|(origin, stream)| (origin, stream.lock().settled())).collect_map()
     }
 
     /// Notes that everything up to these positions is stored, as far as sessions have it.

@@ -13,6 +13,7 @@
 //! | `Declining` | tell the holder | `Taking` from the next one | `Asking` once more, if the holder has gone: its keeper answers |
 
 use super::Holder;
+use crate::thin::ThinSort;
 
 /// A session that this node has claimed.
 #[derive(Debug)]
@@ -123,7 +124,7 @@ impl Arrival {
                 (State::Choosing, ArrivalStep::ListHolders)
             }
             (State::Choosing, ArrivalOutcome::Listed(mut holders)) => {
-                holders.sort_by_key(|holder| holder.claim);
+                holders.thin_sort_by_key(|holder| holder.claim);
                 self.holders = holders;
                 self.take_next()
             }

@@ -18,7 +18,7 @@ use crate::cluster::observe::Move;
 use crate::cluster::stream::grace_period;
 use crate::cluster::wakeups::wait_while;
 use crate::cluster::wire::handover::{HandoverMessage, OfferMessage};
-use crate::machine::clock;
+use crate::machine::{clock, spawn};
 
 /// Fetches a session from the node that has it.
 pub(super) async fn run(handovers: Arc<Handovers>, beginning: Beginning) {
@@ -328,7 +328,7 @@ impl Transfer<'_> {
                 if handovers.context.host.origins(id).is_none_or(|(_, is_behind)| is_behind) {
                     handovers.readers.watch(id);
                 }
-                tokio::spawn(finish_noting(handovers.clone(), id.into(), finish));
+                spawn(finish_noting(handovers.clone(), id.into(), finish));
             }
             false => handovers.readers.watch(id),
         }

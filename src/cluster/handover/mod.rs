@@ -63,6 +63,7 @@ use crate::cluster::pins::Pins;
 use crate::cluster::readers::Readers;
 use crate::cluster::sets::{Claim, Sets};
 use crate::cluster::wire::handover::{HandoverMessage, OfferMessage};
+use crate::machine::spawn_in;
 use arrivals::{Arrivals, Beginning};
 pub use drain::{DrainTarget, preferred_node};
 use late_wills::LateWills;
@@ -257,13 +258,13 @@ impl Handovers {
                 job = jobs.recv() => match job {
                     None => return,
                     Some(Job::Arrive(beginning)) => {
-                        tasks.spawn(arrival_driver::run(self.clone(), beginning));
+                        spawn_in(&mut tasks, arrival_driver::run(self.clone(), beginning));
                     }
                     Some(Job::Depart { id, messages }) => {
-                        tasks.spawn(departure_driver::run(self.clone(), is_judged.clone(), id, messages));
+                        spawn_in(&mut tasks, departure_driver::run(self.clone(), is_judged.clone(), id, messages));
                     }
                     Some(Job::Merge { id, holder }) if merges.len() < MERGES_MAX => {
-                        merges.spawn(stale_sessions::merge(self.clone(), id, holder));
+                        spawn_in(&mut merges, stale_sessions::merge(self.clone(), id, holder));
                     }
                     Some(Job::Merge { id, holder }) => {
                         self.merging.remove(&id);

@@ -31,8 +31,8 @@ use tokio::sync::oneshot;
 use tokio::time::timeout;
 
 use crate::cluster::wakeups::wait_while;
-use crate::machine::clock;
 use crate::machine::socket::{DatagramSocket, PacketCount};
+use crate::machine::{clock, spawn};
 #[cfg(any(test, fuzzing))]
 pub(crate) use port::fuzz;
 use port::{Expected, SharedPort};
@@ -140,7 +140,7 @@ impl QuicStream {
         expected: Expected,
     ) -> QuicStream {
         let ((in_use, ended), delivered, closing) = (oneshot::channel(), write.stopped(), connection.clone());
-        tokio::spawn(async move {
+        spawn(async move {
             let _ = ended.await;
             let _ = timeout(LINGER, delivered).await;
             closing.close(VarInt::default(), b"");

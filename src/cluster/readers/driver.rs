@@ -16,6 +16,7 @@ use crate::cluster::wire::custody::ReadMessage;
 use crate::custody::{Action, OwnStream, Read, Reader, Reply, Sources, Step};
 use crate::machine::clock;
 use crate::message::Message;
+use crate::thin::ThinCollect;
 
 /// The time between two looks at the sources, and at sessions that could not take a reply.
 const REVIEW_EVERY: Duration = Duration::from_millis(100);
@@ -281,7 +282,7 @@ fn sources(readers: &Readers, presence: &Presence, origin: u64, replica: Option<
     } else {
         readers.context.peers.destination(replica.name.as_str())
     };
-    let heirs: BTreeSet<_> = announced.iter().cloned().chain(next).filter(is_there).collect();
+    let heirs: BTreeSet<_> = announced.iter().cloned().chain(next).filter(is_there).collect_set();
     match heirs.is_empty() {
         true => Sources::Away,
         false => Sources::Heirs(

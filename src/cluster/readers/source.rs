@@ -10,7 +10,7 @@ use crate::cluster::stream::{Scan, grace_period};
 use crate::cluster::wire::custody::{CustodyMessage, ReadMessage};
 use crate::cluster::wire::origin_of;
 use crate::custody::{Read, ReadStream, Reply};
-use crate::machine::clock;
+use crate::machine::{clock, spawn};
 use crate::message::PortableMessage;
 
 /// The most bytes of a reply before its last entry, whatever the read asks for. A frame has room for them.
@@ -52,7 +52,7 @@ impl Readers {
         let Some(room) = self.context.enter_answer() else { return };
         let (readers, name) = (self.clone(), (asker.clone(), token));
         self.table.lock().working.insert(name.clone());
-        tokio::spawn(async move {
+        spawn(async move {
             work.await;
             readers.table.lock().working.remove(&name);
             drop(room);

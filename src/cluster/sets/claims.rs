@@ -9,6 +9,7 @@ use serde::{Deserialize, Serialize};
 use super::Sets;
 use super::interest::SESSIONS;
 use crate::cluster::stamps::{wall_clock_ms, wall_clock_stamp};
+use crate::thin::ThinCollect;
 
 /// The content of a claim beside its stamp. The tombstone of a claim that was taken back has it, too.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -309,11 +310,11 @@ impl Sets {
     /// Returns the clients whose lasting sessions live nodes own. It takes the lock once for each.
     pub fn lasting_sessions_of_live_nodes(&self) -> Vec<String> {
         let live = self.live_names();
-        let replicas: BTreeSet<_> = self.node().replicas().cloned().collect();
+        let replicas: BTreeSet<_> = self.node().replicas().cloned().collect_set();
         // A claim that is made meanwhile has a predecessor, which is pruned only later.
         let claims =
             replicas.into_iter().chain([self.context.me()]).flat_map(|it| self.lasting_sessions_of(&it));
-        let clients: BTreeSet<String> = claims.map(|(id, _)| id).collect();
+        let clients: BTreeSet<String> = claims.map(|(id, _)| id).collect_set();
         let lasts = |claim: Claim| live.contains(&claim.owner.name) && !claim.value.is_transient;
         clients.into_iter().filter(|id| self.session_owner(id).is_some_and(lasts)).collect()
     }

@@ -9,6 +9,7 @@ use rumormq_gossip::{Incarnation, NodeName, ReplicaId};
 
 use super::Sets;
 use crate::cluster::sites::MEMBERS_MAX;
+use crate::thin::ThinCollect;
 
 /// The last starts of the members that this process has not seen alive. Its disk or a peer has named them.
 #[derive(Debug)]
@@ -56,7 +57,8 @@ impl Sets {
     /// Returns the last start of each of these nodes, if any is known.
     pub(crate) fn last_starts_of<'a>(&self, names: impl IntoIterator<Item = &'a NodeName>) -> Vec<ReplicaId> {
         let replication = self.replication.lock();
-        let in_sets: BTreeMap<_, _> = replication.node.replicas().map(|start| (&start.name, start)).collect();
+        let in_sets: BTreeMap<_, _> =
+            replication.node.replicas().map(|start| (&start.name, start)).collect_map();
         let last = |name: &NodeName| in_sets.get(name).copied().cloned().max(replication.unseen.get(name));
         names.into_iter().filter_map(last).collect()
     }

@@ -11,6 +11,7 @@ use crate::cluster::link::SPOKEN;
 use crate::cluster::wire::origin_of;
 use crate::custody::StreamPosition;
 use crate::machine::clock;
+use crate::thin::ThinCollect;
 
 /// The time in which gossip brings the changes of a member that this node has just met.
 const CHANGES_WITHIN: Duration = Duration::from_secs(5);
@@ -111,7 +112,7 @@ impl Sets {
 
     /// Returns the origins of which an heir is known.
     pub(crate) fn origins_with_heirs(&self) -> BTreeSet<u64> {
-        self.ended.lock().heirs.iter().map(|(origin, _)| origin_of(origin)).collect()
+        self.ended.lock().heirs.iter().map(|(origin, _)| origin_of(origin)).collect_set()
     }
 
     /// Notes origins that a session or a pin waits for. The members are asked for the heirs of those that have ended.
@@ -146,7 +147,7 @@ impl Sets {
         let node = self.node();
         let others = node.replicas().filter(|replica| replica.name != node.me().name);
         let latest: BTreeMap<&NodeName, &ReplicaId> =
-            others.map(|replica| (&replica.name, replica)).collect();
+            others.map(|replica| (&replica.name, replica)).collect_map();
         latest.into_values().map(origin_of).collect()
     }
 
@@ -189,17 +190,17 @@ impl Sets {
         last.filter(|it| it.name != *self.context.name_of_node())
             .filter(|it| self.context.protocol_of(it).is_some_and(|protocol| protocol < SPOKEN.max))
             .map(|it| it.name.clone())
-            .collect()
+            .collect_set()
     }
 
     /// Returns the origins of which a session's former owner had not heard: the starts of another node after the last one that
     /// it has named, and those with an heir that it has not named.
     pub fn later_origins(&self, named: &BTreeSet<u64>) -> Vec<u64> {
         let mut starts: BTreeSet<_> =
-            self.streams.inbound().all().into_iter().map(|(start, _)| start).collect();
+            self.streams.inbound().all().into_iter().map(|(start, _)| start).collect_set();
         starts.extend(self.present_replicas().into_values());
         let is_named = |start: &&ReplicaId| named.contains(&origin_of(start));
-        let last: BTreeMap<_, _> = starts.iter().filter(is_named).map(|it| (&it.name, it)).collect();
+        let last: BTreeMap<_, _> = starts.iter().filter(is_named).map(|it| (&it.name, it)).collect_map();
         let is_unheard = |start: &&ReplicaId| {
             start.name != *self.context.name_of_node()
                 && last.get(&start.name).is_none_or(|last| last < start)
@@ -220,7 +221,8 @@ impl Sets {
         let named = positions.keys().map(|replica| (origin_of(replica), replica.clone()));
         let others = self.present_replicas().into_iter().chain(named).filter(|(_, replica)| replica != of);
         let all = others.chain([(self.streams.number(), self.context.me())]);
-        all.map(|(origin, replica)| (origin, positions.get(&replica).copied().unwrap_or_default())).collect()
+        all.map(|(origin, replica)| (origin, positions.get(&replica).copied().unwrap_or_default()))
+            .collect_map()
     }
 
     /// Returns the starts of a node that are in the replicated sets, in order.

@@ -13,6 +13,7 @@ use super::interest::{LOCAL_ROUTES, ROUTES, member_count};
 use crate::cluster::stamps::wall_clock_ms;
 use crate::machine::clock;
 use crate::router::PeerIndex;
+use crate::thin::ThinCollect;
 
 /// The cluster as this node sees it at one moment.
 #[derive(Clone, Debug)]
@@ -80,7 +81,10 @@ impl Sets {
     /// Returns the names of the live members, including this node.
     pub fn live_names(&self) -> BTreeSet<NodeName> {
         let node = self.node();
-        node.members_in(MemberState::is_live).chain([node.me()]).map(|replica| replica.name.clone()).collect()
+        node.members_in(MemberState::is_live)
+            .chain([node.me()])
+            .map(|replica| replica.name.clone())
+            .collect_set()
     }
 
     /// Returns the HTTP addresses of the members that have not left, including this node, by name. If a node has
@@ -95,7 +99,7 @@ impl Sets {
         let others = others.into_iter().zip(known);
         let addresses = others.filter_map(|(replica, known)| Some((replica.name, known?.0.http?)));
         let own = self.transport.locator.advertised().http.map(|address| (me.name, address));
-        addresses.chain(own).collect::<BTreeMap<_, _>>().into_iter().collect()
+        addresses.chain(own).collect_map().into_iter().collect()
     }
 
     /// Calls `visit` with every route of a live node, including this one, or with `away`, of the nodes that are away.
@@ -160,7 +164,7 @@ impl Sets {
             met.remove(&member.replica.name);
         }
         let mut members: BTreeMap<NodeName, Option<ReplicaId>> =
-            met.into_iter().map(|name| (name, None)).collect();
+            met.into_iter().map(|name| (name, None)).collect_map();
         for member in snapshot.members.iter().filter(|member| member.replica.name != snapshot.me.name) {
             let name = member.replica.name.clone();
             match member.state {

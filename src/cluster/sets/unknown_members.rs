@@ -13,6 +13,7 @@ use crate::cluster::wire::{KNOWS_ALL, identity_of};
 use crate::machine::clock;
 use crate::router::{MemberCount, PeerIndex, PeerMembers};
 use crate::store::KnownPeer;
+use crate::thin::ThinCollect;
 use crate::topic::{SubscriptionFilter, TopicFilter};
 
 /// The most shared subscriptions whose messages wait for unknown members.
@@ -56,7 +57,7 @@ impl Sets {
         members.retain(|it| {
             it.lanes.iter().any(|lane| lane.set == ROUTES && lane.applied.seq == 0 && lane.lag_ops() > 0)
         });
-        members.into_iter().map(|member| member.replica.name).collect()
+        members.into_iter().map(|member| member.replica.name).collect_set()
     }
 
     /// Returns the lanes of routes and claims that arrive in pieces, each with a number that falls with each piece. A node that

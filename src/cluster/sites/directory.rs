@@ -7,6 +7,7 @@ use rumormq_gossip::ReplicaId;
 use serde::{Deserialize, Serialize};
 
 use super::config::{SiteGreeting, SiteName};
+use crate::thin::ThinCollect;
 
 /// The entries of all nodes that have written one.
 pub type Directory = BTreeMap<ReplicaId, NodeEntry>;
@@ -102,7 +103,7 @@ impl NodeEntry {
         let announced = self.announced.iter().map(|(key, value)| element(Key::Announced(key.clone()), value));
         let lines = self.lines.iter().map(|(end, line)| element(Key::Line(end.clone()), line));
         let sees = self.sees.iter().map(|(member, seen)| element(Key::Sees(member.clone()), seen));
-        announced.chain(lines).chain(sees).chain([element(Key::Placement, &self.placement)]).collect()
+        announced.chain(lines).chain(sees).chain([element(Key::Placement, &self.placement)]).collect_map()
     }
 }
 

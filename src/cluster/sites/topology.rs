@@ -11,6 +11,7 @@ use rumormq_gossip::{NodeName, ReplicaId};
 
 use super::config::SiteName;
 use super::directory::{Directory, LineEntry, NodeEntry, Seen};
+use crate::thin::{ThinCollect, ThinSort};
 
 /// The way to a member of another site.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -41,7 +42,7 @@ pub fn far_members<'a>(
     let others = directory.iter().filter(|(_, entry)| entry.placement.site != *site);
     let unreached = |site: &SiteName| FarMember { site: site.clone(), seen: None, route: None };
     let mut members: BTreeMap<_, _> =
-        others.map(|(it, entry)| (it.clone(), unreached(&entry.placement.site))).collect();
+        others.map(|(it, entry)| (it.clone(), unreached(&entry.placement.site))).collect_map();
     let mut reached_sites = BTreeSet::new();
     let mut next: VecDeque<_> =
         lines_of(directory, near).into_iter().map(|line| (line, None::<Route>)).collect();
@@ -93,7 +94,7 @@ pub fn lines_of<'a>(
             entry.lines.iter().filter(|(end, _)| is_mutual(*end)).map(|(end, line)| (holder, end, *line)),
         );
     }
-    lines.sort_by_key(|(.., line)| Reverse(line.id));
+    lines.thin_sort_by_key(|(.., line)| Reverse(line.id));
     lines
 }
 
@@ -127,7 +128,7 @@ pub fn reached_otherwise(directory: &Directory, me: &ReplicaId, end: &ReplicaId)
         .filter(|(_, member)| goes_around(member))
         .map(|(replica, _)| replica)
         .chain(near.cloned())
-        .collect()
+        .collect_set()
 }
 
 /// Returns the nodes that hold lines for one site and do not reach each other within it, by site. `reached` are the

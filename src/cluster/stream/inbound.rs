@@ -11,6 +11,7 @@ use crate::cluster::wire::forward::{ForwardAck, ForwardSkip};
 use crate::cluster::wire::origin_of;
 use crate::custody::unsettled::Unsettled;
 use crate::custody::{Floors, StreamPosition};
+use crate::thin::ThinSort;
 
 /// The most streams of ended incarnations whose positions are remembered. Their heirs may still deliver forwards.
 const ENDED_MAX: usize = 64;
@@ -313,7 +314,7 @@ impl InboundStreams {
     pub fn forget_ended(&self, is_present: impl Fn(&ReplicaId) -> bool) {
         let mut ended: Vec<ReplicaId> = self.streams.lock().keys().cloned().collect();
         ended.retain(|origin| !is_present(origin));
-        ended.sort_by_key(|origin| std::cmp::Reverse(origin.incarnation));
+        ended.thin_sort_by_key(|origin| std::cmp::Reverse(origin.incarnation));
         for origin in ended.iter().skip(ENDED_MAX) {
             self.streams.lock().remove(origin);
         }

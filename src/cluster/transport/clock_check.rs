@@ -11,7 +11,8 @@ use tokio::time::timeout_at;
 use super::ClusterTransport;
 use crate::cluster::link::{LinkCredentials, read_hello};
 use crate::cluster::stamps::wall_clock_ms;
-use crate::machine::{clock, socket};
+use crate::machine::{clock, socket, spawn_in};
+use crate::thin::ThinSort;
 
 /// A downtime, or a difference between clocks, of less than this is not looked into.
 const TOLERANCE_MS: u64 = 10 * 60 * 1000;
@@ -70,12 +71,12 @@ impl ClusterTransport {
     async fn ask_members(&self, last_ms: u64) -> Vec<Witness> {
         let mut members: Vec<_> =
             self.context.config.known.iter().map(|it| (self.context.is_far(&it.name), it)).collect();
-        members.sort_by_key(|(is_far, member)| (*is_far, last_ms - member.last_seen_ms));
+        members.thin_sort_by_key(|(is_far, member)| (*is_far, last_ms - member.last_seen_ms));
         let is_alone = members.iter().all(|(is_far, _)| *is_far);
         let mut questions = JoinSet::new();
         for (is_far, member) in members.into_iter().take(ASKED_MAX) {
             let (address, credentials) = (member.address.clone(), self.credentials());
-            questions.spawn(async move { ask(&address, is_far, &credentials).await });
+            spawn_in(&mut questions, async move { ask(&address, is_far, &credentials).await });
         }
         let (deadline, mut witnesses) = (clock::now() + ANSWER_MAX, Vec::new());
         while let Ok(Some(answer)) = timeout_at(deadline.into(), questions.join_next()).await {

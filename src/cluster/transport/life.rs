@@ -17,6 +17,7 @@ use crate::cluster::membership::Observations;
 use crate::cluster::sites::DEFAULT_SITE;
 use crate::cluster::wakeups::while_progressing;
 use crate::cluster::wire::{DRAINING, STATUS, frame, kind};
+use crate::machine::spawn;
 
 /// If no seed has answered after this time, the log says that the node goes on trying.
 const SOON: Duration = Duration::from_secs(1);
@@ -125,7 +126,7 @@ impl ClusterTransport {
 
     /// Runs a task until the node stops.
     pub(crate) fn spawn(&self, task: impl Future<Output = ()> + Send + 'static) {
-        self.life.tasks.lock().push(tokio::spawn(task).abort_handle());
+        self.life.tasks.lock().push(spawn(task).abort_handle());
     }
 
     /// Opens and accepts no more links.

@@ -15,6 +15,7 @@ use crate::cluster::addresses::{
 use crate::cluster::context::ClusterContext;
 use crate::cluster::link::{Addresses, Hello};
 use crate::cluster::wire::LISTENS_AT;
+use crate::thin::ThinCollect;
 
 /// The addresses of all nodes.
 pub struct Locator {
@@ -84,7 +85,7 @@ impl Locator {
     /// Has gossip go to where the members are now. Called periodically.
     pub(crate) fn redirect_gossip(&self) {
         let (members, mut book) = (self.context.members.addresses(), self.book());
-        let names: BTreeSet<_> = members.iter().map(|(replica, ..)| &replica.name).collect();
+        let names: BTreeSet<_> = members.iter().map(|(replica, ..)| &replica.name).collect_set();
         book.retain(|name| names.contains(name));
         self.redirections
             .replace(members.iter().map(|(it, at, _)| (*at, book.gossip_addresses(&it.name, *at))));

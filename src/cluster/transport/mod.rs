@@ -34,6 +34,7 @@ use crate::cluster::sites::DEFAULT_SITE;
 use crate::cluster::stamps::wall_clock_ms;
 use crate::machine::clock;
 use crate::store::KnownPeer;
+use crate::thin::ThinCollect;
 pub use clock_check::Downtime;
 use dialer::Dialer;
 pub use dialer::{DialOutcome, DialPlan, MemberTarget, connect_far};
@@ -126,7 +127,11 @@ impl ClusterTransport {
 
     /// Returns the members that were met within `forget_after`. A member from before a restart counts as met at the start.
     pub(super) fn recent_members(&self, now: Instant) -> BTreeSet<NodeName> {
-        self.known_peers.lock().met_within(self.context.config.gossip.forget_after, now).cloned().collect()
+        self.known_peers
+            .lock()
+            .met_within(self.context.config.gossip.forget_after, now)
+            .cloned()
+            .collect_set()
     }
 
     /// Returns the addresses to try when no live node is known: those that the operator has given, and those of the members
@@ -202,7 +207,8 @@ impl ClusterTransport {
         for (replica, address) in present.iter().filter(|(replica, _)| replica.name != *me) {
             changed |= known_peers.note(&replica.name, address, now, wall_clock_ms());
         }
-        let mut names: BTreeSet<NodeName> = known_peers.addresses().map(|(name, _)| name.clone()).collect();
+        let mut names: BTreeSet<NodeName> =
+            known_peers.addresses().map(|(name, _)| name.clone()).collect_set();
         drop(known_peers);
         if changed {
             self.identity_changed.notify_one();

@@ -7,6 +7,7 @@ use std::time::Duration;
 use futures_util::stream::{FuturesUnordered, StreamExt};
 
 use super::{SocketStream, connect, resolve};
+use crate::thin::ThinSort;
 
 /// The next address is tried after this time, while the earlier attempts go on.
 const HEAD_START: Duration = Duration::from_millis(250);
@@ -58,7 +59,7 @@ pub fn interleave_families(addresses: Vec<SocketAddr>) -> Vec<SocketAddr> {
         (*count, address)
     };
     let mut ranked: Vec<(usize, SocketAddr)> = addresses.into_iter().map(rank).collect();
-    ranked.sort_by_key(|(rank, _)| *rank);
+    ranked.thin_sort_by_key(|(rank, _)| *rank);
     ranked.into_iter().map(|(_, address)| address).collect()
 }
 

@@ -16,6 +16,7 @@ use socket2::{Domain, Protocol, Socket, Type};
 use tokio::net::{TcpListener, TcpStream};
 
 use super::simulated;
+use crate::thin::ThinSort;
 pub use control::{PacketCount, SocketControl};
 pub use datagrams::{DatagramSocket, SimulatedDatagrams};
 pub use dialing::{connect_by_name, connect_in_turn, connect_to_any, interleave_families};
@@ -109,7 +110,7 @@ pub fn own_addresses() -> io::Result<Vec<IpAddr>> {
     interfaces.retain(|it| !(it.is_loopback() || it.ip().is_ipv6() && it.is_link_local()));
     let is_inner = |name: &str| INNER_BRIDGES.iter().any(|prefix| name.starts_with(prefix));
     interfaces
-        .sort_by_key(|it| (is_inner(&it.name), !it.is_oper_up(), it.is_link_local(), it.ip().is_ipv6()));
+        .thin_sort_by_key(|it| (is_inner(&it.name), !it.is_oper_up(), it.is_link_local(), it.ip().is_ipv6()));
     Ok(interfaces.iter().map(if_addrs::Interface::ip).collect())
 }
 

@@ -8,6 +8,7 @@ use tokio::time::timeout;
 
 use crate::access::jwt::{JwtKeys, RemoteKeys};
 use crate::http_client::{HttpClient, RequestLimits, ServiceEndpoint};
+use crate::machine::spawn;
 
 const LIMITS: RequestLimits = RequestLimits { time: Duration::from_secs(10), length: 1 << 20 };
 
@@ -34,14 +35,14 @@ impl KeyFetcher {
     /// Starts to fetch keys from this service.
     pub fn start(issuer: ServiceEndpoint) -> KeyFetcher {
         let keys = Arc::new(RemoteKeys::default());
-        let task = tokio::spawn(run(issuer, keys.clone()));
+        let task = spawn(run(issuer, keys.clone()));
         KeyFetcher { keys, task }
     }
 
     /// Fetches the keys with other headers. The former keys stay in use until then.
     pub fn restart(&mut self, issuer: ServiceEndpoint) {
         self.task.abort();
-        self.task = tokio::spawn(run(issuer, self.keys.clone()));
+        self.task = spawn(run(issuer, self.keys.clone()));
     }
 
     /// Waits until the keys are there, but not for long.

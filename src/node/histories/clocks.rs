@@ -13,6 +13,7 @@ use super::{HistoryReading, Question, Reply, decode, encode};
 use crate::broker::Histories;
 use crate::history::LEAD_MAX;
 use crate::machine::clock;
+use crate::thin::ThinSort;
 
 /// The time between two looks for peers that are due.
 const LOOK_EVERY: Duration = Duration::from_millis(500);
@@ -41,7 +42,7 @@ impl HistoryReading {
                 samples.get(peer).is_none_or(|sample| clock::since(sample.at) >= every)
             };
             let mut due: Vec<_> = context.reachable().into_iter().filter(is_due).collect();
-            due.sort_by_key(|peer| samples.get(peer).map(|sample| sample.at));
+            due.thin_sort_by_key(|peer| samples.get(peer).map(|sample| sample.at));
             let leads = due.iter().take(ASKED_MAX);
             for peer in leads {
                 let former = samples.get(peer).map_or(0, |sample| sample.leads[0]);

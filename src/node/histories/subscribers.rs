@@ -14,6 +14,7 @@ use super::HistoryReading;
 use super::pull::Pull;
 use crate::broker::{Reader, Turn};
 use crate::history::{Content, Found, History, HistoryCounts, Keep, Position, Record};
+use crate::machine::spawn_in;
 
 /// The time after which a reader that waits looks whether it has ended.
 const LOOK_EVERY: Duration = Duration::from_millis(500);
@@ -29,7 +30,7 @@ impl HistoryReading {
         let mut tasks = JoinSet::new();
         loop {
             for reader in self.broker.histories.next_readers().await {
-                tasks.spawn(self.clone().read(reader));
+                spawn_in(&mut tasks, self.clone().read(reader));
             }
             while tasks.try_join_next().is_some() {}
         }

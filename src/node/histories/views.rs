@@ -15,6 +15,7 @@ use crate::admin::{RecordsRefused, RecordsSearch, next_page};
 use crate::broker::Broker;
 use crate::history::{Content, Found, HistoryConfig, Keep, LEAD_MAX, Position, Record, SECOND};
 use crate::machine::clock;
+use crate::thin::ThinCollect;
 
 /// The time after which a page ends, and that after which a search for the newest records fails.
 const TIME_MAX: (Duration, Duration) = (Duration::from_secs(2), Duration::from_secs(8));
@@ -27,7 +28,8 @@ const CUT_SHOWN: u64 = 3600 * SECOND;
 pub(in crate::node) fn of_node(broker: &Broker) -> Vec<RecordedHistoryView> {
     let (sizes, declared, now) =
         (broker.histories.sizes(), broker.router.histories(), broker.histories.now());
-    let names: BTreeSet<&String> = sizes.keys().chain(declared.iter().map(|it| &it.config.name)).collect();
+    let names: BTreeSet<&String> =
+        sizes.keys().chain(declared.iter().map(|it| &it.config.name)).collect_set();
     let view = |name: &String| {
         let (size, history) = (sizes.get(name).copied().unwrap_or_default(), broker.router.history(name));
         let (config, counts) = (history.as_ref().map(|it| &it.config), history.as_ref().map(|it| &it.counts));

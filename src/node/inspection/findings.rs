@@ -15,6 +15,7 @@ use crate::admin::view::{
 };
 use crate::broker::{KnownEdge, Revision};
 use crate::cluster::sites::SiteName;
+use crate::thin::{ThinCollect, ThinSort};
 
 /// The drops that clients and access rules ask for: QoS 0 for a client that is offline, expiry, and denial.
 const INTENDED_DROPS: [&str; 3] = ["offline", "expired", "denied"];
@@ -74,13 +75,13 @@ pub(super) fn of(
             advice,
         );
     }
-    found.all.sort_by_key(|finding| !finding.critical);
+    found.all.thin_sort_by_key(|finding| !finding.critical);
     found.all
 }
 
 /// Adds a finding for each kind of fault that edges have, behind the other critical ones.
 pub(super) fn add_edges(findings: &mut Vec<Finding>, edges: &[KnownEdge]) {
-    for fault in edges.iter().filter_map(|edge| edge.fault).collect::<BTreeSet<_>>() {
+    for fault in edges.iter().filter_map(|edge| edge.fault).collect_set() {
         let names = names(edges.iter().filter(|edge| edge.fault == Some(fault)).map(|edge| &*edge.name));
         let advice = "See `rumormq edges`. Each edge node needs its own enrolment token, and each edge needs a [[grant]].";
         let text = format!("The edge {} needs an operator: {fault}.", names.unwrap_or_default());
@@ -104,7 +105,7 @@ pub(super) fn differences<'a>(
             .into_iter()
             .map(|(value, nodes)| (value.to_owned(), nodes.into_iter().map(str::to_owned).collect()))
             .collect();
-        values.sort_by_key(|(_, nodes)| Reverse(nodes.len()));
+        values.thin_sort_by_key(|(_, nodes)| Reverse(nodes.len()));
         Difference { setting: setting.to_owned(), values }
     };
     all.into_iter().filter(|(_, values)| values.len() > 1).map(difference).collect()
@@ -131,7 +132,8 @@ impl<'a> Findings<'a> {
     }
 
     fn paths(&mut self, old: &BTreeSet<NodeName>) {
-        let nodes: BTreeMap<&str, &NodeOverview> = self.view.nodes.iter().map(|it| (&*it.name, it)).collect();
+        let nodes: BTreeMap<&str, &NodeOverview> =
+            self.view.nodes.iter().map(|it| (&*it.name, it)).collect_map();
         let live = |name: &str| nodes.get(name).copied().filter(|it| it.state < MemberState::Dead);
         let (mut from, mut to) = (BTreeSet::new(), BTreeSet::new());
         for (node, report) in self.view.nodes.iter().filter_map(|node| Some((node, node.report.as_ref()?))) {
@@ -173,7 +175,7 @@ impl<'a> Findings<'a> {
         let sites: BTreeSet<String> = with(MemberState::Dead)
             .filter(|node| is_gone(&node.site))
             .map(|node| format!("Site {}", node.site))
-            .collect();
+            .collect_set();
         let singles = with(MemberState::Dead).filter(|node| !is_gone(&node.site)).map(|node| &*node.name);
         if let Some(away) = names(sites.iter().map(String::as_str).chain(singles)) {
             let (gone, argument) = if sites.is_empty() { ("node", "NODE") } else { ("site", "--site NAME") };
@@ -200,7 +202,7 @@ impl<'a> Findings<'a> {
         let doubtful: BTreeSet<&str> = with(MemberState::Suspect)
             .map(|node| &*node.name)
             .chain(links.filter(|link| link.silent).map(|link| &*link.from))
-            .collect();
+            .collect_set();
         if let Some(doubtful) = names(doubtful.into_iter()) {
             self.add(
                 false,
@@ -242,7 +244,7 @@ impl<'a> Findings<'a> {
     }
 
     fn admission(&mut self) {
-        let limits: BTreeSet<&String> = self.reports().filter_map(|it| it.refusing.as_ref()).collect();
+        let limits: BTreeSet<&String> = self.reports().filter_map(|it| it.refusing.as_ref()).collect_set();
         for limit in limits {
             let nodes = self.sum(|it| (it.refusing.as_ref() == Some(limit)).into()).unwrap_or_default().1;
             let advice = format!("Add a node, or raise {limit}.");
@@ -406,7 +408,8 @@ impl<'a> Findings<'a> {
     }
 
     fn sinks_and_bridges(&mut self) {
-        let sinks: BTreeSet<&str> = self.reports().flat_map(|it| &it.sinks).map(|sink| &*sink.name).collect();
+        let sinks: BTreeSet<&str> =
+            self.reports().flat_map(|it| &it.sinks).map(|sink| &*sink.name).collect_set();
         for name in sinks {
             let parts = || {
                 self.view
@@ -453,7 +456,7 @@ impl<'a> Findings<'a> {
     }
 
     fn configuration(&mut self, revisions: &[Arc<Revision>]) {
-        let faults: BTreeSet<&String> = self.reports().flat_map(|it| &it.faults).collect();
+        let faults: BTreeSet<&String> = self.reports().flat_map(|it| &it.faults).collect_set();
         for fault in faults {
             let nodes = self.sum(|it| it.faults.contains(fault).into()).unwrap_or_default().1;
             let advice = format!("Fix this there, and send SIGHUP: {fault}");

@@ -45,6 +45,7 @@ use crate::config::{JsonTable, RuleConfig};
 use crate::machine::{clock, spawn_blocking};
 use crate::sink::{self, Sinks};
 use crate::team::{AuditEntry, Team, TeamEntry};
+use crate::thin::ThinCollect;
 use crate::topic::Topic;
 
 /// The parts of a node that the console looks into.
@@ -131,7 +132,7 @@ impl Inspector {
         let status = self.node.cluster.sets.status(clock::now());
         let states =
             status.members.iter().map(|it| (it.replica.name.to_string(), super::members::state_of(it)));
-        let mut states: BTreeMap<_, _> = states.collect();
+        let mut states: BTreeMap<_, _> = states.collect_map();
         states.retain(|node, state| *state == MemberState::Stopped && *node != self.name() && is_meant(node));
         states.into_keys().map(|node| Missing { node, reason: "it is stopped".to_owned() }).collect()
     }

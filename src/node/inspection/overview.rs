@@ -15,9 +15,10 @@ use crate::admin::view::{
     DeclinedView, LinkKind, MemberState, MeshView, Missing, NodeOverview, NodeReport, OverviewView,
     PeerStats, WorkView,
 };
-use crate::machine::{self, clock, spawn_blocking};
+use crate::machine::{self, clock, spawn, spawn_blocking};
 use crate::node::members::{mesh, sites, state_of};
 use crate::node::questions::NodeQuestion;
+use crate::thin::{ThinCollect, ThinSort};
 
 /// The age from which a report is not shown.
 const REPORT_HOLDS: Duration = Duration::from_secs(20);
@@ -97,7 +98,7 @@ impl Inspector {
             return round.clone();
         }
         let ((running, round), inspector) = (watch::channel(()), self.clone());
-        tokio::spawn(async move {
+        spawn(async move {
             let (answers, now) = (inspector.clone().ask(group).await, clock::now());
             inspector
                 .reports
@@ -137,7 +138,7 @@ impl Inspector {
                 && peer.lag_ops == 0
                 && peer.oldest_seconds < 1.0
         };
-        stats.peers.sort_by_key(|peer| (is_plain(peer), Reverse(peer.sent_total)));
+        stats.peers.thin_sort_by_key(|peer| (is_plain(peer), Reverse(peer.sent_total)));
         stats.peers.truncate(stats.peers.iter().filter(|peer| !is_plain(peer)).count() + BUSIEST);
         let (blocks, mut sinks) = (&broker.context.blocks, self.sinks().sinks);
         let waiting_rows = sinks.iter().map(|sink| sink.waiting).sum();
@@ -202,7 +203,7 @@ impl Inspector {
     fn assemble(&self) -> OverviewView {
         let (cluster, in_force) = (&self.node.cluster, self.node.configuration.in_force());
         let mut states: BTreeMap<NodeName, MemberState> =
-            cluster.sets.unheard_members().into_iter().map(|name| (name, MemberState::Dead)).collect();
+            cluster.sets.unheard_members().into_iter().map(|name| (name, MemberState::Dead)).collect_map();
         // The members are sorted by incarnation. A live one counts, or else the last.
         for member in cluster.sets.status(clock::now()).members {
             let state = states.entry(member.replica.name.clone()).or_insert(MemberState::Dead);

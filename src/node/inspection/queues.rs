@@ -13,6 +13,7 @@ use crate::admin::view::{
 use crate::broker::{Broker, QueueTerms, ShownJob};
 use crate::machine::clock;
 use crate::node::questions::NodeQuestion;
+use crate::thin::ThinSort;
 
 /// The most jobs that are shown.
 const SHOWN: usize = 20;
@@ -103,7 +104,7 @@ pub(super) async fn act(
         inspector.ask_members::<QueueActedView>(NodeQuestion::ActOnQueue { name, action }).await;
     let count = nodes.iter().map(|(_, acted)| acted.count).fold(0, u64::saturating_add);
     let mut jobs: Vec<_> = nodes.into_iter().flat_map(|(_, acted)| acted.jobs).collect();
-    jobs.sort_by_key(|job| Reverse(job.message.age_ms));
+    jobs.thin_sort_by_key(|job| Reverse(job.message.age_ms));
     jobs.truncate(SHOWN);
     Some(QueueActedView { count, jobs, missing })
 }

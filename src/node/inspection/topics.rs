@@ -4,6 +4,7 @@ use std::cmp::Reverse;
 
 use crate::admin::view::{ConsumerView, DeniedPublishView};
 use crate::broker::Broker;
+use crate::thin::ThinSort;
 use crate::topic::{SubscriptionFilter, Topic, TopicFilter};
 
 /// The most denied publishes of an answer.
@@ -58,7 +59,7 @@ pub(super) fn denied_publishes(broker: &Broker, subscriptions: &[String]) -> Vec
             });
         }
     });
-    denied.sort_by_key(|denied| Reverse(denied.at_ms));
+    denied.thin_sort_by_key(|denied| Reverse(denied.at_ms));
     denied.truncate(DENIED_MAX);
     denied
 }

@@ -24,6 +24,7 @@ use crate::machine::clock;
 use crate::node::blocking::blocking;
 use crate::node::configuration::Configuration;
 use crate::node::questions::NodeQuestion;
+use crate::thin::ThinSort;
 
 /// The most invitations that are remembered.
 const INVITATIONS_MAX: usize = 10_000;
@@ -126,7 +127,7 @@ impl Inviter {
         let mut addresses = vec![transport.locator.advertised().cluster];
         let own = transport.locator.book().own().to_vec();
         let mut peers = transport.known_peers();
-        peers.sort_by_key(|it| !live.contains(&it.name));
+        peers.thin_sort_by_key(|it| !live.contains(&it.name));
         let own = own.iter().take(ADDRESSES_MAX / 2).map(ToString::to_string);
         for address in own.chain(peers.into_iter().map(|it| it.address)) {
             if addresses.len() < ADDRESSES_MAX && !addresses.contains(&address) {

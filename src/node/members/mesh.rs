@@ -8,6 +8,7 @@ use rumormq_gossip::{MemberState, NodeName};
 use crate::admin::view::{LinkView, PathView};
 use crate::cluster::mesh::PathStatus;
 use crate::cluster::{Cluster, ClusterStatus};
+use crate::thin::ThinSort;
 
 /// The path to each other live member, or `None` if there is none.
 pub(in crate::node) type MemberPaths = BTreeMap<NodeName, Option<PathStatus>>;
@@ -36,7 +37,7 @@ pub(in crate::node) fn path_views(paths: &MemberPaths) -> impl Iterator<Item = P
 /// Returns this node's links, sorted by their other end.
 pub(in crate::node) fn links(cluster: &Cluster) -> Vec<LinkView> {
     let mut links = cluster.context.link_statuses();
-    links.sort_by(|one, other| one.peer.cmp(&other.peer));
+    links.thin_sort_by(|one, other| one.peer.cmp(&other.peer));
     let views = links.into_iter().map(|link| LinkView {
         from: cluster.context.name_of_node().to_string(),
         to: link.peer.name.to_string(),

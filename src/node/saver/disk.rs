@@ -4,11 +4,10 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use prometheus::IntCounter;
-use tokio::task::JoinHandle;
 
 use crate::broker::Broker;
 use crate::custody::saver::DiskJob;
-use crate::machine::spawn_blocking;
+use crate::machine::{BlockingTask, spawn_blocking};
 use crate::node::blocking::blocking;
 use crate::store::{Changes, StateFile, StoreError};
 
@@ -22,8 +21,8 @@ pub(super) struct DiskWriter {
     broker: Arc<Broker>,
     errors: IntCounter,
     changes: Changes,
-    writing: Option<JoinHandle<Done>>,
-    syncing: Option<JoinHandle<Done>>,
+    writing: Option<BlockingTask<Done>>,
+    syncing: Option<BlockingTask<Done>>,
     /// Whether the volume was nearly full after the last job.
     is_short: bool,
 }
@@ -161,7 +160,7 @@ fn run(state: &StateFile, job: DiskJob, changes: Changes) -> Done {
 }
 
 /// Waits for the job, if one runs. Panics go on here.
-async fn finished(job: &mut Option<JoinHandle<Done>>) -> Option<Done> {
+async fn finished(job: &mut Option<BlockingTask<Done>>) -> Option<Done> {
     let ended = job.as_mut()?.await;
     *job = None;
     Some(ended.unwrap_or_else(|panic| std::panic::resume_unwind(panic.into_panic())))

@@ -13,8 +13,8 @@ use crate::cluster::copies::{CopyAnswer, CopyScope, CopyTarget, KeeperChoice};
 use crate::cluster::observe::Work;
 use crate::cluster::{Cluster, wakeups};
 use crate::custody::saver::{CopyWindow, DiskState, ForKeeper, KeeperState, Pending, Saver};
-use crate::machine::clock;
 use crate::machine::clock::Clocks;
+use crate::machine::{clock, spawn};
 use crate::store::Changes;
 
 /// The time between two syncs of the data directory. Changes for which nothing waits are collected before each.
@@ -246,7 +246,7 @@ impl Driver {
             Some(mut waiting) => {
                 while let Some(share) = waiting.split_off() {
                     let broker = self.broker.clone();
-                    tokio::spawn(async move { broker.storage.release_waiting(share) });
+                    spawn(async move { broker.storage.release_waiting(share) });
                 }
                 storage.release_waiting(waiting);
             }

@@ -20,7 +20,7 @@ use crate::broker::Broker;
 use crate::cluster::Cluster;
 use crate::cluster::copies::CopyScope;
 use crate::custody::Patience;
-use crate::machine::clock;
+use crate::machine::{clock, spawn};
 use crate::store::{DataDir, Fsync, StateFile, StoreError, Sync};
 use disk::DiskWriter;
 use driver::Driver;
@@ -85,7 +85,7 @@ impl Saver {
             broker.storage.gate.wait_for_disk();
         }
         let (requests, asked) = mpsc::unbounded_channel();
-        Ok(Saver { requests, task: tokio::spawn(Driver::new(disk, scope, broker, cluster).run(asked)) })
+        Ok(Saver { requests, task: spawn(Driver::new(disk, scope, broker, cluster).run(asked)) })
     }
 
     /// Saves all changes, and waits until all that the node answers for is on another node. After `deadline`, it waits

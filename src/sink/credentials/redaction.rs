@@ -7,6 +7,7 @@ use percent_encoding::utf8_percent_encode;
 use zeroize::Zeroizing;
 
 use super::RESERVED;
+use crate::thin::ThinSort;
 
 /// The fewest bytes of a secret that is hidden. A shorter one would be found in any text, and be given away by that.
 const LENGTH_MIN: usize = 4;
@@ -24,7 +25,7 @@ impl Redaction {
             [secret.to_owned(), json.replace('/', "\\/"), json, html, encoded].map(Zeroizing::new)
         };
         let mut all: Vec<_> = secrets.filter(|secret| secret.len() >= LENGTH_MIN).flat_map(forms).collect();
-        all.sort_by_key(|form| Reverse(form.len()));
+        all.thin_sort_by_key(|form| Reverse(form.len()));
         all.dedup();
         Redaction(all.into())
     }

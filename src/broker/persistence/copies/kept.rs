@@ -21,6 +21,7 @@ use crate::cluster::host::MalformedSession;
 use crate::cluster::origin_of;
 use crate::custody::{CopyHead, CopyId, CopyStage, KeptCopy};
 use crate::store::{Changes, Key, PackedMap, StateFile, StoreError, Table};
+use crate::thin::ThinSort;
 
 /// The bytes of copies that are passed on with one batch.
 const PASS_BYTES: usize = 1 << 20;
@@ -145,7 +146,7 @@ impl Kept {
             has_declined: copy.runs.declined().next().is_some(),
         };
         let mut list: Vec<KeptCopy> = self.copies.iter().map(describe).collect();
-        list.sort_by_key(|copy| copy.nodes.len());
+        list.thin_sort_by_key(|copy| copy.nodes.len());
         list
     }
 

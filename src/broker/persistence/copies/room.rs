@@ -12,6 +12,7 @@ use super::copy::{CopiedState, is_of_history};
 use super::runs::backlog_of;
 use crate::broker::persistence::Storage;
 use crate::store::Key;
+use crate::thin::ThinSort;
 
 /// Copies keep this part of the budget, however large the keeper's own backlogs are.
 const RESERVED_PART: usize = 8;
@@ -115,7 +116,7 @@ impl Storage {
                 messages,
             }));
         }
-        all.sort_by_key(|backlog| Reverse(backlog.messages));
+        all.thin_sort_by_key(|backlog| Reverse(backlog.messages));
         all
     }
 }

@@ -9,6 +9,7 @@ use super::{Keys, quoted};
 use crate::bridge::BridgeTable;
 use crate::broker::bridge_state_name;
 use crate::cli::failure::Failure;
+use crate::thin::ThinSort;
 use crate::topic::Topic;
 
 /// The files in which systems have their authorities.
@@ -198,7 +199,7 @@ fn take_topics(lines: &mut Lines, to: &mut Output) -> Result<Option<String>, Fai
         }
     }
     // Mosquitto renames by the first topic that has a prefix, and a node by the first that matches.
-    topics.sort_by_key(|table| !table.contains("_prefix = \""));
+    topics.thin_sort_by_key(|table| !table.contains("_prefix = \""));
     Ok((!topics.is_empty()).then(|| format!("[\n{}]", topics.concat())))
 }
 

@@ -9,6 +9,7 @@ use std::fmt::Write;
 
 use serde::Deserialize;
 
+use crate::thin::{ThinCollect, ThinSort};
 use crate::topic::TopicFilter;
 
 /// The most rules that are made. Two lists of a user multiply.
@@ -93,12 +94,12 @@ pub(super) fn translate(text: &str) -> Result<Translated, String> {
     let mut file: File = serde_json::from_str(text).map_err(unreadable)?;
     // Mosquitto's order of equal priorities changes with each start, so denials come first.
     for role in &mut file.roles {
-        role.acls.sort_by_key(|it| {
+        role.acls.thin_sort_by_key(|it| {
             (!it.acltype.eq_ignore_ascii_case("subscribeLiteral"), Reverse(it.priority), it.allow)
         });
     }
-    let roles: BTreeMap<&str, &Role> = file.roles.iter().map(|it| (&*it.rolename, it)).collect();
-    let groups: BTreeMap<&str, &Member> = file.groups.iter().map(|it| (&*it.name, it)).collect();
+    let roles: BTreeMap<&str, &Role> = file.roles.iter().map(|it| (&*it.rolename, it)).collect_map();
+    let groups: BTreeMap<&str, &Member> = file.groups.iter().map(|it| (&*it.name, it)).collect_map();
     let mut memberships: BTreeMap<&str, Vec<(Option<i64>, &str)>> = BTreeMap::new();
     for group in &file.groups {
         group
@@ -140,7 +141,7 @@ impl Reference {
 
 /// Returns names by falling priority.
 fn in_order<'a>(all: impl Iterator<Item = (Option<i64>, &'a str)>) -> impl Iterator<Item = &'a str> {
-    let all: BTreeSet<_> = all.map(|(priority, name)| (Reverse(priority.unwrap_or(-1)), name)).collect();
+    let all: BTreeSet<_> = all.map(|(priority, name)| (Reverse(priority.unwrap_or(-1)), name)).collect_set();
     all.into_iter().map(|(_, name)| name)
 }
 

@@ -3,6 +3,7 @@
 use std::collections::HashMap;
 
 use crate::access::password::file::User;
+use crate::thin::ThinSort;
 
 /// The content of a file, and notes about its lines with their numbers.
 #[derive(Default)]
@@ -103,7 +104,7 @@ pub(super) fn in_order_of_mosquitto(acl: &str) -> Option<String> {
         return None;
     }
     // Rules for anonymous clients come first, because no line leads back to them.
-    rules.sort_by_key(|it| {
+    rules.thin_sort_by_key(|it| {
         (it.user.is_none(), it.user.map(|user| user.get(4..).unwrap_or_default().trim()), !it.denies)
     });
     let (mut text, mut last) = ("order first-match\n".to_owned(), "");

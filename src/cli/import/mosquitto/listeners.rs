@@ -14,6 +14,7 @@ use super::{Keys, files, quoted, tls};
 use crate::access::ListenerScope;
 use crate::cli::failure::Failure;
 use crate::config::PageOrigin;
+use crate::thin::ThinSort;
 use crate::topic::SubscriptionFilter;
 
 /// The listener that takes the place of the default one, if Mosquitto has none for plain MQTT.
@@ -413,7 +414,7 @@ fn take_origins(lines: &mut Lines, to: &mut Output) -> Result<Option<(Line, Stri
         to.note(line, "it holds for all listeners with WebSocket. A client that is no browser sends no origin, and is accepted");
         origins.push(quoted(line.first_word()));
     }
-    origins.sort();
+    origins.thin_sort();
     Ok(lines.into_iter().next().map(|line| (line, format!("[{}]", origins.join(", ")))))
 }
 

@@ -3,6 +3,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 
+use crate::thin::ThinSort;
+
 /// Most further lines that a note names.
 const LINES_MAX: usize = 10;
 
@@ -53,7 +55,7 @@ impl Notes {
             Some((*lines.first()?, format!("{loss}{also}")))
         };
         let mut texts: Vec<_> = self.0.iter().filter_map(text).collect();
-        texts.sort_by_key(|(line, _)| *line);
+        texts.thin_sort_by_key(|(line, _)| *line);
         texts
     }
 }

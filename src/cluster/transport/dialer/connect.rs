@@ -12,6 +12,7 @@ use crate::cluster::link::Connection;
 use crate::cluster::mesh::{Transport, TransportChoice};
 use crate::cluster::transport::ClusterTransport;
 use crate::machine::socket::{self, SocketStream};
+use crate::machine::spawn_in;
 
 /// Longest time for a connection to open.
 pub const CONNECT_MAX: Duration = Duration::from_millis(1500);
@@ -87,7 +88,7 @@ async fn connect_tcp(address: SocketAddr) -> io::Result<SocketStream> {
     let mut attempts = JoinSet::new();
     let mut failure = io::Error::from(io::ErrorKind::TimedOut);
     loop {
-        attempts.spawn(socket::connect(address));
+        spawn_in(&mut attempts, socket::connect(address));
         let another = Instant::now() + ANOTHER_AFTER;
         loop {
             tokio::select! {

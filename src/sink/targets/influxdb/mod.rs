@@ -16,6 +16,7 @@ use crate::sink::SinkConfig;
 use crate::sink::credentials::{RESERVED, Secrets};
 use crate::sink::keys::{InfluxKeys, ServerKeys};
 use crate::sink::writing::{Away, Failure, Purpose, Sent, Target};
+use crate::thin::ThinCollect;
 
 #[derive(Clone)]
 pub struct InfluxConfig {
@@ -122,5 +123,5 @@ fn named_lines(declined: &Declined) -> BTreeMap<usize, String> {
     let list = answer["message"].as_str().and_then(|text| text.split_once("errors encountered on line(s):"));
     let list = list.filter(|(before, _)| !before.contains(['\'', '"'])).map_or("", |(_, list)| list);
     let entries = answer["data"].as_array().into_iter().flatten().filter_map(of_entry);
-    entries.chain(list.lines().filter_map(of_text)).collect()
+    entries.chain(list.lines().filter_map(of_text)).collect_map()
 }

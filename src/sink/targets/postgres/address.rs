@@ -14,7 +14,7 @@ use tokio_postgres::{Client, Config};
 use tokio_postgres_rustls::MakeRustlsConnect;
 
 use super::errors::cause;
-use crate::machine::socket;
+use crate::machine::{socket, spawn_in};
 use crate::sink::credentials::Secrets;
 use crate::sink::keys::{PostgresKeys, ServerKeys};
 use crate::sink::writing::Away;
@@ -105,7 +105,7 @@ impl Servers {
         let head_start = HEAD_START.min(timeout / (count as u32 + 1));
         loop {
             if let Some(server) = servers.next() {
-                attempts.spawn(connect_to(server, tls.clone()));
+                spawn_in(&mut attempts, connect_to(server, tls.clone()));
             }
             let patience = if servers.peek().is_some() { head_start } else { timeout };
             match tokio::time::timeout(patience, attempts.join_next()).await {
@@ -160,7 +160,7 @@ async fn connect_to(server: Config, tls: MakeRustlsConnect) -> io::Result<(Clien
             })?;
             let mut task = JoinSet::new();
             // The client gets the error of a connection that ends.
-            task.spawn(async move { drop(connection.await) });
+            spawn_in(&mut task, async move { drop(connection.await) });
             Ok((client, task))
         }
     };

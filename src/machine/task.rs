@@ -1,0 +1,67 @@
+//! Starts tasks, and work that may block.
+//!
+//! Tokio compiles its task code four times for each type of future, and twice for each blocking closure. These functions
+//! box their argument, so that all callers share that code. Only clients' connections call Tokio directly: they are
+//! many, and each saves an allocation.
+
+use std::any::Any;
+use std::marker::PhantomData;
+use std::pin::Pin;
+use std::task::{Context, Poll};
+
+use tokio::task::{AbortHandle, JoinError, JoinHandle, JoinSet};
+
+use super::{Pending, simulated};
+
+/// Like [`tokio::spawn`].
+pub fn spawn<T: Send + 'static>(task: impl Future<Output = T> + Send + 'static) -> JoinHandle<T> {
+    tokio::spawn(Box::pin(task) as Pending<T>)
+}
+
+/// Like [`JoinSet::spawn`].
+pub fn spawn_in<T: Send + 'static>(
+    set: &mut JoinSet<T>,
+    task: impl Future<Output = T> + Send + 'static,
+) -> AbortHandle {
+    set.spawn(Box::pin(task) as Pending<T>)
+}
+
+/// Does work on a thread that may block.
+pub fn spawn_blocking<T: Send + 'static>(work: impl FnOnce() -> T + Send + 'static) -> BlockingTask<T> {
+    BlockingTask { handle: start_blocking(Box::new(|| Box::new(work()))), output: PhantomData }
+}
+
+type AnyOutput = Box<dyn Any + Send>;
+
+fn start_blocking(work: Box<dyn FnOnce() -> AnyOutput + Send>) -> JoinHandle<AnyOutput> {
+    let Some(machine) = simulated() else { return tokio::task::spawn_blocking(work) };
+    spawn(async move {
+        let output = work();
+        machine.disk_done().await;
+        output
+    })
+}
+
+/// The result of [`spawn_blocking`], as a future. The work goes on if this is dropped.
+#[derive(Debug)]
+pub struct BlockingTask<T> {
+    handle: JoinHandle<AnyOutput>,
+    output: PhantomData<fn() -> T>,
+}
+
+impl<T> BlockingTask<T> {
+    /// Returns whether the work has ended.
+    pub fn is_finished(&self) -> bool {
+        self.handle.is_finished()
+    }
+}
+
+impl<T: 'static> Future for BlockingTask<T> {
+    type Output = Result<T, JoinError>;
+
+    fn poll(mut self: Pin<&mut Self>, context: &mut Context<'_>) -> Poll<Self::Output> {
+        Pin::new(&mut self.handle)
+            .poll(context)
+            .map_ok(|output| *output.downcast().expect("the work returns a T"))
+    }
+}
