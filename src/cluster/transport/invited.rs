@@ -2,16 +2,17 @@
 
 use std::io;
 use std::net::SocketAddr;
-use std::sync::Weak;
+use std::sync::{Arc, Weak};
 
 use super::ClusterTransport;
 use crate::cluster::link::Halves;
+use crate::machine::Pending;
 
 /// The part of a node that honours invitations.
-#[async_trait::async_trait]
 pub trait InvitationHandler: Send + Sync {
     /// Serves a connection after the preambles. It has the time and the permit of a handshake.
-    async fn handle(&self, stream: Halves, remote: SocketAddr) -> io::Result<()>;
+    // With `async_trait`, the compiler proves hundreds of times that a whole node is `Send`: a tenth of `cargo check`.
+    fn handle(self: Arc<Self>, stream: Halves, remote: SocketAddr) -> Pending<io::Result<()>>;
 }
 
 impl ClusterTransport {

@@ -20,7 +20,7 @@ use crate::cluster::link::Halves;
 use crate::cluster::transport::InvitationHandler;
 use crate::cluster::{Cluster, Unanswered, wall_clock_ms};
 use crate::expiring_map::{ExpiringMap, WhenFull};
-use crate::machine::clock;
+use crate::machine::{Pending, clock};
 use crate::node::blocking::blocking;
 use crate::node::configuration::Configuration;
 use crate::node::questions::NodeQuestion;
@@ -205,11 +205,8 @@ impl Inviter {
         let spread = tokio::time::timeout(SETTLE_MAX, self.cluster.sets.spread_access());
         let _ = tokio::join!(self.broker.storage.stored(SETTLE_MAX), spread);
     }
-}
 
-#[async_trait::async_trait]
-impl InvitationHandler for Inviter {
-    async fn handle(&self, mut stream: Halves, remote: SocketAddr) -> io::Result<()> {
+    async fn answer_invited(self: Arc<Self>, mut stream: Halves, remote: SocketAddr) -> io::Result<()> {
         let opening = Opening::read(&mut stream).await?;
         let mut channel = JoinChannel::accept(stream, self.verify(&opening, remote)).await?;
         let request: JoinRequest = channel.receive().await?;
@@ -220,5 +217,11 @@ impl InvitationHandler for Inviter {
             Err(refusal) => tracing::info!(id, %node, %remote, ?refusal, "an invitation is not honoured"),
         }
         channel.send(&answer).await
+    }
+}
+
+impl InvitationHandler for Inviter {
+    fn handle(self: Arc<Self>, stream: Halves, remote: SocketAddr) -> Pending<io::Result<()>> {
+        Box::pin(self.answer_invited(stream, remote))
     }
 }
