@@ -197,19 +197,19 @@ fn nodes_that_all_leave_do_not_wait_for_each_other() {
         .enumerate()
         .map(|(number, node)| subscriber(node, &format!("c{number}"), &["t"], Q1))
         .collect();
-    let commands: Vec<_> = nodes
-        .iter()
-        .map(http)
-        .map(|address| std::thread::spawn(move || drain(&address, "1", "3600")))
-        .collect();
-    for (node, command) in nodes.iter_mut().zip(commands) {
-        let (code, says) = command.join().expect("it ends");
-        assert_eq!(code, Some(1), "{says}");
-        if says.contains("no other live node takes") {
-            node.terminate(); // It knew the others before the request. A container is stopped after that.
+    // The others wait for a node that has refused its drain, so each node has a thread that stops it.
+    std::thread::scope(|scope| {
+        for node in &mut nodes {
+            scope.spawn(move || {
+                let (code, says) = drain(&http(node), "1", "3600");
+                assert_eq!(code, Some(1), "{says}");
+                if says.contains("no other live node takes") {
+                    node.terminate(); // It knew the others before the request. A container is stopped after that.
+                }
+                assert!(node.wait().success());
+            });
         }
-        assert!(node.wait().success());
-    }
+    });
 }
 
 #[test]
