@@ -6,7 +6,7 @@ WORKDIR /src
 COPY . .
 RUN --mount=type=cache,target=/usr/local/cargo/registry \
     --mount=type=cache,target=/src/target \
-    cargo build --package rumormq --profile dist --locked && cp target/dist/rumormq /rumormq && mkdir /data
+    cargo build --package rumormq --release --locked && cp target/release/rumormq /rumormq && mkdir /data
 
 FROM gcr.io/distroless/cc-debian12:nonroot
 COPY --from=build /rumormq /usr/local/bin/rumormq
