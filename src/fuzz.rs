@@ -31,17 +31,20 @@ pub type FuzzTarget = (&'static str, fn(&[u8]));
 /// All functions.
 pub const TARGETS: &[FuzzTarget] = &[
     ("acl", acl),
+    #[cfg(feature = "cli")]
     ("backup", crate::cli::backup::fuzz),
     ("compressed", crate::net::compression::fuzz),
     ("configuration", crate::config::fuzz),
     ("edge", crate::edge::fuzz),
     ("http_parameters", crate::admin::parameters::fuzz),
+    #[cfg(feature = "cli")]
     ("import", crate::cli::import::fuzz),
     ("invitation", crate::node::fuzz_invitation),
     ("line", crate::cluster::fuzz_line),
     ("link", link),
     ("link_graph", crate::cluster::mesh::fuzz),
     ("mdns", crate::cluster::addresses::fuzz),
+    #[cfg(feature = "cli")]
     ("mosquitto", crate::cli::import::fuzz_mosquitto),
     ("packet", packet),
     ("password_file", password_file),

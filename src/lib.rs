@@ -23,7 +23,8 @@
 //!
 //! MQTT clients connect to [`Node::mqtt_addr`](node::Node::mqtt_addr), other nodes to
 //! [`Node::cluster_addr`](node::Node::cluster_addr). The crate needs a Tokio runtime with I/O and time, and logs
-//! through `tracing`.
+//! through `tracing`. Its default features are `cli`, the command, and the sinks `kafka` and `postgres`. With
+//! `default-features = false`, your program builds without them and their libraries.
 //!
 //! | module | what it has |
 //! |---|---|
@@ -75,12 +76,14 @@
 // `session`, `router`, `rules` and `codec` use no clock, socket, task or randomness: `now` is an argument.
 
 #![cfg_attr(not(test), warn(clippy::disallowed_methods))]
+#![cfg_attr(not(feature = "cli"), allow(dead_code, unused_imports, reason = "the command uses the rest"))]
 
 #[doc(hidden)]
 pub mod access;
 pub mod admin;
 #[doc(hidden)]
 pub mod backlog;
+#[cfg(feature = "cli")]
 #[doc(hidden)]
 #[allow(clippy::disallowed_methods, reason = "it is no part of a node")]
 pub mod bench;
@@ -88,6 +91,7 @@ pub mod bench;
 pub mod bridge;
 #[doc(hidden)]
 pub mod broker;
+#[cfg(feature = "cli")]
 #[doc(hidden)]
 #[allow(clippy::disallowed_methods, reason = "it is no part of a node")]
 pub mod cli;

@@ -4,8 +4,7 @@ use std::io::Write;
 use std::time::{Duration, Instant};
 
 use rumormq::codec::packet::{Connect, Packet, Publish};
-
-use crate::support::client::{self, Frame, Q1, V311, ack, connect, encode, options, publish};
+use support::client::{self, Frame, Q1, V311, ack, connect, encode, options, publish};
 
 /// The most publishes that wait for their acknowledgement.
 const WINDOW: u64 = 1000;

@@ -1,20 +1,13 @@
 //! Fills and empties backlogs on real nodes with default settings, and beside other brokers.
 //!
 //! ```text
-//! cargo bench --profile dist --bench backlogs -- [slow] [cut] [split] [away] [group] [crowd] [large] [rates]
+//! cargo bench --bench backlogs -- [slow] [cut] [split] [away] [group] [crowd] [large] [rates]
 //! ```
 //!
 //! Without a name, it runs the first four. `large` needs 20 GB in the temporary directory. It fails if a message is missing.
 
 mod broker;
 mod client;
-#[path = "../../tests/support"]
-#[allow(dead_code, reason = "the tests use the rest")]
-mod support {
-    pub mod client;
-    pub mod describe;
-    pub mod packets;
-}
 
 use std::time::{Duration, Instant};
 

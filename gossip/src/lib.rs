@@ -113,9 +113,8 @@
 //! | `membership`, `link_graph`, `message`, `event`, `config`, `counters` | the vocabulary of a node |
 //! | `node` | [`Node`]: decides which message to send to which peer and when, without a socket or a clock |
 //!
-//! Tests: `lane/tests.rs` (intervals), `registers/tests.rs` (winners), `tests/laws.rs` and `tests/orswot.rs` (the
-//! CRDT), `tests/node` (scripts of single situations), `tests/simulation` (whole clusters with faults, thousands of
-//! runs).
+//! Tests: `lane/tests.rs` (intervals), `registers/tests.rs` (winners), and in `tests/gossip`: `laws.rs` and `orswot.rs`
+//! (the CRDT), `node` (scripts of single situations), `simulation` (whole clusters with faults, thousands of runs).
 
 pub mod chitchat;
 mod config;

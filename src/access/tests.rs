@@ -36,6 +36,7 @@ const NOBODY: Credentials<'_> =
 const ALICE: Credentials<'_> = Credentials { username: Some("alice"), password: Some(b"guess"), ..NOBODY };
 
 #[test]
+#[ignore = "slow"]
 fn the_first_authenticator_that_knows_a_client_decides() {
     use Authenticator::{Certificate, Password};
     let both = Credentials { certificate: Some("device"), ..ALICE };

@@ -214,6 +214,7 @@ async fn watchers_get_events_at_once() {
 }
 
 #[tokio::test(start_paused = true)]
+#[ignore = "slow"]
 async fn watchers_are_limited_and_have_to_reconnect() {
     let server = Server::start().await;
     let mut watchers = Vec::new();
@@ -760,8 +761,8 @@ async fn answers_match_the_openapi_description() {
             {
                 continue;
             }
-            // Only a real node answers these: see `tests/monitoring/console.rs`, `tests/cluster/configuration.rs` and
-            // `tests/operator`.
+            // Only a real node answers these: see `tests/systems/monitoring/console.rs`, `tests/processes/cluster/configuration.rs` and
+            // `tests/processes/operator`.
             let inspects = ["overview", "history", "search", "diagnosis", "messages", "access", "config"];
             let also_inspects = [
                 "mesh",
@@ -901,6 +902,7 @@ async fn bad_requests_say_what_is_wrong() {
 }
 
 #[tokio::test]
+#[ignore = "slow"]
 async fn large_requests_are_refused() {
     let server = Server::start().await;
     let headers = "a: b\r\n".repeat(100);
@@ -951,6 +953,7 @@ async fn connections_beyond_the_limit_wait_for_their_turn() {
 }
 
 #[tokio::test(start_paused = true)]
+#[ignore = "slow"]
 async fn a_client_that_does_not_read_its_answer_is_disconnected() {
     let server = Server::start().await;
     let begun = tokio::time::Instant::now();

@@ -62,6 +62,7 @@ fn the_names_of_messages_are_known_in_runs_and_in_memory() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_backlog_is_a_list() {
     for seed in 1..=100u64 {
         println!("seed {seed}");

@@ -4,11 +4,11 @@ use std::net::{IpAddr, Ipv6Addr, SocketAddr};
 
 use rumormq::config::Config;
 use rumormq_gossip::seal::Cookie;
+use support::random::Random;
 
 use crate::isolation::isolated;
 use crate::laws::{gets, lost, publish, stop};
 use crate::mqtt::Login;
-use crate::random::Random;
 use crate::rules::lasting;
 use crate::script::{Client, SOON, Script};
 use crate::world::{HostId, Millis};
@@ -86,6 +86,7 @@ fn are_linked(script: &mut Script) -> bool {
 }
 
 #[test]
+#[ignore = "slow"]
 fn nodes_follow_each_other_without_multicast_and_remember_where() {
     isolated(|seed| {
         let mut lan = Lan::new(seed, 3, without_multicast);
@@ -99,6 +100,7 @@ fn nodes_follow_each_other_without_multicast_and_remember_where() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn two_nodes_swap_their_addresses_and_change_to_ipv6() {
     isolated(|seed| {
         let mut lan = Lan::new(seed, 2, invited);
@@ -108,6 +110,7 @@ fn two_nodes_swap_their_addresses_and_change_to_ipv6() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn nodes_get_each_others_addresses_at_random() {
     isolated(|seed| {
         let (mut lan, mut random) = (Lan::new(seed, 3, invited), Random::of(seed, 8));
@@ -120,6 +123,7 @@ fn nodes_get_each_others_addresses_at_random() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn nodes_find_each_other_after_all_addresses_have_changed_while_they_were_down() {
     isolated(|seed| {
         let script = &mut Lan::new(seed, 3, invited).script;

@@ -44,6 +44,7 @@ fn forget_after_a_restart(script: &mut Script) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn forgetting_a_node_whose_sessions_go_on_is_no_loss() {
     isolated(|seed| {
         let script = &mut Script::new(seed, 2, keeps_for_an_hour);
@@ -60,6 +61,7 @@ fn forgetting_a_node_whose_sessions_go_on_is_no_loss() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_restart_just_after_forgetting_leaves_no_backlog_for_the_node() {
     isolated(|seed| {
         let script = &mut Script::new(seed, 2, keeps_for_an_hour);
@@ -83,6 +85,7 @@ fn a_restart_just_after_forgetting_leaves_no_backlog_for_the_node() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn messages_for_unknown_sessions_without_a_copy_are_possibly_lost() {
     isolated(|seed| {
         let script = &mut Script::new(seed, 2, |config| config.session_copies = 1);
@@ -96,6 +99,7 @@ fn messages_for_unknown_sessions_without_a_copy_are_possibly_lost() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn an_old_disk_that_knows_a_former_member_causes_no_report() {
     isolated(|seed| {
         let script = &mut Script::new(seed, 3, |_| {});
@@ -117,6 +121,7 @@ fn an_old_disk_that_knows_a_former_member_causes_no_report() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn messages_wait_for_a_former_member_that_has_joined_again() {
     isolated(|seed| {
         let script = &mut Script::new(seed, 3, |config| config.session_copies = 1);
@@ -140,6 +145,7 @@ fn messages_wait_for_a_former_member_that_has_joined_again() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_lost_session_is_reported_although_the_empty_start_has_ended_before_it_could_ask() {
     isolated(|seed| {
         let script = &mut Script::new(seed, 2, |config| config.session_copies = 1);
@@ -177,16 +183,19 @@ fn lose_disk_while_the_keeper_stops(seed: u64, is_before: bool) -> usize {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_keeper_that_stops_just_after_its_node_is_lost_causes_no_report() {
     isolated(|seed| assert_eq!(lose_disk_while_the_keeper_stops(seed, true), 0));
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_node_that_is_lost_just_after_its_keeper_began_to_stop_is_reported() {
     isolated(|seed| assert_eq!(lose_disk_while_the_keeper_stops(seed, false), 1));
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_full_queue_of_a_session_that_has_gone_on_elsewhere_is_no_certain_loss() {
     isolated(|seed| {
         Journal::begin();
@@ -220,6 +229,7 @@ fn messages_that_were_sent_to_the_last_member_of_a_group_are_only_possibly_lost(
 }
 
 #[test]
+#[ignore = "slow"]
 fn messages_that_have_returned_to_the_backlog_of_a_group_are_only_possibly_lost() {
     isolated(|seed| {
         Journal::begin();
@@ -240,6 +250,7 @@ fn messages_that_have_returned_to_the_backlog_of_a_group_are_only_possibly_lost(
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_node_that_is_lost_while_its_keeper_is_suspended_is_reported() {
     isolated(|seed| {
         let script = &mut Script::new(seed, 2, |_| {});

@@ -6,9 +6,9 @@ use std::time::Duration;
 
 use rumormq::admin::view::MemberState;
 use rumormq::config::{BacklogOverflow, Config};
+use support::random::Random;
 
 use crate::isolation::isolated;
-use crate::random::Random;
 use crate::rules::{lasting, leave_session};
 use crate::script::{SOON, Script};
 use crate::world::HostId;
@@ -47,6 +47,7 @@ fn with_short_memory(config: &mut Config) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn lasting_sessions_are_awaited_beyond_forget_after_and_tombstones_with_them() {
     isolated(|seed| {
         let script = &mut Script::new(seed, 2, with_short_memory);
@@ -73,6 +74,7 @@ fn lasting_sessions_are_awaited_beyond_forget_after_and_tombstones_with_them() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_end_of_that_wait_is_an_announced_loss() {
     isolated(|seed| {
         let script = &mut Script::new(seed, 2, with_short_memory);
@@ -87,6 +89,7 @@ fn the_end_of_that_wait_is_an_announced_loss() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_node_whose_sessions_have_moved_is_forgotten_without_a_loss() {
     isolated(|seed| {
         let script = &mut Script::new(seed, 3, |config| config.forget_after = Duration::from_secs(10));
@@ -102,6 +105,7 @@ fn a_node_whose_sessions_have_moved_is_forgotten_without_a_loss() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_cleared_message_stays_cleared_when_all_who_knew_it_restart() {
     isolated(|seed| {
         let script = &mut Script::new(seed, 3, |_| {});
@@ -133,6 +137,7 @@ fn a_clock_that_is_set_forward_ends_no_session_at_the_next_start() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn forwards_for_sessions_that_are_not_stored_are_released() {
     isolated(|seed| {
         let script = &mut Script::new(seed, 2, |_| {});
@@ -145,6 +150,7 @@ fn forwards_for_sessions_that_are_not_stored_are_released() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_largest_backlog_pays_and_the_loss_shows_until_it_is_seen() {
     isolated(|seed| {
         let script = &mut Script::new(seed, 1, |config| config.backlog_disk = 30_000);
@@ -169,6 +175,7 @@ fn the_largest_backlog_pays_and_the_loss_shows_until_it_is_seen() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_node_that_refuses_loses_nothing() {
     isolated(|seed| {
         let refuses =
@@ -185,6 +192,7 @@ fn a_node_that_refuses_loses_nothing() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn damage_is_mended_from_the_keeper_or_announced() {
     isolated(|seed| {
         let mut random = Random::of(seed, 1);
@@ -235,6 +243,7 @@ fn member_gets(script: &mut Script, node: HostId) -> Vec<String> {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_backlog_of_a_group_is_larger_than_memory_and_outlives_a_crash() {
     isolated(|seed| {
         for origin in [1, 2] {
@@ -250,6 +259,7 @@ fn the_backlog_of_a_group_is_larger_than_memory_and_outlives_a_crash() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_keeper_delivers_the_backlog_of_a_group_for_a_lost_node() {
     isolated(|seed| {
         let script = &mut with_group_backlog(seed, 2);
@@ -260,6 +270,7 @@ fn the_keeper_delivers_the_backlog_of_a_group_for_a_lost_node() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_node_that_returns_leaves_the_backlog_of_a_group_to_its_keeper() {
     isolated(|seed| {
         let script = &mut with_group_backlog(seed, 2);
@@ -273,6 +284,7 @@ fn a_node_that_returns_leaves_the_backlog_of_a_group_to_its_keeper() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_backlog_of_a_group_outlives_a_stop_of_all_nodes() {
     isolated(|seed| {
         let script = &mut with_group_backlog(seed, 3);
@@ -283,6 +295,7 @@ fn the_backlog_of_a_group_outlives_a_stop_of_all_nodes() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_member_that_is_stuck_holds_up_no_other() {
     isolated(|seed| {
         let script = &mut Script::new(seed, 2, |config| {

@@ -7,11 +7,11 @@ use parking_lot::Mutex;
 use rumormq::admin::view::EdgeRequest;
 use rumormq::config::{Config, EdgeToken};
 use rumormq::machine::socket::{self, SocketListener};
+use support::random::Random;
 
 use crate::device::Plant;
 use crate::history::DeviceId;
 use crate::nodes::{MQTT_PORT, Nodes};
-use crate::random::Random;
 use crate::world::{self, HostId, Line, Millis, address_of};
 
 /// The machine of the load balancer. Those of the boxes follow it.

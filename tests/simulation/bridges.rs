@@ -4,10 +4,10 @@ use std::ops::Range;
 
 use rumormq::config::Config;
 use rumormq::topic::Topic;
+use support::random::Random;
 
 use crate::isolation::{run_if_isolated, setting};
 use crate::nodes::{MQTT_PORT, name_of};
-use crate::random::Random;
 use crate::rules::lasting;
 use crate::script::{Client, SOON, Script};
 use crate::search::run_seeds;
@@ -80,6 +80,7 @@ fn move_and_remove(seed: u64) {
 
 /// `SEEDS` is the number of seeds.
 #[test]
+#[ignore = "slow"]
 fn a_bridge_moves_with_its_messages_and_leaves_no_route_when_it_is_removed() {
     if !run_if_isolated(move_and_remove) {
         run_seeds(setting("SEED").map_or(1..=setting("SEEDS").unwrap_or(8), |seed| seed..=seed));

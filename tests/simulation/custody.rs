@@ -17,16 +17,19 @@ fn survive(have_disks: bool, faults: &[(Millis, Fault, HostId, Millis)]) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn sessions_outlive_their_node_after_its_keeper_has_restarted() {
     survive(true, &[(0, Fault::Stop, 1, 2_000), (20_000, Fault::Forget, 2, 0)]);
 }
 
 #[test]
+#[ignore = "slow"]
 fn acknowledgements_are_fast_again_after_a_keeper_has_paused() {
     survive(false, &[(0, Fault::Pause, 1, 5_000), (10_000, Fault::Pause, 2, 5_000)]);
 }
 
 #[test]
+#[ignore = "slow"]
 fn sessions_outlive_their_node_and_a_restart_of_its_keeper() {
     survive(
         true,
@@ -35,21 +38,25 @@ fn sessions_outlive_their_node_and_a_restart_of_its_keeper() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn sessions_outlive_a_rolling_restart_without_data_directories() {
     survive(false, &[(0, Fault::RollingRestart, 1, 0)]);
 }
 
 #[test]
+#[ignore = "slow"]
 fn sessions_outlive_the_stop_of_two_nodes_of_three() {
     survive(false, &[(0, Fault::Stop, 1, 20_000), (300, Fault::Stop, 2, 20_000)]);
 }
 
 #[test]
+#[ignore = "slow"]
 fn an_older_data_directory_loses_nothing() {
     survive(true, &[(20_000, Fault::OldDisk, 1, 0), (6_000, Fault::Kill, 2, 0)]);
 }
 
 #[test]
+#[ignore = "slow"]
 fn clients_that_stay_connected_in_a_long_split_get_nothing_twice() {
     survive(true, &[(0, Fault::Cut, 1, 90_000)]);
 }

@@ -11,6 +11,8 @@ use rumormq::codec::Packet;
 use rumormq::codec::packet::{
     Ack, Disconnect, PacketId, Properties, ProtocolVersion, Publish, QoS, ReasonCode, Unsubscribe,
 };
+use support::packets::Frame;
+use support::random::Random;
 use tokio::time::{Instant, sleep, sleep_until};
 
 use crate::boxes::{FROM_BOXES, QUEUE, box_of};
@@ -18,8 +20,6 @@ use crate::features::Feature;
 use crate::histories::{EARLIEST, GAP};
 use crate::history::{self, ConnectionId, DeviceId, End, History, Kind, Message, MessageId};
 use crate::mqtt::{self, Connection, KEEP_ALIVE_SECS, Login, ack};
-use crate::packets::Frame;
-use crate::random::Random;
 use crate::world::{self, HostId, Millis};
 
 /// The time between the end of a connection and the next attempt.

@@ -3,12 +3,12 @@
 use rumormq::admin::view::{EdgeRequest, EdgeState, EdgeView};
 use rumormq::config::EdgeToken;
 use rumormq::machine::socket::{self, SocketListener};
+use support::random::Random;
 
 use crate::boxes::{BALANCER, QUEUE, configure_hub};
 use crate::bridges::apply;
 use crate::isolation::isolated;
 use crate::nodes::{MQTT_PORT, name_of};
-use crate::random::Random;
 use crate::rules::lasting;
 use crate::script::{Client, SOON, Script};
 use crate::world::{HostId, Line, Millis, address_of};
@@ -62,6 +62,7 @@ fn pass_days(script: &mut Script, days: usize) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn both_backlogs_outlast_an_outage_of_three_weeks() {
     isolated(|seed| {
         let script = &mut Script::new(seed, 1, configure_hub);
@@ -83,6 +84,7 @@ fn both_backlogs_outlast_an_outage_of_three_weeks() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_end_of_the_time_in_a_grant_is_an_announced_loss() {
     isolated(|seed| {
         let script = &mut Script::new(seed, 1, configure_hub);
@@ -105,6 +107,7 @@ fn the_end_of_the_time_in_a_grant_is_an_announced_loss() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_token_that_both_sides_of_a_split_take_names_its_edge() {
     isolated(|seed| {
         let script = &mut Script::new(seed, 2, configure_hub);
@@ -125,6 +128,7 @@ fn a_token_that_both_sides_of_a_split_take_names_its_edge() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_queue_announces_what_is_older_than_its_limit() {
     isolated(|seed| {
         let script = &mut Script::new(seed, 1, configure_hub);
@@ -141,6 +145,7 @@ fn a_queue_announces_what_is_older_than_its_limit() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_box_with_messages_leaves_a_node_that_hangs_within_20_seconds() {
     isolated(|seed| {
         let script = &mut Script::new(seed, 3, configure_hub);
@@ -161,6 +166,7 @@ fn a_box_with_messages_leaves_a_node_that_hangs_within_20_seconds() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_box_keeps_its_connection_on_a_thin_line() {
     isolated(|seed| {
         let (script, random) = (&mut Script::new(seed, 1, configure_hub), &mut Random::of(seed, 0));
@@ -221,6 +227,7 @@ impl Pair {
 }
 
 #[test]
+#[ignore = "slow"]
 fn urgent_messages_overtake_a_backlog_in_both_directions_once_and_in_order() {
     isolated(|seed| {
         let script = &mut Script::new(seed, 2, |_| {});
@@ -244,6 +251,7 @@ fn urgent_messages_overtake_a_backlog_in_both_directions_once_and_in_order() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_flood_of_urgent_messages_leaves_the_others_a_share_of_the_line() {
     isolated(|seed| {
         let script = &mut Script::new(seed, 1, |_| {});
@@ -260,6 +268,7 @@ fn a_flood_of_urgent_messages_leaves_the_others_a_share_of_the_line() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_change_of_urgent_behind_a_backlog_loses_nothing_and_keeps_the_last_retained_value() {
     isolated(|seed| {
         let script = &mut Script::new(seed, 1, |_| {});

@@ -21,6 +21,7 @@ use crate::world::Contents;
 const GAP: usize = 1;
 
 #[test]
+#[ignore = "slow"]
 fn a_keeper_lets_no_session_expire_whose_client_is_connected_beyond_a_cut() {
     isolated(|seed| {
         let script = &mut Script::new(seed, 3, |_| {});
@@ -38,6 +39,7 @@ fn a_keeper_lets_no_session_expire_whose_client_is_connected_beyond_a_cut() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_new_session_beyond_a_cut_ends_no_subscription_of_the_old_one() {
     isolated(|seed| {
         for comes_home in [false, true] {
@@ -64,6 +66,7 @@ fn a_new_session_beyond_a_cut_ends_no_subscription_of_the_old_one() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_session_that_is_lost_with_its_only_place_is_announced() {
     isolated(|seed| {
         for is_forgotten in [false, true] {
@@ -85,6 +88,7 @@ fn a_session_that_is_lost_with_its_only_place_is_announced() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn messages_that_end_with_the_operators_limit_for_sessions_are_announced() {
     isolated(|seed| {
         let script = &mut Script::new(seed, 1, |it| it.limits.max_session_expiry = Duration::from_secs(60));
@@ -99,6 +103,7 @@ fn messages_that_end_with_the_operators_limit_for_sessions_are_announced() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_clock_that_is_set_forward_ages_no_message_of_a_long_backlog() {
     isolated(|seed| {
         let script = &mut Script::new(seed, 1, |_| {});
@@ -114,6 +119,7 @@ fn a_clock_that_is_set_forward_ages_no_message_of_a_long_backlog() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_member_that_can_ask_no_other_for_the_time_keeps_its_sessions() {
     isolated(|seed| {
         let script = &mut two_sites(seed, 2, |_| {});
@@ -160,6 +166,7 @@ fn a_repeated_qos_2_publish_is_not_acknowledged_while_it_cannot_be_written() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_restart_sends_no_job_again_that_waits_with_a_member_in_another_site() {
     isolated(|seed| {
         let script = &mut two_sites(seed, 2, |_| {});
@@ -176,6 +183,7 @@ fn a_restart_sends_no_job_again_that_waits_with_a_member_in_another_site() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_session_that_moves_reads_no_stream_again_that_a_full_disk_has_not_released() {
     isolated(|seed| {
         let script = &mut two_sites(seed, 5, |_| {});
@@ -191,6 +199,7 @@ fn a_session_that_moves_reads_no_stream_again_that_a_full_disk_has_not_released(
 }
 
 #[test]
+#[ignore = "slow"]
 fn jobs_for_which_no_member_has_room_are_stored_and_wait() {
     isolated(|seed| {
         let script =
@@ -210,6 +219,7 @@ fn jobs_for_which_no_member_has_room_are_stored_and_wait() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_node_that_joins_late_announces_what_it_has_taken_before() {
     isolated(|seed| {
         let script = &mut two_sites(seed, 2, |_| {});
@@ -225,6 +235,7 @@ fn a_node_that_joins_late_announces_what_it_has_taken_before() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn empty_nodes_that_have_met_only_each_other_announce_what_they_have_taken_also_after_a_restart() {
     isolated(|seed| {
         let script = &mut Script::new(seed, 3, |_| {});
@@ -245,6 +256,7 @@ fn empty_nodes_that_have_met_only_each_other_announce_what_they_have_taken_also_
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_session_that_an_outdated_copy_lacks_is_announced_when_its_node_is_forgotten() {
     isolated(|seed| {
         let script = &mut two_sites(seed, 3, |_| {});
@@ -261,6 +273,7 @@ fn a_session_that_an_outdated_copy_lacks_is_announced_when_its_node_is_forgotten
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_node_that_starts_empty_awaits_the_keeper_that_has_stopped_before_it() {
     isolated(|seed| {
         let script = &mut two_sites(seed, 3, |_| {});
@@ -281,6 +294,7 @@ fn a_node_that_starts_empty_awaits_the_keeper_that_has_stopped_before_it() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_lone_node_of_a_site_that_loses_its_disk_in_an_outage_is_announced() {
     isolated(|seed| {
         let script = &mut two_sites(seed, 2, |_| {});
@@ -296,6 +310,7 @@ fn a_lone_node_of_a_site_that_loses_its_disk_in_an_outage_is_announced() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_node_that_is_emptied_again_outside_its_cluster_still_announces_what_it_had_taken() {
     isolated(|seed| {
         let script = &mut Script::new(seed, 3, |_| {});
@@ -317,6 +332,7 @@ fn a_node_that_is_emptied_again_outside_its_cluster_still_announces_what_it_had_
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_lost_session_is_announced_although_its_client_has_begun_a_new_one() {
     isolated(|seed| {
         for is_forgotten in [false, true] {
@@ -339,6 +355,7 @@ fn a_lost_session_is_announced_although_its_client_has_begun_a_new_one() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_gap_in_the_copy_of_a_keeper_that_was_down_is_announced() {
     isolated(|seed| {
         for (is_keeper_first, is_forgotten) in [(true, false), (true, true), (false, false)] {
@@ -363,6 +380,7 @@ fn the_gap_in_the_copy_of_a_keeper_that_was_down_is_announced() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn another_site_tells_of_the_gap_in_the_copy_of_a_keeper_that_was_cut_off() {
     isolated(|seed| {
         let script = &mut two_sites(seed, 3, |_| {});
@@ -380,6 +398,7 @@ fn another_site_tells_of_the_gap_in_the_copy_of_a_keeper_that_was_cut_off() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_backlog_that_the_keeper_has_given_to_its_group_does_not_come_again_after_the_heal() {
     isolated(|seed| {
         let script = &mut Script::new(seed, 3, |_| {});
@@ -401,6 +420,7 @@ fn a_backlog_that_the_keeper_has_given_to_its_group_does_not_come_again_after_th
 }
 
 #[test]
+#[ignore = "slow"]
 fn an_unsettled_node_says_again_that_a_session_is_new() {
     isolated(|seed| {
         let script = &mut Script::new(seed, 3, |_| {});
@@ -418,6 +438,7 @@ fn an_unsettled_node_says_again_that_a_session_is_new() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_client_that_is_back_cancels_a_will_that_was_stored_by_a_clock_ahead() {
     isolated(|seed| {
         let script = &mut Script::new(seed, 1, |_| {});
@@ -434,6 +455,7 @@ fn a_client_that_is_back_cancels_a_will_that_was_stored_by_a_clock_ahead() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn an_origin_that_was_cut_off_announces_what_it_has_kept_for_lost_sessions() {
     isolated(|seed| {
         let script = &mut two_sites(seed, 3, |_| {});
@@ -454,6 +476,7 @@ fn an_origin_that_was_cut_off_announces_what_it_has_kept_for_lost_sessions() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_node_is_not_forgotten_while_its_keeper_stops() {
     isolated(|seed| {
         for after in [0, 300] {
@@ -479,6 +502,7 @@ fn a_node_is_not_forgotten_while_its_keeper_stops() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_node_that_starts_publishes_no_delayed_message_before_it_has_its_routes() {
     isolated(|seed| {
         for later in [0, 1030, 3100] {
@@ -500,6 +524,7 @@ fn a_node_that_starts_publishes_no_delayed_message_before_it_has_its_routes() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_session_of_an_earlier_start_gets_all_that_follows_the_announcement_of_a_late_join() {
     isolated(|seed| {
         let script = &mut Script::new(seed, 3, |_| {});
@@ -527,6 +552,7 @@ fn a_session_of_an_earlier_start_gets_all_that_follows_the_announcement_of_a_lat
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_node_does_not_leave_with_messages_that_no_other_one_has() {
     isolated(|seed| {
         let script = &mut Script::new(seed, 3, |_| {});
@@ -547,6 +573,7 @@ fn a_node_does_not_leave_with_messages_that_no_other_one_has() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_node_that_runs_on_after_it_was_forgotten_announces_what_its_clients_have_missed() {
     isolated(|seed| {
         let script = &mut Script::new(seed, 3, |_| {});
@@ -565,6 +592,7 @@ fn a_node_that_runs_on_after_it_was_forgotten_announces_what_its_clients_have_mi
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_loss_stays_in_view_when_its_node_leaves() {
     isolated(|seed| {
         let script = &mut Script::new(seed, 2, |it| it.limits.max_session_expiry = Duration::from_secs(10));

@@ -1,8 +1,7 @@
 //! The settings, clients and kinds of messages that only some scenarios have.
 
 use rumormq::config::{Config, RuleConfig, TopicFilter};
-
-use crate::random::Random;
+use support::random::Random;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Feature {

@@ -9,6 +9,7 @@ use crate::rules::lasting;
 use crate::script::{SOON, Script};
 
 #[test]
+#[ignore = "slow"]
 fn sleepers_get_their_commands_once_and_in_order_after_a_kill_a_lost_disk_and_a_drain() {
     isolated(|seed| {
         let mut script = Script::new(seed, 3, |config| config.backlog_memory = 1 << 20);
@@ -43,6 +44,7 @@ fn sleepers_get_their_commands_once_and_in_order_after_a_kill_a_lost_disk_and_a_
 
 /// Each fault comes right after a PUBACK, at times that differ, so that some find the publish still in a bundle.
 #[test]
+#[ignore = "slow"]
 fn a_publish_to_all_sleepers_outlives_a_kill_of_all_nodes_and_a_lost_disk() {
     isolated(|seed| {
         let mut script = Script::new(seed, 2, |_| {});
@@ -68,7 +70,7 @@ fn a_publish_to_all_sleepers_outlives_a_kill_of_all_nodes_and_a_lost_disk() {
 
 #[test]
 #[ignore = "long"]
-fn a_keeper_that_restarts_after_a_takeover_still_spreads_the_sessions() {
+fn long_a_keeper_that_restarts_after_a_takeover_still_spreads_the_sessions() {
     const DEVICES: usize = 2100;
     isolated(|seed| {
         let script = &mut Script::new(seed, 3, |_| {});

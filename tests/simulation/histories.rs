@@ -5,6 +5,7 @@ use std::collections::BTreeSet;
 use std::ops::Range;
 
 use rumormq::config::Config;
+use support::random::Random;
 
 use crate::check::CLOCKS_KNOWN;
 use crate::device::READERS;
@@ -12,7 +13,6 @@ use crate::features::Feature;
 use crate::history::Kind;
 use crate::isolation::{isolated, run_if_isolated, setting};
 use crate::operator::{Fault, Step};
-use crate::random::Random;
 use crate::rules::lasting;
 use crate::scenario::{Room, Scenario};
 use crate::script::{Client, SOON, Script};
@@ -64,6 +64,7 @@ fn live_messages_follow_the_recorded_ones_without_a_seam() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_publisher_that_changes_its_node_keeps_its_order_although_the_clocks_differ() {
     isolated(|seed| {
         let script = &mut Script::new(seed, 3, |config| declare(config, ""));
@@ -82,6 +83,7 @@ fn a_publisher_that_changes_its_node_keeps_its_order_although_the_clocks_differ(
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_reader_that_falls_behind_max_bytes_is_told_of_one_gap() {
     const LAST: usize = 299;
     isolated(|seed| {
@@ -141,16 +143,19 @@ fn read_through(faults: &[(Millis, Fault, HostId, Millis)]) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn readers_keep_the_order_while_clocks_are_set() {
     read_through(&[(0, Fault::ClockJump(4_000), 2, 30_000), (0, Fault::ClockJump(-3_000), 1, 30_000)]);
 }
 
 #[test]
+#[ignore = "slow"]
 fn readers_get_the_records_of_both_sides_of_a_partition() {
     read_through(&[(0, Fault::Cut, 1, 15_000), (25_000, Fault::Cut, 2, 15_000)]);
 }
 
 #[test]
+#[ignore = "slow"]
 fn readers_get_all_records_through_kills_of_their_own_node_and_of_others() {
     read_through(&[
         (0, Fault::BusyKill, 2, 8_000),
@@ -160,16 +165,19 @@ fn readers_get_all_records_through_kills_of_their_own_node_and_of_others() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn readers_keep_the_order_through_a_drain() {
     read_through(&[(0, Fault::Drain, 1, 0)]);
 }
 
 #[test]
+#[ignore = "slow"]
 fn records_outlive_a_lost_disk() {
     read_through(&[(0, Fault::LoseDisk, 1, 5_000)]);
 }
 
 #[test]
+#[ignore = "slow"]
 fn records_outlive_a_lost_machine() {
     read_through(&[(0, Fault::Forget, 2, 10_000)]);
 }
@@ -214,6 +222,7 @@ fn judge_random(seed: u64, minutes: u64) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn fixed_seeds_with_readers_have_no_finding() {
     if !run_if_isolated(|seed| judge_random(seed, 1)) {
         run_seeds(1..=3);
@@ -222,7 +231,7 @@ fn fixed_seeds_with_readers_have_no_finding() {
 
 #[test]
 #[ignore = "long"]
-fn random_operators_with_readers() {
+fn long_random_operators_with_readers() {
     if !run_if_isolated(|seed| judge_random(seed, 10)) {
         run_fresh_seeds();
     }

@@ -5,12 +5,12 @@ use std::fmt;
 use std::ops::Range;
 
 use rumormq::codec::packet::QoS;
+use support::random::Random;
 
 use crate::device::{Habit, ROW_READER};
 use crate::features::Feature;
 use crate::journal::Journal;
 use crate::operator::Fault;
-use crate::random::Random;
 use crate::scenario::Room;
 use crate::world::{HostId, Millis};
 

@@ -27,6 +27,7 @@ fn a_session_from_a_copy_moves_on_although_its_claim_is_ahead_of_all_clocks() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn an_old_disk_brings_back_no_subscription_that_was_ended_in_a_merged_session() {
     isolated(|seed| {
         let script = &mut Script::new(seed, 2, |_| {});
@@ -56,6 +57,7 @@ fn an_old_disk_brings_back_no_subscription_that_was_ended_in_a_merged_session() 
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_client_waits_for_a_keeper_whose_link_breaks_just_after_its_node_is_lost() {
     isolated(|seed| {
         let script = &mut Script::new(seed, 4, |_| {});

@@ -42,6 +42,7 @@ impl Publisher {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_stop_beside_a_slow_peer_repeats_no_retained_publish() {
     isolated(|seed| {
         for (delay, next) in [(50, 1), (300, 2), (800, 1)] {
@@ -62,6 +63,7 @@ fn a_stop_beside_a_slow_peer_repeats_no_retained_publish() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_node_that_wakes_up_publishes_nothing_of_a_client_that_has_moved() {
     isolated(|seed| {
         for rest in [0, 7_000, 70_000] {
@@ -99,6 +101,7 @@ fn a_node_that_wakes_up_serves_the_clients_that_have_stayed_even_if_its_peers_ar
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_client_that_waits_at_a_suspended_node_gets_its_session() {
     isolated(|seed| {
         let script = &mut Script::new(seed, 3, |_| {});
@@ -123,6 +126,7 @@ fn a_client_that_waits_at_a_suspended_node_gets_its_session() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_connect_that_was_given_up_at_a_suspended_node_takes_no_session() {
     isolated(|seed| {
         let script = &mut Script::new(seed, 3, |_| {});
@@ -137,6 +141,7 @@ fn a_connect_that_was_given_up_at_a_suspended_node_takes_no_session() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_connect_that_has_waited_at_a_suspended_node_ends_no_later_session() {
     isolated(|seed| {
         let script = &mut Script::new(seed, 3, |_| {});

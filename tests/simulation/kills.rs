@@ -46,6 +46,7 @@ fn gets(script: &mut Script, client: &Client, count: usize, limit: Millis) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_only_node_of_a_site_is_killed_three_times_during_an_outage() {
     isolated(|seed| {
         let script = &mut Script::with_layout(seed, 2, Some(Layout::TWO), |_| {});
@@ -62,6 +63,7 @@ fn the_only_node_of_a_site_is_killed_three_times_during_an_outage() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn all_three_nodes_are_killed_at_once_three_times() {
     isolated(|seed| {
         let script = &mut Script::new(seed, 3, |_| {});
@@ -81,6 +83,7 @@ fn all_three_nodes_are_killed_at_once_three_times() {
 
 /// The subscriber is connected and acknowledges nothing. Its node is the only one that stores anything for it.
 #[test]
+#[ignore = "slow"]
 fn messages_in_flight_outlive_the_kill_of_all_nodes() {
     isolated(|seed| {
         let script = &mut Script::new(seed, 3, |_| {});
@@ -111,6 +114,7 @@ fn a_message_for_a_group_outlives_a_kill_while_the_members_node_is_silent() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_jobs_of_a_slow_worker_with_a_clean_session_outlive_its_node_and_come_once() {
     isolated(|seed| {
         for (origin, killed) in [(1, &[1][..]), (2, &[1]), (2, &[1, 2, 3])] {
@@ -146,6 +150,7 @@ fn a_worker_whose_session_begins_to_outlive_its_connection_is_stored_whole() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_single_node_keeps_queued_retained_and_delayed_messages() {
     isolated(|seed| {
         let script = &mut Script::new(seed, 1, |config| config.extras.max_delayed_messages = 10);

@@ -6,12 +6,12 @@ use std::sync::{Arc, OnceLock};
 use rumormq::codec::Packet;
 use rumormq::codec::packet::{PacketId, PropertySet, Publish, QoS};
 use rumormq::config::Config;
+use support::random::Random;
 
 use crate::isolation::isolated;
 use crate::layout::Layout;
 use crate::mqtt::{self, Connection, Login};
 use crate::nodes::name_of;
-use crate::random::Random;
 use crate::rules::lasting;
 use crate::script::{Client, SOON, Script};
 use crate::world::{Contents, HostId, Millis};
@@ -108,6 +108,7 @@ fn with_forgotten_subscriber(seed: u64) -> Script {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_backlog_that_fills_the_budget_costs_no_other_session_its_copy() {
     isolated(|seed| {
         let script = &mut with_forgotten_subscriber(seed);
@@ -132,6 +133,7 @@ fn a_backlog_that_fills_the_budget_costs_no_other_session_its_copy() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_keeper_that_has_room_again_fetches_what_it_has_declined() {
     isolated(|seed| {
         let script = &mut Script::new(seed, 2, |config| config.backlog_disk = 100_000);
@@ -156,6 +158,7 @@ fn a_keeper_that_has_room_again_fetches_what_it_has_declined() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_read_that_fails_is_repeated_or_made_up_for_by_the_keeper() {
     isolated(|seed| {
         for (nodes, failures) in [(1, 1), (1, 10), (2, u32::MAX)] {
@@ -206,6 +209,7 @@ fn delayed_messages_outlive(seed: u64, configure: fn(&mut Config), end: fn(&mut 
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_keeper_takes_over_delayed_messages_beyond_its_own_limit() {
     isolated(|seed| {
         delayed_messages_outlive(
@@ -217,6 +221,7 @@ fn a_keeper_takes_over_delayed_messages_beyond_its_own_limit() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_drained_node_leaves_its_delayed_messages_to_its_keeper() {
     isolated(|seed| {
         let drain = |script: &mut Script| assert!(script.nodes.leave(1, true));
@@ -230,6 +235,7 @@ fn a_drained_node_leaves_its_delayed_messages_to_its_keeper() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_merge_keeps_more_subscriptions_than_a_client_may_make() {
     isolated(|seed| {
         let script = &mut Script::new(seed, 2, |config| config.limits.max_subscriptions = 1);
@@ -249,6 +255,7 @@ fn a_merge_keeps_more_subscriptions_than_a_client_may_make() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_messages_of_a_group_that_ends_with_its_only_worker_are_announced() {
     isolated(|seed| {
         // With little memory, most of them wait in the group's backlog, and not in the worker's session.
@@ -290,6 +297,7 @@ fn restart_with_clock(script: &mut Script, ahead: i64) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_start_with_a_clock_that_is_ahead_ends_nothing_if_other_nodes_can_tell() {
     isolated(|seed| {
         for (nodes, layout) in [(3, None), (2, Some(Layout::TWO))] {
@@ -337,6 +345,7 @@ fn a_node_that_can_ask_no_other_announces_what_has_expired_while_it_was_down() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn no_loss_is_announced_for_messages_that_expire_while_a_node_runs_or_that_a_keeper_has_delivered() {
     isolated(|seed| {
         let script = &mut Script::new(seed, 1, |_| {});
@@ -365,6 +374,7 @@ fn no_loss_is_announced_for_messages_that_expire_while_a_node_runs_or_that_a_kee
 }
 
 #[test]
+#[ignore = "slow"]
 fn two_boxes_from_one_image_are_named() {
     isolated(|seed| {
         let script = &mut Script::with_layout(seed, 2, Some(Layout { nat_from: 1, ..Layout::TWO }), |_| {});
@@ -382,6 +392,7 @@ fn two_boxes_from_one_image_are_named() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn messages_flow_again_when_a_busy_hub_is_stopped_killed_and_replaced() {
     isolated(|first| {
         for seed in 10 * first..10 * first + 10 {

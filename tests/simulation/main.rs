@@ -47,13 +47,7 @@ mod mqtt;
 mod newcomers;
 mod nodes;
 mod operator;
-#[allow(dead_code, reason = "other tests use the rest")]
-#[path = "../support/packets.rs"]
-mod packets;
 mod queues;
-#[allow(dead_code, reason = "other tests use the rest")]
-#[path = "../support/random.rs"]
-mod random;
 mod readers;
 mod rules;
 mod scenario;

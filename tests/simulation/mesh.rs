@@ -59,6 +59,7 @@ fn carried(script: &mut Script, way: (HostId, HostId)) -> u64 {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_chain_forms_from_its_neighbours_and_carries_messages_and_sessions_from_end_to_end() {
     isolated(|seed| {
         let mut script = chain(seed, 8);
@@ -77,6 +78,7 @@ fn a_chain_forms_from_its_neighbours_and_carries_messages_and_sessions_from_end_
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_node_returns_to_a_chain_that_has_no_udp() {
     isolated(|seed| {
         let mut script = chain(seed, 4);
@@ -93,6 +95,7 @@ fn a_node_returns_to_a_chain_that_has_no_udp() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn messages_and_sessions_go_the_other_way_round_a_ring_when_a_link_breaks() {
     isolated(|seed| {
         let mut script = ring(seed, 8);
@@ -112,6 +115,7 @@ fn messages_and_sessions_go_the_other_way_round_a_ring_when_a_link_breaks() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_first_link_of_a_chain_carries_a_message_once_for_all_nodes() {
     isolated(|seed| {
         let mut script = chain(seed, 6);
@@ -128,6 +132,7 @@ fn the_first_link_of_a_chain_carries_a_message_once_for_all_nodes() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_session_moves_over_hops_that_take_longer_together_than_its_timeout() {
     isolated(|seed| {
         let mut script = chain(seed, 6);
@@ -143,6 +148,7 @@ fn a_session_moves_over_hops_that_take_longer_together_than_its_timeout() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_lossy_link_changes_to_quic_and_back_when_it_is_clean() {
     isolated(|seed| {
         let mut script = Script::new(seed, 2, |_| {});
@@ -182,6 +188,7 @@ fn tcp_takes_over_when_udp_stops_working() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_node_that_wants_only_tcp_keeps_it_and_a_cut_is_no_loss() {
     isolated(|seed| {
         let mut script = Script::new(seed, 2, |_| {});
@@ -199,6 +206,7 @@ fn a_node_that_wants_only_tcp_keeps_it_and_a_cut_is_no_loss() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn two_good_hops_replace_a_link_that_loses_half_of_its_packets_and_the_choice_holds() {
     isolated(|seed| {
         let mut script = Script::new(seed, 3, |_| {});
@@ -220,6 +228,7 @@ fn two_good_hops_replace_a_link_that_loses_half_of_its_packets_and_the_choice_ho
 }
 
 #[test]
+#[ignore = "slow"]
 fn nodes_back_off_from_members_that_they_reach_only_through_others() {
     isolated(|seed| {
         let mut script = chain(seed, 4);

@@ -7,11 +7,11 @@ use rumormq::codec::Packet;
 use rumormq::codec::packet::{Ack, Connect, PacketId, PropertySet, ProtocolVersion, Publish, QoS, Will};
 use rumormq::machine::socket::{self, SocketStream};
 use rumormq::topic::Topic;
+use support::packets::{self, Frame, Input};
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::time::timeout;
 
 use crate::nodes::MQTT_PORT;
-use crate::packets::{self, Frame, Input};
 use crate::world::{HostId, address_of};
 
 /// The Keep Alive of all clients.

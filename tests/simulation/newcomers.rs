@@ -1,10 +1,11 @@
 //! Nodes that start after an outage have missed something: a member, a group, a leave or a lost disk.
 
+use support::random::Random;
+
 use crate::isolation::isolated;
 use crate::kills::kill;
 use crate::laws::{gets, leave_session, lost, publish, stop};
 use crate::layout::Layout;
-use crate::random::Random;
 use crate::rules::lasting;
 use crate::script::{SOON, Script};
 use crate::world::Line;
@@ -39,11 +40,13 @@ fn newcomers_miss_nothing(meanwhile: fn(&mut Script)) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn all_others_start_together() {
     newcomers_miss_nothing(|_| {});
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_third_node_tells_of_the_newcomers() {
     newcomers_miss_nothing(|script| {
         script.start(1);
@@ -52,11 +55,13 @@ fn a_third_node_tells_of_the_newcomers() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_node_is_killed_before_it_meets_the_newcomers() {
     newcomers_miss_nothing(|script| kill(script, &[3]));
 }
 
 #[test]
+#[ignore = "slow"]
 fn no_later_start_waits_for_a_member_that_has_left_while_the_node_was_down() {
     isolated(|seed| {
         let script = &mut Script::new(seed, 3, |_| {});
@@ -73,6 +78,7 @@ fn no_later_start_waits_for_a_member_that_has_left_while_the_node_was_down() {
 
 /// After a restart of all nodes, none knows the routes of the lost start, and the next one has none yet.
 #[test]
+#[ignore = "slow"]
 fn the_empty_routes_of_a_node_that_has_lost_its_disk_do_not_count() {
     isolated(|seed| {
         let script = &mut Script::new(seed, 3, |_| {});
@@ -96,6 +102,7 @@ fn the_empty_routes_of_a_node_that_has_lost_its_disk_do_not_count() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_keeper_that_starts_together_with_its_emptied_node_keeps_publishes_for_the_copy() {
     isolated(|seed| {
         for offset in (0..100).step_by(20) {
@@ -116,6 +123,7 @@ fn a_keeper_that_starts_together_with_its_emptied_node_keeps_publishes_for_the_c
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_keeper_that_has_just_started_hands_a_copy_over_with_the_origins_that_have_ended() {
     isolated(|seed| {
         let script = &mut Script::new(seed, 3, |_| {});
@@ -135,6 +143,7 @@ fn a_keeper_that_has_just_started_hands_a_copy_over_with_the_origins_that_have_e
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_client_that_misses_a_connack_still_learns_that_its_session_is_lost() {
     isolated(|seed| {
         let script = &mut Script::with_layout(seed, 2, Some(Layout::TWO), |_| {});
@@ -150,6 +159,7 @@ fn a_client_that_misses_a_connack_still_learns_that_its_session_is_lost() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_node_that_joins_through_another_site_keeps_messages_for_the_absent_nodes_of_its_own() {
     isolated(|seed| {
         let script = &mut Script::with_layout(seed, 2, Some(Layout { seeds: 2, ..Layout::TWO }), |_| {});
@@ -167,6 +177,7 @@ fn a_node_that_joins_through_another_site_keeps_messages_for_the_absent_nodes_of
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_keeper_keeps_the_routes_of_its_copy_although_the_emptied_node_has_settled_without_it() {
     isolated(|seed| {
         let script = &mut Script::new(seed, 2, |_| {});
@@ -185,6 +196,7 @@ fn a_keeper_keeps_the_routes_of_its_copy_although_the_emptied_node_has_settled_w
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_late_notice_of_a_takeover_drops_no_delayed_message_of_a_later_start() {
     isolated(|seed| {
         let script = &mut Script::new(seed, 2, |config| config.extras.max_delayed_messages = 100);
@@ -204,6 +216,7 @@ fn a_late_notice_of_a_takeover_drops_no_delayed_message_of_a_later_start() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_message_for_an_emptied_node_is_stored_although_that_node_takes_it_before_its_session_is_back() {
     isolated(|seed| {
         let script = &mut Script::new(seed, 3, |_| {});
@@ -240,6 +253,7 @@ fn joins_on_a_thin_line(seed: u64, layout: Option<Layout>, rate: u64) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_new_node_loses_nothing_while_the_routes_are_on_their_way() {
     isolated(|seed| [60, 20].into_iter().for_each(|rate| joins_on_a_thin_line(seed, None, rate)));
 }
@@ -250,6 +264,7 @@ fn a_new_site_loses_nothing_while_the_routes_are_on_their_way() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_clock_that_is_ahead_makes_no_new_node_a_witness_of_the_members() {
     isolated(|seed| {
         let script = &mut Script::new(seed, 2, |_| {});
@@ -269,6 +284,7 @@ fn a_clock_that_is_ahead_makes_no_new_node_a_witness_of_the_members() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_restarted_site_waits_for_the_heir_of_a_node_that_has_left_another_site() {
     isolated(|seed| {
         let script =
@@ -294,6 +310,7 @@ fn a_restarted_site_waits_for_the_heir_of_a_node_that_has_left_another_site() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn another_site_announces_that_a_whole_site_has_come_back_with_old_disks() {
     isolated(|seed| {
         let script = &mut Script::with_layout(seed, 3, Some(Layout::TWO), |_| {});
@@ -320,6 +337,7 @@ fn another_site_announces_that_a_whole_site_has_come_back_with_old_disks() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_keeper_does_not_read_again_what_an_earlier_start_of_the_lost_node_has_delivered() {
     isolated(|seed| {
         let script = &mut Script::new(seed, 4, |_| {});

@@ -5,12 +5,13 @@ use std::sync::Arc;
 
 use parking_lot::Mutex;
 
+use support::random::Random;
+
 use crate::boxes::{BALANCER, Boxes};
 use crate::device::{Habit, Plant};
 use crate::features::Feature;
 use crate::history::Incident;
 use crate::nodes::Nodes;
-use crate::random::Random;
 use crate::wiring::{LINKED_WITHIN, Wiring};
 use crate::world::{Contents, HostId, Line, Millis};
 

@@ -7,12 +7,12 @@ use rumormq::admin::view::{QueueAction, QueueStateView};
 use rumormq::codec::Packet;
 use rumormq::codec::packet::{PacketId, QoS};
 use rumormq::config::Config;
+use support::packets::connect;
 
 use crate::features::Feature;
 use crate::isolation::isolated;
 use crate::layout::Layout;
 use crate::mqtt::{self, Connection};
-use crate::packets::connect;
 use crate::scenario::Scenario;
 use crate::script::{SOON, Script};
 use crate::search::judge;
@@ -133,6 +133,7 @@ fn busy(node: HostId) -> Worker {
 }
 
 #[test]
+#[ignore = "slow"]
 fn exactly_the_jobs_that_crash_their_workers_are_dead_letters() {
     isolated(|seed| {
         let mut stand = Stand::new(seed, 2);
@@ -149,6 +150,7 @@ fn exactly_the_jobs_that_crash_their_workers_are_dead_letters() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_bad_job_lets_the_others_pass_however_long_its_worker_takes_to_crash_and_to_restart() {
     isolated(|seed| {
         let mut stand = Stand::new(seed, 1);
@@ -161,6 +163,7 @@ fn a_bad_job_lets_the_others_pass_however_long_its_worker_takes_to_crash_and_to_
 }
 
 #[test]
+#[ignore = "slow"]
 fn fifty_restarts_keep_the_order_and_condemn_no_job() {
     isolated(|seed| {
         for (node, receive_maximum, is_persistent) in [(1, Some(1), false), (2, None, true)] {
@@ -180,6 +183,7 @@ fn fifty_restarts_keep_the_order_and_condemn_no_job() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_worker_that_crashes_on_every_job_condemns_none() {
     isolated(|seed| {
         let mut stand = Stand::new(seed, 1);
@@ -193,6 +197,7 @@ fn a_worker_that_crashes_on_every_job_condemns_none() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn four_workers_of_which_one_is_slow_finish_near_the_ideal_time() {
     isolated(|seed| {
         let mut stand = Stand::new(seed, 3);
@@ -211,6 +216,7 @@ fn four_workers_of_which_one_is_slow_finish_near_the_ideal_time() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_busy_worker_leaves_the_jobs_of_all_nodes_to_a_new_one() {
     isolated(|seed| {
         let mut stand = Stand::new(seed, 3);
@@ -252,6 +258,7 @@ fn no_job_comes_after_a_purge() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_worker_that_acknowledges_in_batches_goes_on_after_restarts() {
     isolated(|seed| {
         let mut stand = Stand::new(seed, 2);
@@ -269,6 +276,7 @@ fn a_worker_that_acknowledges_in_batches_goes_on_after_restarts() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_lone_worker_with_long_jobs_leaves_the_queue_to_later_ones() {
     isolated(|seed| {
         let mut stand = Stand::new(seed, 2);
@@ -298,6 +306,7 @@ fn a_refused_job_goes_to_another_worker() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn attempts_and_dead_letters_outlive_a_crash_and_the_loss_of_their_node() {
     isolated(|seed| {
         let mut stand = Stand::new(seed, 3);
@@ -326,6 +335,7 @@ fn attempts_and_dead_letters_outlive_a_crash_and_the_loss_of_their_node() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn jobs_in_flight_outlive_the_nodes_of_their_publisher_and_their_worker() {
     isolated(|seed| {
         let mut stand = Stand::new(seed, 2);
@@ -342,6 +352,7 @@ fn jobs_in_flight_outlive_the_nodes_of_their_publisher_and_their_worker() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn ack_wait_takes_a_job_from_a_stuck_worker_and_none_from_a_slow_one() {
     isolated(|seed| {
         let keys = |config: &mut Config| {
@@ -377,6 +388,7 @@ fn ack_wait_does_not_count_the_time_for_a_job_of_another_queue() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_worker_that_hangs_gets_few_jobs_beside_a_sound_one() {
     isolated(|seed| {
         let mut stand = Stand::new(seed, 1);
@@ -399,6 +411,7 @@ fn a_purge_names_a_stopped_node() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_job_that_returns_keeps_its_age() {
     isolated(|seed| {
         let mut stand = Stand::new(seed, 2);
@@ -412,6 +425,7 @@ fn a_job_that_returns_keeps_its_age() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_worker_of_two_queues_serves_both_and_blames_only_the_bad_job() {
     isolated(|seed| {
         let both =
@@ -433,6 +447,7 @@ fn a_worker_of_two_queues_serves_both_and_blames_only_the_bad_job() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_worker_in_another_site_does_not_wait_for_the_link() {
     isolated(|seed| {
         let mut stand =
@@ -445,6 +460,7 @@ fn a_worker_in_another_site_does_not_wait_for_the_link() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn an_idle_member_of_a_group_gets_what_a_busy_one_was_not_sent() {
     isolated(|seed| {
         for (slow, idle) in [(1, 1), (2, 2), (1, 2), (2, 1), (2, 3)] {
@@ -462,6 +478,7 @@ fn an_idle_member_of_a_group_gets_what_a_busy_one_was_not_sent() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn flawed_workers_keep_all_promises_through_faults() {
     isolated(|seed| judge(&Scenario::random(seed, 90_000).with_features(vec![Feature::FlawedWorkers])));
 }

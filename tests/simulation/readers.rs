@@ -3,10 +3,10 @@
 use std::ops::Range;
 
 use rumormq::config::TopicFilter;
+use support::random::Random;
 
 use crate::isolation::isolated;
 use crate::layout::Layout;
-use crate::random::Random;
 use crate::rules::lasting;
 use crate::script::{Client, SOON, Script};
 use crate::sites::{crossing, gets, two_sites};
@@ -64,6 +64,7 @@ pub fn assert_nothing_is_kept(script: &mut Script) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_backlog_follows_a_session_whose_node_was_drained_during_the_outage() {
     isolated(|seed| {
         let script = &mut two_sites(seed, 3, |_| {});
@@ -77,6 +78,7 @@ fn a_backlog_follows_a_session_whose_node_was_drained_during_the_outage() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn newer_messages_wait_behind_the_backlog_of_a_session_that_has_moved() {
     isolated(|seed| {
         let script = &mut two_sites(seed, 3, |_| {});
@@ -93,6 +95,7 @@ fn newer_messages_wait_behind_the_backlog_of_a_session_that_has_moved() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_read_goes_on_where_it_was_after_restarts_at_both_ends() {
     isolated(|seed| {
         let script = &mut two_sites(seed, 3, |_| {});
@@ -116,6 +119,7 @@ fn a_read_goes_on_where_it_was_after_restarts_at_both_ends() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn what_was_kept_for_unknown_routes_crosses_only_if_it_is_wanted() {
     isolated(|seed| {
         let script = &mut two_sites(seed, 3, |_| {});
@@ -162,6 +166,7 @@ fn messages_of_local_topics_do_not_follow_a_session_to_another_site() {
 
 /// The keeper takes its node for lost, and delivers that node's stream on a faster line.
 #[test]
+#[ignore = "slow"]
 fn an_heir_that_overtakes_its_origin_costs_a_group_no_message() {
     isolated(|seed| {
         let script = &mut two_sites(seed, 3, |_| {});

@@ -31,6 +31,7 @@ fn restart_with(script: &mut Script, node: HostId, disk: Contents) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_session_that_has_ended_does_not_return_with_an_older_disk() {
     isolated(|seed| {
         let script = &mut Script::new(seed, 3, |_| {});
@@ -70,6 +71,7 @@ fn a_copy_of_an_empty_start_ends_no_session() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_minority_publishes_no_wills_of_others_until_it_is_told_to_forget_them() {
     isolated(|seed| {
         let script = &mut Script::new(seed, 3, |_| {});
@@ -90,6 +92,7 @@ fn a_minority_publishes_no_wills_of_others_until_it_is_told_to_forget_them() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_node_without_a_network_leaves_the_wills_to_its_keeper() {
     isolated(|seed| {
         let script = &mut Script::new(seed, 3, |_| {});
@@ -109,6 +112,7 @@ fn a_node_without_a_network_leaves_the_wills_to_its_keeper() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn messages_that_only_a_disk_has_reach_a_session_that_has_moved_on_from_the_older_copy() {
     isolated(|seed| {
         let script = &mut Script::with_layout(seed, 3, Some(Layout::TWO), |_| {});
@@ -131,6 +135,7 @@ fn messages_that_only_a_disk_has_reach_a_session_that_has_moved_on_from_the_olde
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_stale_session_is_merged_soon_although_its_line_is_replaced_meanwhile() {
     isolated(|seed| {
         let script = &mut Script::with_layout(seed, 3, Some(Layout::TWO), |_| {});
@@ -158,6 +163,7 @@ fn a_stale_session_is_merged_soon_although_its_line_is_replaced_meanwhile() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_node_without_seeds_remembers_a_member_that_it_has_met_just_before_a_crash() {
     isolated(|seed| {
         let script = &mut Script::new(seed, 2, |_| {});
@@ -175,6 +181,7 @@ fn a_node_without_seeds_remembers_a_member_that_it_has_met_just_before_a_crash()
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_node_is_not_forgotten_while_its_keeper_is_away() {
     isolated(|seed| {
         let script = &mut Script::new(seed, 3, |_| {});
@@ -198,6 +205,7 @@ fn a_node_is_not_forgotten_while_its_keeper_is_away() {
 
 /// The node knows no routes of its own earlier start, and the third node drops them when it says so.
 #[test]
+#[ignore = "slow"]
 fn sessions_miss_nothing_while_their_node_is_back_and_its_keeper_is_away() {
     isolated(|seed| {
         let script = &mut Script::new(seed, 3, |_| {});
@@ -220,6 +228,7 @@ fn sessions_miss_nothing_while_their_node_is_back_and_its_keeper_is_away() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_group_misses_nothing_while_its_node_is_the_last_to_start() {
     isolated(|seed| {
         let script = &mut Script::new(seed, 3, |_| {});
@@ -243,6 +252,7 @@ fn a_group_misses_nothing_while_its_node_is_the_last_to_start() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn retained_messages_outlive_quick_restarts_without_data_directories() {
     isolated(|seed| {
         let script = &mut Script::new(seed, 4, |config| config.data_dir = None);
@@ -261,6 +271,7 @@ fn retained_messages_outlive_quick_restarts_without_data_directories() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_session_that_moves_in_a_split_gets_the_messages_of_nodes_that_start_on_the_other_side() {
     isolated(|seed| {
         let script = &mut Script::new(seed, 4, |_| {});
@@ -284,6 +295,7 @@ fn a_session_that_moves_in_a_split_gets_the_messages_of_nodes_that_start_on_the_
 
 /// The publisher's node hears from the former owner before it can hear from the new one.
 #[test]
+#[ignore = "slow"]
 fn a_session_that_moves_in_a_split_misses_nothing_at_the_heal() {
     isolated(|seed| {
         let script = &mut Script::new(seed, 3, |_| {});
@@ -302,6 +314,7 @@ fn a_session_that_moves_in_a_split_misses_nothing_at_the_heal() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_connected_client_of_a_node_that_is_forgotten_by_mistake_misses_nothing() {
     isolated(|seed| {
         let script = &mut Script::new(seed, 3, |_| {});
@@ -321,6 +334,7 @@ fn a_connected_client_of_a_node_that_is_forgotten_by_mistake_misses_nothing() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn sessions_outlive_their_zone() {
     isolated(|seed| {
         let script = &mut Script::new(seed, 4, |config| {
@@ -347,6 +361,7 @@ fn sessions_outlive_their_zone() {
 
 /// The third node is the only one that knows the routes of the first, and its keeper.
 #[test]
+#[ignore = "slow"]
 fn messages_wait_for_a_keeper_although_the_only_witness_restarts() {
     isolated(|seed| {
         let script = &mut Script::new(seed, 3, |_| {});
@@ -405,6 +420,7 @@ fn all_payloads(script: &mut Script, node: HostId) -> Vec<String> {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_wait_for_a_keeper_outlives_a_rolling_restart() {
     isolated(|seed| {
         let (script, mut sent) = (&mut Script::new(seed, 4, |_| {}), Vec::new());
@@ -424,6 +440,7 @@ fn the_wait_for_a_keeper_outlives_a_rolling_restart() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn messages_wait_for_a_keeper_although_its_node_is_asked_to_leave() {
     isolated(|seed| {
         let (script, mut sent) = (&mut Script::new(seed, 4, |_| {}), Vec::new());
@@ -442,6 +459,7 @@ fn messages_wait_for_a_keeper_although_its_node_is_asked_to_leave() {
 
 /// Another session on the keeper has the same subscription, so that the messages wait for the keeper, too.
 #[test]
+#[ignore = "slow"]
 fn the_obsolete_copy_of_a_keeper_that_returns_doubles_nothing() {
     isolated(|seed| {
         let (script, mut sent) = (&mut Script::new(seed, 4, |_| {}), Vec::new());

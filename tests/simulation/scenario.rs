@@ -8,6 +8,7 @@ use parking_lot::Mutex;
 use rumormq::admin::view::{MemberState, QueueAction};
 use rumormq::codec::Packet;
 use rumormq::codec::packet::{PacketId, ProtocolVersion, QoS};
+use support::random::Random;
 use tokio::time::timeout;
 
 use crate::device::{Device, FLAWED, Habit, Plant, READERS, Stage};
@@ -19,7 +20,6 @@ use crate::mqtt::{self, Connection, Login};
 use crate::nodes::Nodes;
 use crate::operator::Fault;
 use crate::operator::{Operator, Step};
-use crate::random::Random;
 use crate::world::{HostId, Line, Millis};
 
 /// The machine of all devices, and that of the client which reads the retained messages.

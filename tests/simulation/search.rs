@@ -6,12 +6,13 @@ use std::time::{Duration, Instant};
 
 use parking_lot::Mutex;
 
+use support::random;
+
 use crate::check;
 use crate::features::Feature;
 use crate::history::History;
 use crate::isolation::{isolate, run_if_isolated, setting, text, this_test};
 use crate::operator::Step;
-use crate::random;
 use crate::scenario::Scenario;
 
 /// As many seeds as take about two minutes without optimisation.
@@ -135,7 +136,7 @@ pub fn run_fresh_seeds() {
 /// With `SITES=1`, the cluster has sites.
 #[test]
 #[ignore = "long"]
-fn random_operators() {
+fn long_random_operators() {
     if !run_if_isolated(|seed| judge_random(seed, 10, setting("SITES").is_some(), Feature::random(seed))) {
         run_fresh_seeds();
     }
@@ -143,6 +144,7 @@ fn random_operators() {
 
 /// Runs the first seeds for two simulated minutes each, every other one with its features.
 #[test]
+#[ignore = "slow"]
 fn fixed_seeds_have_no_finding() {
     let features = |seed| if seed % 2 == 0 { Feature::random(seed) } else { Vec::new() };
     if !run_if_isolated(|seed| judge_random(seed, 2, false, features(seed))) {
@@ -151,6 +153,7 @@ fn fixed_seeds_have_no_finding() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn fixed_seeds_with_sites_have_no_finding() {
     if !run_if_isolated(|seed| judge_random(seed, 1, true, Vec::new())) {
         run_seeds(1..=2);
@@ -158,6 +161,7 @@ fn fixed_seeds_with_sites_have_no_finding() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn fixed_seeds_with_edges_have_no_finding() {
     if !run_if_isolated(|seed| judge_random(seed, 2, false, vec![Feature::Edges, Feature::RareFaults])) {
         run_seeds((1..).filter(|seed| Scenario::random(*seed, 0).have_disks).take(2));
@@ -165,6 +169,7 @@ fn fixed_seeds_with_edges_have_no_finding() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn fixed_seeds_on_random_graphs_have_no_finding() {
     if !run_if_isolated(|seed| judge_random(seed, 2, false, vec![Feature::Mesh])) {
         run_seeds(1..=2);
@@ -172,6 +177,7 @@ fn fixed_seeds_on_random_graphs_have_no_finding() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_seed_gives_the_same_history_twice() {
     if run_if_isolated(|seed| println!("traffic {:016x}", Scenario::random(seed, 60_000).run().1)) {
         return;

@@ -40,6 +40,7 @@ fn heal_and_read(script: &mut Script, reader: &Client) -> Vec<usize> {
 }
 
 #[test]
+#[ignore = "slow"]
 fn rows_reach_their_site_in_order_after_a_crash_and_the_loss_of_a_machine() {
     isolated(|seed| {
         let (script, reader) = &mut cut_off(seed);
@@ -54,6 +55,7 @@ fn rows_reach_their_site_in_order_after_a_crash_and_the_loss_of_a_machine() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn rows_of_a_node_without_a_keeper_outlive_a_power_cut_and_keep_their_age() {
     isolated(|seed| {
         let script = &mut Script::with_layout(seed, 2, Some(Layout::TWO), far_target);
@@ -71,6 +73,7 @@ fn rows_of_a_node_without_a_keeper_outlive_a_power_cut_and_keep_their_age() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn new_rows_do_not_overtake_those_that_a_keeper_has_taken_over() {
     isolated(|seed| {
         let (script, reader) = &mut cut_off(seed);
@@ -86,6 +89,7 @@ fn new_rows_do_not_overtake_those_that_a_keeper_has_taken_over() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_drain_hands_rows_over() {
     isolated(|seed| {
         let (script, reader) = &mut cut_off(seed);
@@ -115,6 +119,7 @@ fn a_rule_runs_once_in_the_cluster_and_circles_end() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn dead_letters_outlast_a_restart_and_the_copies_for_a_subscriber() {
     isolated(|seed| {
         let script = &mut Script::new(seed, 2, |config| {

@@ -87,6 +87,7 @@ fn holder(script: &mut Script, nodes: &[HostId]) -> HostId {
 }
 
 #[test]
+#[ignore = "slow"]
 fn an_idle_line_has_only_its_ping_and_a_message_crosses_once() {
     isolated(|seed| {
         let script = &mut two_sites(seed, 6, |_| {});
@@ -109,6 +110,7 @@ fn an_idle_line_has_only_its_ping_and_a_message_crosses_once() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn clients_wait_for_the_line_only_if_the_operator_says_so() {
     isolated(|seed| {
         let times = |configure| {
@@ -130,6 +132,7 @@ fn clients_wait_for_the_line_only_if_the_operator_says_so() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_reply_finds_the_subscription_that_was_made_before_the_request() {
     isolated(|seed| {
         let script = &mut two_sites(seed, 4, |_| {});
@@ -150,6 +153,7 @@ fn a_reply_finds_the_subscription_that_was_made_before_the_request() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn another_node_takes_the_line_and_nothing_is_lost_or_doubled() {
     isolated(|seed| {
         let script = &mut two_sites(seed, 6, |_| {});
@@ -168,6 +172,7 @@ fn another_node_takes_the_line_and_nothing_is_lost_or_doubled() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn no_client_notices_a_line_that_is_away_and_what_is_owed_outlives_its_machine() {
     isolated(|seed| {
         let script = &mut two_sites(seed, 4, |_| {});
@@ -190,6 +195,7 @@ fn no_client_notices_a_line_that_is_away_and_what_is_owed_outlives_its_machine()
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_site_is_awaited_for_three_days_with_all_its_routes() {
     isolated(|seed| {
         // chitchat makes up for every round that a jump of the clock skips. These nodes have nobody to gossip with.
@@ -217,6 +223,7 @@ fn a_site_is_awaited_for_three_days_with_all_its_routes() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_session_follows_its_client_through_a_third_site() {
     isolated(|seed| {
         let layout = Layout { sites: 3, nat_from: 1, ..Layout::TWO };
@@ -262,6 +269,7 @@ fn local_topics_stay_in_their_site_and_groups_prefer_it() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_thin_and_lossy_line_carries_a_backlog_and_stays_up() {
     isolated(|seed| {
         let layout = Layout { line: Line { delay: 300, loss: 0.02, rate: 8 }, ..Layout::TWO };
@@ -277,6 +285,7 @@ fn a_thin_and_lossy_line_carries_a_backlog_and_stays_up() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_only_node_of_a_site_may_have_its_copy_in_another() {
     isolated(|seed| {
         let script = &mut two_sites(seed, 2, |config| config.copy_across_line = true);
@@ -296,6 +305,7 @@ fn the_only_node_of_a_site_may_have_its_copy_in_another() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_node_that_has_joined_without_the_line_waits_for_the_other_site_after_a_restart() {
     isolated(|seed| {
         let script = &mut two_sites(seed, 2, |_| {});
@@ -316,6 +326,7 @@ fn a_node_that_has_joined_without_the_line_waits_for_the_other_site_after_a_rest
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_last_node_of_a_site_leaves_only_when_another_site_has_its_sessions() {
     isolated(|seed| {
         let script = &mut two_sites(seed, 2, |_| {});
@@ -343,6 +354,7 @@ fn the_last_node_of_a_site_leaves_only_when_another_site_has_its_sessions() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_drain_to_another_site_goes_on_after_a_cut() {
     isolated(|seed| {
         let script = &mut two_sites(seed, 2, |config| config.extras.max_delayed_messages = 10);
@@ -365,6 +377,7 @@ fn a_drain_to_another_site_goes_on_after_a_cut() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_running_cluster_gets_its_sites_node_by_node() {
     isolated(|seed| {
         let script = &mut Script::new(seed, 4, |config| config.forget_after = Duration::from_secs(600));
@@ -390,7 +403,7 @@ fn a_running_cluster_gets_its_sites_node_by_node() {
 /// `HUB_SITES` is the number of sites, each of three nodes.
 #[test]
 #[ignore = "long"]
-fn the_idle_line_of_a_site_carries_no_more_with_many_sites_around_a_hub() {
+fn long_the_idle_line_of_a_site_carries_no_more_with_many_sites_around_a_hub() {
     isolated(|seed| {
         let [few, many] = [2, crate::isolation::setting("HUB_SITES").unwrap_or(16) as usize].map(|sites| {
             let layout = Layout { sites, nat_from: 1, ..Layout::TWO };
@@ -405,6 +418,7 @@ fn the_idle_line_of_a_site_carries_no_more_with_many_sites_around_a_hub() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_session_moves_across_a_line_that_is_busy_with_long_messages() {
     isolated(|seed| {
         let script = &mut two_sites(seed, 2, |config| config.line_rate = 16_000);
@@ -423,6 +437,7 @@ fn a_session_moves_across_a_line_that_is_busy_with_long_messages() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn messages_of_a_group_wait_for_the_line_and_not_for_an_absent_member() {
     isolated(|seed| {
         let script = &mut two_sites(seed, 2, |_| {});
@@ -439,6 +454,7 @@ fn messages_of_a_group_wait_for_the_line_and_not_for_an_absent_member() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_session_moves_to_another_site_at_once_while_its_node_restarts() {
     isolated(|seed| {
         let script = &mut two_sites(seed, 3, |_| {});

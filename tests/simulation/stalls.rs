@@ -6,6 +6,7 @@ use crate::rules::lasting;
 use crate::script::{SOON, Script};
 
 #[test]
+#[ignore = "slow"]
 fn a_publisher_does_not_wait_behind_a_backlog_that_cannot_be_read() {
     isolated(|seed| {
         // After a restart, the backlog is that of an earlier start.

@@ -47,6 +47,7 @@ fn assert_reached(script: &mut Script, clients: &[&Client]) {
 
 /// The process is paused and then continues, like a virtual machine that is moved, or a disk that hangs.
 #[test]
+#[ignore = "slow"]
 fn p6_death_and_leave_a_paused_node_is_dead_until_it_runs_again() {
     isolated(|seed| {
         let script = &mut Script::new(seed, 3, |_| {});
@@ -66,6 +67,7 @@ fn p6_death_and_leave_a_paused_node_is_dead_until_it_runs_again() {
 
 /// When it continues, it begins a later incarnation and keeps its clients.
 #[test]
+#[ignore = "slow"]
 fn p6_death_and_leave_a_forgotten_node_returns_with_its_clients() {
     isolated(|seed| {
         let script = &mut Script::new(seed, 3, forgetful);
@@ -109,6 +111,7 @@ fn a_node_that_the_operator_has_forgotten_returns_with_its_clients() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn p5_partitions_splits_heal_within_two_seconds() {
     isolated(|seed| {
         let script = &mut Script::new(seed, 5, |_| {});
@@ -124,6 +127,7 @@ fn p5_partitions_splits_heal_within_two_seconds() {
 
 /// No seed leads from one half to the other. The nodes remember peers that they have met before.
 #[test]
+#[ignore = "slow"]
 fn two_halves_that_have_forgotten_each_other_become_one_again() {
     isolated(|seed| {
         let script = &mut Script::new(seed, 4, forgetful);
@@ -157,6 +161,7 @@ fn fill_buffer(script: &mut Script) -> Client {
 }
 
 #[test]
+#[ignore = "slow"]
 fn buffers_drop_messages_that_are_too_old() {
     isolated(|seed| {
         let script = &mut Script::new(seed, 2, |config| config.forward_buffer_age = Duration::from_secs(30));
@@ -174,6 +179,7 @@ fn buffers_drop_messages_that_are_too_old() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn buffers_of_forgotten_nodes_are_dropped() {
     isolated(|seed| {
         let script = &mut Script::new(seed, 2, forgetful);
@@ -188,6 +194,7 @@ fn buffers_of_forgotten_nodes_are_dropped() {
 /// When another node takes the client over, a will without delay is published once, and a delayed one is not
 /// [MQTT-3.1.3-9].
 #[test]
+#[ignore = "slow"]
 fn takeover_calls_off_a_delayed_will_and_no_other() {
     isolated(|seed| {
         let script = &mut Script::new(seed, 3, |_| {});

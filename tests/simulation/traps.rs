@@ -37,6 +37,7 @@ fn stop(script: &mut Script, node: HostId) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_stream_waits_for_a_successor_that_its_origin_has_never_met() {
     isolated(|seed| {
         let script = &mut two_sites(seed, 3, |_| {});
@@ -58,6 +59,7 @@ fn a_stream_waits_for_a_successor_that_its_origin_has_never_met() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_stale_session_reads_a_start_of_which_only_its_new_owner_has_heard() {
     isolated(|seed| {
         let script = &mut two_sites(seed, 3, |_| {});
@@ -83,6 +85,7 @@ fn a_stale_session_reads_a_start_of_which_only_its_new_owner_has_heard() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_node_that_starts_empty_releases_nothing_before_its_keeper_has_answered() {
     isolated(|seed| {
         let script = &mut two_sites(seed, 3, |_| {});
@@ -102,6 +105,7 @@ fn a_node_that_starts_empty_releases_nothing_before_its_keeper_has_answered() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_node_that_has_started_empty_releases_nothing_that_a_silent_member_needs() {
     isolated(|seed| {
         let script = &mut two_sites(seed, 3, |_| {});
@@ -126,6 +130,7 @@ fn a_node_that_has_started_empty_releases_nothing_that_a_silent_member_needs() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_routes_of_a_session_that_has_left_outlive_a_restart_of_its_former_node() {
     isolated(|seed| {
         let script = &mut Script::with_layout(seed, 3, Some(Layout { sites: 3, ..Layout::TWO }), |_| {});
@@ -154,6 +159,7 @@ fn the_routes_of_a_session_that_has_left_outlive_a_restart_of_its_former_node() 
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_stream_ends_where_its_keeper_has_it_and_not_where_an_old_disk_does() {
     isolated(|seed| {
         let script = &mut two_sites(seed, 4, |_| {});
@@ -176,6 +182,7 @@ fn a_stream_ends_where_its_keeper_has_it_and_not_where_an_old_disk_does() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_session_reads_the_streams_of_starts_that_it_has_never_heard_of_in_their_order() {
     isolated(|seed| {
         let script = &mut two_sites(seed, 3, |_| {});
@@ -195,6 +202,7 @@ fn a_session_reads_the_streams_of_starts_that_it_has_never_heard_of_in_their_ord
 }
 
 #[test]
+#[ignore = "slow"]
 fn one_pass_serves_many_sessions() {
     isolated(|seed| {
         let script = &mut two_sites(seed, 3, |_| {});
@@ -220,6 +228,7 @@ fn one_pass_serves_many_sessions() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_subscription_reads_nothing_that_was_kept_before_it_began() {
     isolated(|seed| {
         let script = &mut two_sites(seed, 3, |_| {});

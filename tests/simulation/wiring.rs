@@ -4,7 +4,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::random::Random;
+use support::random::Random;
+
 use crate::world::{HostId, Line, Millis, Network};
 
 /// The time in which nodes have a link where the network has begun to allow one.

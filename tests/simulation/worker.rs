@@ -7,10 +7,10 @@ use std::time::Duration;
 use parking_lot::Mutex;
 use rumormq::codec::Packet;
 use rumormq::codec::packet::{Ack, Connect, PacketId, PropertySet, QoS, ReasonCode};
+use support::packets;
 use tokio::time::sleep;
 
 use crate::mqtt::{self, Connection};
-use crate::packets;
 use crate::world::{self, HostId, Millis, World};
 
 /// The reaction of a worker to a job.

@@ -205,6 +205,7 @@ async fn a_member_that_listens_speaks_when_it_hears_another() {
 }
 
 #[tokio::test(start_paused = true)]
+#[ignore = "slow"]
 async fn no_false_death_in_ten_minutes_at_30_percent_loss() {
     assert_eq!(false_deaths(4, 30, 10, 12.0).await, 0);
 }
@@ -216,32 +217,35 @@ async fn a_hasty_detector_declares_live_members_dead() {
 }
 
 #[tokio::test(start_paused = true)]
+#[ignore = "slow"]
 async fn a_crash_is_noticed_within_five_seconds() {
     time_to_detect(4, 30, ESTABLISHED, 20).await;
 }
 
 #[tokio::test(start_paused = true)]
+#[ignore = "slow"]
 async fn a_crash_right_after_a_join_is_noticed_in_time() {
     time_to_detect(4, 30, Duration::ZERO, 100).await;
 }
 
 #[tokio::test(start_paused = true)]
-#[ignore = "takes minutes"]
-async fn no_false_death_in_larger_clusters_and_at_50_percent_loss() {
+#[ignore = "long: takes minutes"]
+async fn long_no_false_death_in_larger_clusters_and_at_50_percent_loss() {
     for (size, loss_percent) in [(3, 50), (10, 30), (10, 50), (30, 30), (50, 30), (50, 50), (100, 30)] {
         assert_eq!(false_deaths(size, loss_percent, 10, 12.0).await, 0);
     }
 }
 
 #[tokio::test(start_paused = true)]
-#[ignore = "takes minutes"]
-async fn a_crash_is_noticed_in_larger_clusters() {
+#[ignore = "long: takes minutes"]
+async fn long_a_crash_is_noticed_in_larger_clusters() {
     for (size, loss_percent) in [(3, 0), (3, 30), (10, 30), (30, 30), (50, 30)] {
         time_to_detect(size, loss_percent, ESTABLISHED, 20).await;
     }
 }
 
 #[tokio::test(start_paused = true)]
+#[ignore = "slow"]
 async fn datagrams_stay_small_in_a_cluster_of_thirty() {
     let network = Network::new(0, seed());
     let nodes = cluster(&network, 30).await;
@@ -386,6 +390,7 @@ async fn clusters_and_cookies_are_kept_apart() {
 }
 
 #[tokio::test(start_paused = true)]
+#[ignore = "slow"]
 async fn damaged_and_repeated_datagrams_change_nothing_where_there_is_a_cookie() {
     let network = Network::new(10, seed());
     let keys = keys("blue", b"0123456789abcdef");

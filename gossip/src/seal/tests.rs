@@ -181,6 +181,7 @@ proptest! {
 
     /// Each datagram of each sender opens exactly once in any order of arrival, as long as it stays in the window.
     #[test]
+    #[ignore = "slow"]
     fn every_order_within_the_window_opens_each_datagram_once(
         arrivals in vec((0_u8..3, 0_usize..40), 1..300),
     ) {

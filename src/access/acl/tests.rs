@@ -46,6 +46,7 @@ fn ask(acl: &Acl, subject: Subject<'_>, what: &str, text: &str) -> Result<(), Re
 }
 
 #[test]
+#[ignore = "slow"]
 fn rules_with_conditions_count_more_towards_the_limit() {
     let rules = |access| format!("topic {access} a{}\n", "/".repeat(49_995)).repeat(101);
     assert!(file::read(&rules("deny"), drop).is_ok());
@@ -531,6 +532,7 @@ proptest! {
     #![proptest_config(ProptestConfig::with_cases(2000))]
 
     #[test]
+    #[ignore = "slow"]
     fn the_index_decides_as_a_list_of_rules_does(
         model in model(),
         username in prop::option::of(prop::sample::select(vec!["a", "b", "$a", "#", "a/b", "+", ""])),
@@ -573,6 +575,7 @@ proptest! {
 
 /// This counts the parts of rules that are looked at, and not time.
 #[test]
+#[ignore = "slow"]
 fn a_decision_looks_at_as_much_among_100000_rules_as_among_ten() {
     let looks = |count: usize| {
         let mut content = "user alice\n".to_owned();

@@ -47,6 +47,7 @@ mod tests {
     use super::*;
 
     #[test]
+    #[ignore = "slow"]
     fn answers_count_for_their_time_and_are_bounded() {
         let (mut cache, now) = (Cache::default(), Instant::now());
         let second = Duration::from_secs(1);

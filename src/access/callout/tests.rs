@@ -126,6 +126,7 @@ async fn the_service_decides() {
 
 /// The next authenticator accepts the client as `next`.
 #[tokio::test]
+#[ignore = "slow"]
 async fn answers_mean_what_they_mean_to_emqx() {
     let config = AccessConfig {
         authenticators: vec![Authenticator::Http, Authenticator::Certificate],

@@ -223,6 +223,7 @@ mod tests {
     }
 
     #[test]
+    #[ignore = "slow"]
     fn what_is_no_message_is_refused() {
         for first in [
             "",

@@ -208,6 +208,7 @@ fn random_rule() -> impl Strategy<Value = Value> {
 proptest! {
     /// The messages of a subscription that is allowed as a whole are not checked any more.
     #[test]
+    #[ignore = "slow"]
     fn a_subscription_that_is_allowed_brings_only_what_may_be_read(
         rules in prop::collection::vec(random_rule(), 0..6),
         file in prop::sample::select(&["", "pattern #\npattern $s/#", "pattern deny a/b"][..]),

@@ -143,6 +143,7 @@ mod tests {
     }
 
     #[test]
+    #[ignore = "slow"]
     fn each_batch_leaves_the_state_that_single_entries_would() {
         for seed in 1..=3_u64 {
             println!("seed {seed}");

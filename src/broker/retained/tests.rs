@@ -191,6 +191,7 @@ fn a_forward_ahead_of_the_set_is_shown_until_the_set_has_it() {
 proptest! {
     /// After any sequence of changes, the last one is shown, and the counts are right.
     #[test]
+    #[ignore = "slow"]
     fn the_last_change_is_shown(
         steps in prop::collection::vec(("[ab](/[ab]){0,2}", prop::option::of("[xyz]{1,3}"), prop::option::of(0..3u64)), 0..40),
         elapsed in 0..4u64,

@@ -114,6 +114,7 @@ fn a_sleeper_is_shown_kicked_and_expires_like_any_session() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn short_queues_share_blocks_and_keep_their_order() {
     let (broker, clients, mut publisher) = fleet(1000);
     let blocks = &broker.context.blocks;

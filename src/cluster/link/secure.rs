@@ -385,8 +385,8 @@ mod tests {
     }
 
     #[test]
-    #[ignore = "prints a throughput; run it in release"]
-    fn throughput_of_sealing_and_opening() {
+    #[ignore = "long: prints a throughput; run it in release"]
+    fn long_throughput_of_sealing_and_opening() {
         for batch in [256, 4096, 60_000] {
             let (mut a, mut b) = channels();
             let plain = vec![7; batch];

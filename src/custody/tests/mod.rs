@@ -42,6 +42,6 @@ fn nothing_goes_that_is_needed_and_each_start_is_accounted_for() {
 
 #[test]
 #[ignore = "long"]
-fn many_more_histories() {
+fn long_many_more_histories() {
     (120..10_000).for_each(run);
 }

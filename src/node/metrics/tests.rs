@@ -17,8 +17,8 @@ use crate::topic::Topic;
 
 /// Run this in a release build, on one core: `cargo test --release --lib a_scrape -- --ignored --nocapture`.
 #[test]
-#[ignore = "measures"]
-fn a_scrape_of_a_hundred_peers_and_a_million_routes_takes_less_than_50_ms() {
+#[ignore = "long: measures"]
+fn long_a_scrape_of_a_hundred_peers_and_a_million_routes_takes_less_than_50_ms() {
     const PEERS: usize = 100;
     const ROUTES: usize = 1_000_000;
     let config = Config::default();

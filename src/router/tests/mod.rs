@@ -326,6 +326,7 @@ fn check_cached(
 
 proptest! {
     #[test]
+    #[ignore = "slow"]
     fn incremental_router_equals_rebuilt_and_naive(
         steps in any_steps(),
         topics in prop::collection::vec(any_topic(), 12),
@@ -368,6 +369,7 @@ proptest! {
     }
 
     #[test]
+    #[ignore = "slow"]
     fn cached_look_ups_equal_naive_after_every_step(
         steps in any_steps(),
         topics in prop::collection::vec(any_topic(), 6),

@@ -165,6 +165,7 @@ fn an_outage_that_ends_with_any_request_makes_no_dead_letter_and_few_early_rows(
 }
 
 #[test]
+#[ignore = "slow"]
 fn few_outages_end_during_a_search_however_slow_the_failures_are() {
     let paces: [fn(usize) -> u64; 3] = [|_| 2, |_| 100, |_| 10_000];
     // The limit of the wait gives the slowest searches a larger share.

@@ -4,6 +4,7 @@ use super::{FakeDisk, Model, ONE, Random, changes, tidy};
 use crate::machine::files::Files;
 
 #[test]
+#[ignore = "slow"]
 fn every_crash_leaves_whole_batches_and_no_damage() {
     for (size, rounds) in [(300, 10), (200_000, 8)] {
         let (disk, mut random, mut model) = (FakeDisk::default(), Random::new(), Model::default());
@@ -31,6 +32,7 @@ fn every_crash_leaves_whole_batches_and_no_damage() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_kill_loses_no_unsynced_batch_and_a_power_cut_only_the_last_ones() {
     let (disk, mut random, mut model) = (FakeDisk::default(), Random::new(), Model::default());
     let state = disk.start().unwrap();

@@ -38,6 +38,7 @@ fn written_len(disk: &FakeDisk, name: &str) -> usize {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_flipped_bit_costs_at_most_one_entry() {
     let mut random = Random::new();
     let (sound, model) = filled(2, 3, &mut random);

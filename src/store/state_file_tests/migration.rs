@@ -34,6 +34,7 @@ fn old_disk(size: usize, is_killed: bool, random: &mut Random) -> (FakeDisk, Mod
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_migration_survives_a_crash_at_every_step() {
     let mut random = Random::new();
     for (size, is_killed) in [(25_000, false), (100, true)] {

@@ -34,6 +34,7 @@ fn lose(history: &mut History, client: &str, announced: usize) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_checker_notices_each_broken_promise() {
     isolated(|seed| {
         let (history, _) =
@@ -116,6 +117,7 @@ fn the_checker_notices_each_broken_promise() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_checker_notices_a_job_that_is_lost_or_wrongly_a_dead_letter() {
     isolated(|seed| {
         let scenario = Scenario { seed, nodes: 2, steps: vec![(15_000, None)], ..Scenario::default() };
@@ -132,6 +134,7 @@ fn the_checker_notices_a_job_that_is_lost_or_wrongly_a_dead_letter() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_checker_notices_a_record_that_is_lost_or_out_of_order() {
     isolated(|seed| {
         let scenario = Scenario { seed, nodes: 3, have_disks: true, ..Scenario::default() };

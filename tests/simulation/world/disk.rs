@@ -6,9 +6,9 @@ use std::sync::Arc;
 
 use parking_lot::Mutex;
 use rumormq::machine::files::{File, Files};
+use support::random::Random;
 
 use super::Millis;
-use crate::random::Random;
 
 /// The free space of a disk that is not full. It is so large that a node keeps no reserve, which would cost memory.
 const FREE_BYTES: u64 = 1 << 50;

@@ -16,10 +16,10 @@ use std::time::Duration;
 
 use parking_lot::{Mutex, MutexGuard};
 use rumormq::machine::{clock, simulate};
+use support::random::Random;
 use tokio::runtime::{Builder, Runtime};
 use tokio::task::JoinHandle;
 
-use crate::random::Random;
 pub use disk::{Contents, Disk};
 pub use network::{Line, Network, address_of};
 use system::{Hardware, System};

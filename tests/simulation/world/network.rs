@@ -10,9 +10,9 @@ use std::net::{IpAddr, SocketAddr};
 use std::task::{Poll, Waker};
 
 use rumormq::machine::mdns::Service;
+use support::random::Random;
 
 use super::{HostId, Millis};
-use crate::random::Random;
 
 /// Most bytes of one direction of a connection that are written and not read.
 const WINDOW: usize = 256 << 10;

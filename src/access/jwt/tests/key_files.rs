@@ -135,6 +135,7 @@ fn documents_addresses_and_private_keys_are_no_secrets() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn real_secrets_stay_secrets() {
     let mut secrets: Vec<Vec<u8>> = ["correct horse battery staple", "550e8400-e29b-41d4-a716-446655440000"]
         .into_iter()

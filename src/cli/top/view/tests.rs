@@ -154,6 +154,7 @@ fn a_silent_node_is_reported_and_its_values_stay() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn hundreds_of_nodes_are_scrolled_through() {
     let mut model = Model::new(String::new());
     let names: Vec<String> = (0..300).map(|i| format!("n{i:03}@host")).collect();

@@ -278,6 +278,7 @@ fn compare_files(count: usize, spoil: fn(&mut Translation)) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn never_more_is_allowed_and_less_only_with_a_note() {
     compare_files(500, |_| {});
 }

@@ -1,0 +1,10 @@
+//! Tests of the crate through its public interface.
+
+mod cost;
+mod expiry;
+mod laws;
+mod node;
+mod orswot;
+mod random;
+mod scale;
+mod simulation;

@@ -1,0 +1,107 @@
+//! Large lanes that come and go in turns.
+
+use std::time::Duration;
+
+use rumormq_gossip::{Config, Event, Node, Stamp, Status};
+
+use crate::node::script::{ROUTES, SESSIONS, SETS, Script, replica};
+
+const KEYS: usize = 300;
+
+/// Starts `b` with a route and a claim for each key.
+fn start_b(script: &mut Script, incarnation: u64) {
+    let mut node = Node::new(config(), replica("b", incarnation), &SETS, script.now);
+    for key in (0..KEYS).map(|it| it.to_string()) {
+        node.insert(ROUTES, key.as_bytes(), b"1", script.now);
+        node.restore(SESSIONS, key.as_bytes(), Some(b"1"), Stamp(1), script.now);
+    }
+    script.nodes.insert("b", node);
+}
+
+fn config() -> Config {
+    Config { max_delta_bytes: 1024, ..Config::default() }
+}
+
+fn script() -> Script {
+    let mut script = Script::with_config(&["a"], config());
+    script.node("a").work_in_turns();
+    start_b(&mut script, 1);
+    script
+}
+
+/// Returns how many routes each new event of `a` adds and removes.
+fn changes(script: &mut Script) -> (Vec<usize>, Vec<usize>) {
+    let sizes = |event| match event {
+        Event::Changed { change, .. } => Some((change.added.len(), change.removed.len())),
+        _ => None,
+    };
+    script.take_events("a").into_iter().filter_map(sizes).unzip()
+}
+
+#[test]
+fn a_restart_replaces_large_lanes_in_small_steps() {
+    let mut script = script();
+    script.link("a", "b");
+    script.observe_all_alive();
+    script.unlink("a", "b");
+    script.observe("a", &replica("b", 1), false, Status::Stopped);
+    script.take_events("a");
+
+    start_b(&mut script, 2);
+    script.link("a", "b");
+    script.observe_all_alive();
+    script.pass(Duration::from_secs(10), &[]);
+    assert!(!script.events["a"].iter().any(|event| matches!(event, Event::Cleared { .. })));
+    for sizes in <[_; 2]>::from(changes(&mut script)) {
+        assert_eq!(sizes.iter().sum::<usize>(), KEYS);
+        assert!(sizes.iter().all(|size| *size < KEYS / 4), "{sizes:?}");
+    }
+    assert!(!script.node("a").is_member(&replica("b", 1)));
+    assert_eq!(script.node("a").winners(SESSIONS).filter(|it| it.replica == replica("b", 2)).count(), KEYS);
+}
+
+#[test]
+fn a_lost_node_goes_in_small_steps_unless_another_one_is_away() {
+    for is_another_away in [false, true] {
+        let (mut script, b) = (script(), replica("b", 1));
+        script.link("a", "b");
+        script.observe_all_alive();
+        script.unlink("a", "b");
+        script.observe("a", &b, false, Status::Stopped);
+        if is_another_away {
+            script.observe("a", &replica("c", 1), true, Status::Running);
+            script.observe("a", &replica("c", 1), false, Status::Running);
+        }
+        script.take_events("a");
+
+        script.observe("a", &b, false, Status::Left);
+        assert_eq!(script.node("a").withdraws(&b.name), !is_another_away);
+        script.pass(Duration::from_secs(10), &[]);
+        let (_, removed) = changes(&mut script);
+        assert_eq!(removed.iter().sum::<usize>(), KEYS);
+        assert_eq!(removed.iter().all(|size| *size < KEYS / 4), !is_another_away, "{removed:?}");
+        assert!(script.node("a").has_left(&b) && !script.node("a").is_member(&b));
+        assert_eq!(script.node("a").winner_count(SESSIONS), 0);
+    }
+}
+
+#[test]
+fn the_pieces_of_a_failed_transfer_are_taken_back() {
+    let mut script = script();
+    let (now, a, b) = (script.now, script.me("a"), script.me("b"));
+    let [from_a, from_b] = ["a", "b"].map(|name| script.nodes[name].hello(now));
+    assert!(script.node("a").handle_link_up(b.clone(), from_b, now));
+    assert!(script.node("b").handle_link_up(a, from_a, now));
+    while let Some((_, message)) = script.node("b").poll_transmit() {
+        script.node("a").handle_message(&b, message, now).unwrap();
+    }
+    assert!(script.node("a").winner_count(SESSIONS) > 0);
+    assert_eq!(script.node("a").applied(ROUTES, &b).unwrap().seq, 0);
+
+    script.unlink("a", "b");
+    script.pass(Duration::from_secs(3), &[]);
+    let (added, removed) = changes(&mut script);
+    assert!(added[0] > 0);
+    assert_eq!(removed, [0, added[0]]);
+    assert_eq!(script.node("a").winner_count(SESSIONS), 0);
+}

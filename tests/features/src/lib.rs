@@ -1,1 +1,0 @@
-//! This crate has no code. Its manifest says what it is for.

@@ -1,0 +1,42 @@
+//! Files that release 5ee85b1 has written. That release cannot run beside this one, but its files have to open.
+//!
+//! The folder `5ee85b1` has the data directory of the stopped node `n1@127.0.0.1`, and a backup of it. Both have a ban, a
+//! retained message, and a persistent session of MQTT 3.1.1 with a queued message. The session expires after 100 years.
+
+use std::process::Command;
+
+use support::client::{Client, Q1, connect, lasting, options, publish};
+use support::processes::{Launch, Process};
+
+use super::DataDir;
+use super::backup::{rumormq, succeeds};
+
+const FILES: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/processes/restart/5ee85b1");
+
+fn has_everything(node: &Process) {
+    succeeds(&rumormq(node, &["bans"]), &["banned"]);
+    let mut sleeper = Client::start(node.mqtt_addr(), lasting("sleeper", 3600));
+    sleeper.gets("CONNACK 0x00 present");
+    sleeper.gets("PUBLISH 1 q1 t/1 queued");
+    Client::connect(node.mqtt_addr(), connect("p")).publishes(publish(1, Q1, "t/2", "new"));
+    sleeper.gets("PUBLISH 2 q1 t/2 new");
+    sleeper.subscribes(&[("r", options(Q1))], "0x01");
+    sleeper.gets("PUBLISH 3 q1 r retained retain");
+}
+
+#[test]
+fn its_data_directory_opens() {
+    let dir = DataDir::new("5ee85b1");
+    std::fs::create_dir_all(&dir.0).expect("a directory");
+    let copied = Command::new("cp").arg("-r").arg(format!("{FILES}/data")).arg(dir.0.join("n1")).status();
+    assert!(copied.expect("cp").success());
+    has_everything(&dir.launch("n1").flag("--max-session-expiry", "36500d").start());
+}
+
+#[test]
+fn its_backup_is_imported() {
+    let node = Launch::new("n1").start();
+    let import = ["import", "backup", &format!("{FILES}/backup")];
+    succeeds(&rumormq(&node, &import), &["back: 1 sessions, 1 retained messages, 1 users and bans"]);
+    has_everything(&node);
+}

@@ -1,9 +1,0 @@
-//! Code that several tests use.
-
-pub mod certificates;
-pub mod client;
-pub mod describe;
-pub mod node;
-pub mod packets;
-pub mod random;
-pub mod tokens;

@@ -1,0 +1,19 @@
+//! Paths in Cargo's target directory. Cargo gives them to test programs at compile time, but not to their libraries.
+
+use std::path::PathBuf;
+
+/// Returns the command that was built with the running test program.
+pub fn command() -> String {
+    profile_directory().join("rumormq").to_str().expect("text").to_owned()
+}
+
+/// Returns the directory that test programs know as `CARGO_TARGET_TMPDIR`.
+pub fn temporary_directory() -> PathBuf {
+    profile_directory().with_file_name("tmp")
+}
+
+/// Returns `target/debug` in the test program `target/debug/deps/quick-1f2e`.
+fn profile_directory() -> PathBuf {
+    let program = std::env::current_exe().expect("the test program");
+    program.ancestors().nth(2).expect("a target directory").to_owned()
+}
