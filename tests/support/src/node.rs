@@ -9,6 +9,7 @@ use rumormq::access::{Access, AccessConfig};
 use rumormq::broker::{Broker, Extras, Limits};
 use rumormq::codec::packet::Connect;
 use rumormq::net::{Admission, Listener, Protocol, TrustedProxies};
+use rustix::process::{Resource, Rlimit, getrlimit, setrlimit};
 use tokio::runtime::Runtime;
 
 use super::client::{Client, PATIENCE, V311, connect};
@@ -27,6 +28,10 @@ const THREAD_NAME: &str = "broker";
 pub fn runtime() -> &'static Runtime {
     static RUNTIME: OnceLock<Runtime> = OnceLock::new();
     RUNTIME.get_or_init(|| {
+        // This process has both ends of all tests' connections, which exceed a user's usual soft limit of 1,024 files.
+        let limit = getrlimit(Resource::Nofile);
+        setrlimit(Resource::Nofile, Rlimit { current: limit.maximum, ..limit })
+            .expect("within the hard limit");
         let report = std::panic::take_hook();
         std::panic::set_hook(Box::new(move |panic| {
             if std::thread::current().name() == Some(THREAD_NAME) {
