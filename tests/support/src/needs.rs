@@ -1,6 +1,8 @@
 //! Checks for programs and privileges that only some machines have. A test that calls one has `#[ignore = "needs …"]`.
 
+use std::io::{Write, stderr};
 use std::process::Command;
+use std::thread;
 
 /// Returns `is_there`. If it is false, prints that the test is skipped; the caller then ends the test.
 ///
@@ -11,7 +13,8 @@ pub fn has(what: &str, is_there: bool) -> bool {
     if !is_there {
         let is_required = std::env::var("RUMORMQ_REQUIRE_CLIENTS").is_ok_and(|value| value == "1");
         assert!(!is_required, "this test needs {what}: see tests/systems/install");
-        eprintln!("SKIPPED: needs {what}");
+        // The test harness would hide the output of `eprintln!`, because the test passes.
+        let _ = writeln!(stderr(), "SKIPPED: {} needs {what}", thread::current().name().unwrap_or("a test"));
     }
     is_there
 }
