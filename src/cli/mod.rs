@@ -204,6 +204,10 @@ enum Command {
 /// Returns the version with what an upgrade depends on. It is one line, so scripts still find the version as its second word.
 fn long_version() -> String {
     let (version, ProtocolRange { min, max }) = (env!("CARGO_PKG_VERSION"), SPOKEN);
-    let formats = format!("identity {IDENTITY_FORMAT}, state {STATE_FORMAT}, backup {}", backup::FORMAT);
+    let formats = format!(
+        "identity {IDENTITY_FORMAT}, state {STATE_FORMAT}, backup {} to {}",
+        backup::FORMAT,
+        backup::FORMAT_WITH_HISTORIES
+    );
     format!("{version} (formats: {formats}; link protocols: {min} to {max})")
 }

@@ -21,9 +21,10 @@ use crate::admin::view::BackupPage;
 use crate::broker::Revision;
 use crate::text_file::{Kind, Lines};
 
-/// The version of the format that is written.
+/// The version of the format that is written without histories.
 pub const FORMAT: u32 = 2;
-const FORMAT_WITH_HISTORIES: u32 = 3;
+/// The version that is written with them.
+pub const FORMAT_WITH_HISTORIES: u32 = 3;
 /// Most empty lines in a row, so that an endless stream of them ends.
 const EMPTY_LINES_MAX: usize = 1000;
 

@@ -12,9 +12,9 @@ mod tests;
 use std::time::Duration;
 
 pub(super) use export::Export;
-pub(super) use file::FORMAT;
 #[cfg(any(test, fuzzing))]
 pub(crate) use file::fuzz;
+pub(super) use file::{FORMAT, FORMAT_WITH_HISTORIES};
 pub(super) use import::ImportBackup;
 
 /// Longest time for a page in addition to that of other answers.
