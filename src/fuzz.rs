@@ -18,7 +18,7 @@ use crate::cluster::link::Hello;
 use crate::cluster::wire::forward::{self, ForwardAck, ForwardSkip};
 use crate::cluster::wire::frame::Frame;
 use crate::cluster::wire::handover::HandoverMessage;
-use crate::cluster::wire::relay::{self, RelayHead, RoutedHead};
+use crate::cluster::wire::relay;
 use crate::cluster::wire::{Rebalance, ShareReport};
 use crate::codec::packet::{Packet, ProtocolVersion};
 use crate::codec::{decode, encode};
@@ -85,7 +85,6 @@ fn link(mut data: &[u8]) {
         let _ = Hello::decode(body);
         let _ = forward::read(body, Instant::now(), |_, _, _| ());
         let _ = ForwardAck::read(body);
-        let _ = (relay::read::<RelayHead>(body), relay::read::<RoutedHead>(body));
         relay::read(body).inspect(|(head, _)| _ = letters.admit(&sender, *head));
         let _ = postcard::from_bytes::<ForwardSkip>(body);
         let _ = from_bytes::<HandoverMessage>(body);

@@ -369,7 +369,7 @@ tests:
               summary: "n1@h has no path to the live member n2@h"
               description: >-
                 Messages for that member wait, and sessions cannot move. Check the firewalls of the cluster ports and
-                the advertised addresses. Nodes of 0.1.1 relay over one hop only.
+                the advertised addresses.
               runbook: "docs/guides/troubleshooting.md#a-node-has-no-path-to-a-member"
       - eval_time: 12m
         alertname: RumorMQLinkLossy

@@ -55,7 +55,7 @@ groups:
           summary: "{{ $labels.node }} has no path to the live member {{ $labels.peer }}"
           description: >-
             Messages for that member wait, and sessions cannot move. Check the firewalls of the cluster ports and the
-            advertised addresses. Nodes of 0.1.1 relay over one hop only.
+            advertised addresses.
           runbook: "docs/guides/troubleshooting.md#a-node-has-no-path-to-a-member"
 
       - alert: RumorMQLinkLossy

@@ -235,7 +235,6 @@ fn endpoints() -> Vec<ApiEndpoint> {
         .in_path("id", "The name of the member, percent-encoded.")
         .body::<BackupRequest>()
         .answers::<BackupPage>(OK, "The page.")
-        .refuses(StatusCode::NOT_IMPLEMENTED, "The member runs 0.1.1, which gives pages only at its own HTTP address.")
         .refuses(StatusCode::SERVICE_UNAVAILABLE, "There is no such member, or its page does not arrive."),
         ApiEndpoint::get("/api/v1/backup/clients", "backupClients", "The clients that a backup of all live nodes has to have.", backup::clients)
             .answers::<Vec<String>>(OK, "Their identifiers."),

@@ -183,7 +183,7 @@ pub(super) enum InspectionQuestion {
     SystemTopics {
         asker: String,
     },
-    /// A node of 0.1.1 does not know this question. It has no operators, no audit log and no rights for single users.
+    /// Every node confirms this, so it finds the nodes that do not answer.
     HasTeam {},
     DeniedPublishes {
         filters: Vec<String>,

@@ -104,7 +104,7 @@ pub trait NodeView: Send + Sync + 'static {
     #[doc(hidden)]
     fn back_up_member(&self, request: MemberPageRequest) -> Later<Result<Vec<u8>, MemberPageError>> {
         let _ = request;
-        Box::pin(async { Err(MemberPageError::EarlierRelease) })
+        Box::pin(async { Err(MemberPageError::Unavailable("this node has no cluster".to_owned())) })
     }
     /// Takes back a page of a backup, or returns why it does not. It may take a while.
     fn restore(&self, page: &BackupPage) -> Result<RestoredView, String>;

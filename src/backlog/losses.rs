@@ -60,7 +60,7 @@ pub struct UnseenLosses {
     pub messages: u64,
     /// The time of the last loss, in milliseconds since 1970.
     pub last_ms: u64,
-    /// The number of those messages that are only possibly lost. 0.1.1 ends before this field, and ignores it.
+    /// The number of those messages that are only possibly lost. A record that 0.1.1 has stored ends before this field.
     #[serde(deserialize_with = "zero_at_end")]
     pub possible: u64,
 }

@@ -127,22 +127,6 @@ impl AskedNode {
         self.request(Method::PATCH, path, body, ANSWER_MAX)
     }
 
-    /// Like `post_for`. Returns `None` if the request needs a later release, on this node or on another one.
-    pub(super) fn post_if_known(
-        &self,
-        path: &str,
-        body: &str,
-        time: Duration,
-    ) -> Result<Option<String>, Failure> {
-        self.wait(ANSWER_MAX + time, async {
-            let response = self.send(Method::POST, path, body, self.token()?).await?;
-            match response.status() {
-                StatusCode::NOT_FOUND | StatusCode::NOT_IMPLEMENTED => Ok(None),
-                _ => self.text(self.success(response).await?).await.map(Some),
-            }
-        })
-    }
-
     /// Requests an answer that comes as a stream. This needs permission to make changes.
     pub(super) fn stream(&self, path: &str, body: &str) -> Result<impl Read + use<>, Failure> {
         let body = self.wait(ANSWER_MAX, self.accepted(Method::POST, path, body))?;

@@ -10,7 +10,6 @@ use parking_lot::Mutex;
 use rumormq_gossip::{MemberState, Node, ReplicaId};
 
 use super::context::ClusterContext;
-use super::link::MESH_PROTOCOL;
 use super::membership::{Link, Peer, Route};
 use super::mesh::{Graph, LinkEntry, Links, Path, Reading};
 use super::sets::{LINKS, Replication, Sets};
@@ -102,7 +101,6 @@ impl Paths {
             id: link.id,
             end: link.origin,
             moved,
-            is_old: link.is_old(),
             transport: link.transport,
             proof,
             worked,
@@ -141,7 +139,6 @@ impl Paths {
                 path: path.id,
                 through: path.through.clone(),
                 is_sound: path.is_sound,
-                protocol: (!path.is_old).then_some(MESH_PROTOCOL),
                 convoy: None,
             });
             if peer.review_route(route, path.delay, is_alive, now) {
@@ -184,9 +181,8 @@ impl State {
     /// Returns the members of the site, by name and incarnation. Tells the replicated sets which of them are reached.
     fn members(&mut self, node: &mut Node, now: Instant) -> Vec<Member> {
         let near = node.replicas().filter(|replica| !node.is_far(replica));
-        let mut paths: BTreeMap<_, _> =
+        let paths: BTreeMap<_, _> =
             near.map(|it| (it.clone(), self.paths.get(&origin_of(it)).cloned())).collect_map();
-        self.add_old_relays(node, &mut paths, now);
         let reached = || paths.iter().filter(|(_, path)| is_sound(path)).map(|(replica, _)| replica);
         if !reached().eq(&self.reached) {
             self.reached = reached().cloned().collect();
@@ -196,25 +192,6 @@ impl State {
             .into_iter()
             .map(|(replica, path)| (replica.clone(), node.member_state(&replica), path))
             .collect()
-    }
-
-    /// Adds paths through peers that run 0.1.1. Such a node publishes no links. It tells them to its peers, and passes frames
-    /// on for one more hop.
-    fn add_old_relays(&self, node: &Node, paths: &mut BTreeMap<ReplicaId, Option<Path>>, now: Instant) {
-        let old_link = |peer: &ReplicaId| self.own.get(&origin_of(peer)).filter(|link| link.is_old());
-        if !self.own.values().any(LinkEntry::is_old) {
-            return;
-        }
-        let lacks_path = |member: &ReplicaId| paths.get(member).is_some_and(|path| !is_sound(path));
-        for (member, relays) in node.link_graph().relays(lacks_path, now) {
-            let extended = relays.iter().find_map(|name| {
-                paths.iter().filter(|(relay, _)| relay.name == *name).find_map(|(relay, path)| {
-                    let direct = path.as_ref().filter(|path| path.is_sound && path.through.is_empty())?;
-                    Some(direct.extended(name, origin_of(&member), old_link(relay)?))
-                })
-            });
-            paths.extend(extended.map(|path| (member, Some(path))));
-        }
     }
 }
 

@@ -2,7 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
-/// The number of a lease. It travels in the place of the number of a copy, so a node of 0.1.1 reports on it, too.
+/// The number of a lease. It travels in the place of the number of a copy.
 ///
 /// From the highest bit on, it has a mark, the origin's index of the queue, a serial number, and the round.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]

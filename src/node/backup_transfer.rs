@@ -137,7 +137,9 @@ pub(super) async fn fetch(cluster: &Cluster, request: MemberPageRequest) -> Resu
     while clock::since(began) < TRANSFER_MAX {
         let asked = clock::now();
         let answer = match ask(cluster, &member, &question).await {
-            Some(Ok(answer)) => postcard::from_bytes(&answer).map_err(|_| MemberPageError::EarlierRelease)?,
+            Some(Ok(answer)) => {
+                postcard::from_bytes(&answer).map_err(|_| unavailable("its answer is malformed"))?
+            }
             Some(Err(Unanswered::Late | Unanswered::Busy | Unanswered::NoWay)) => PieceAnswer::Wait,
             Some(Err(dead)) => return Err(unavailable(&dead.to_string())),
             None => return Err(unavailable("it is no running member of this cluster")),

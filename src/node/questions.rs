@@ -55,7 +55,7 @@ impl NodeQuestion {
         let answers =
             cluster.admin_rpc.ask_some(&serde_json::to_vec(self).unwrap_or_default(), is_asked).await;
         let read = |body: Vec<u8>| {
-            serde_json::from_slice(&body).map_err(|_| "it runs an earlier release".to_owned())
+            serde_json::from_slice(&body).map_err(|_| "its version answers no such question".to_owned())
         };
         answers
             .into_iter()

@@ -22,11 +22,10 @@ const UNFRAGMENTED_LEN: usize = 1232;
 pub(super) const MAX_MESSAGE_LEN: usize = MAX_DATAGRAM_LEN;
 
 const HEAD_LEN: usize = 6;
+/// Longest piece that is accepted. Version 0.1.2 sends such pieces for its longest messages.
 const PIECE_LEN: usize = MAX_SENT_DATAGRAM_LEN - SEALED_OVERHEAD - HEAD_LEN;
 const SHORT_PIECE_LEN: usize = UNFRAGMENTED_LEN - SEALED_OVERHEAD - HEAD_LEN;
 const MAX_PIECES: usize = (MAX_MESSAGE_LEN + 1).div_ceil(SHORT_PIECE_LEN);
-/// Most pieces that version 0.1.1 accepts.
-const MAX_PIECES_BEFORE: usize = (MAX_MESSAGE_LEN + 1).div_ceil(PIECE_LEN);
 const _: () = assert!(MAX_PIECES <= u8::MAX as usize);
 
 /// Most incomplete messages that are kept. With the limits above they take at most 5 MiB. A new one replaces the
@@ -71,11 +70,9 @@ impl Fragmenter {
         self.pack(message);
         let id = self.next_id;
         self.next_id = id.wrapping_add(1);
-        // The longest messages are cut in both ways in turn, so that they also reach nodes of 0.1.1.
-        let needs_long = self.packed.len() > MAX_PIECES_BEFORE * SHORT_PIECE_LEN && id.is_multiple_of(2);
-        let pieces = self.packed.chunks(if needs_long { PIECE_LEN } else { SHORT_PIECE_LEN });
+        let pieces = self.packed.chunks(SHORT_PIECE_LEN);
         let count = pieces.len() as u8;
-        let mut piece = Vec::with_capacity(HEAD_LEN + PIECE_LEN);
+        let mut piece = Vec::with_capacity(HEAD_LEN + SHORT_PIECE_LEN);
         for (index, bytes) in pieces.enumerate() {
             piece.clear();
             piece.extend_from_slice(&id.to_le_bytes());
@@ -197,7 +194,7 @@ mod tests {
         ) {
             let message = if compressible { vec![7; len] } else { noise(len) };
             let mut pieces = pieces(&mut Fragmenter::new(u32::MAX), &message);
-            prop_assert!(pieces.iter().all(|piece| piece.len() + SEALED_OVERHEAD <= MAX_SENT_DATAGRAM_LEN));
+            prop_assert!(pieces.iter().all(|piece| piece.len() + SEALED_OVERHEAD <= UNFRAGMENTED_LEN));
             pieces.sort_by_key(|piece| (u64::from(piece[4]) + 1).wrapping_mul(order | 1));
             let mut reassembly = Reassembly::new();
             let (last, rest) = pieces.split_last().unwrap();

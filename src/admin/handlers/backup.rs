@@ -40,8 +40,6 @@ pub struct MemberPageRequest {
 pub enum MemberPageError {
     /// It does not accept the token, for this reason.
     Refused(String),
-    /// It gives pages only over HTTP.
-    EarlierRelease,
     /// Its page does not arrive, for this reason.
     Unavailable(String),
 }
@@ -77,10 +75,6 @@ pub(in crate::admin) async fn back_up_member(
     let (status, why) = match shared.view.back_up_member(request).await {
         Ok(page) => return Ok(([(header::CONTENT_TYPE, "application/json")], page).into_response()),
         Err(MemberPageError::Refused(why)) => (StatusCode::FORBIDDEN, why),
-        Err(MemberPageError::EarlierRelease) => (
-            StatusCode::NOT_IMPLEMENTED,
-            "it runs an earlier release, so ask at its own HTTP address".to_owned(),
-        ),
         Err(MemberPageError::Unavailable(why)) => (StatusCode::SERVICE_UNAVAILABLE, why),
     };
     Err(ApiError(status, format!("{member} gives no backup: {why}")))

@@ -21,7 +21,6 @@ use crate::admin::shared::{ApiView, Shared};
 use crate::admin::view::{AppliedView, ApplyRequest, ConfigView, Missing};
 use crate::broker::Revision;
 use crate::config::{COMMON_TEXT_MAX, TextChanges, merged, without_secrets};
-use crate::thin::ThinSort;
 
 /// The longest name of an author, in characters.
 const AUTHOR_MAX: usize = 100;
@@ -104,11 +103,7 @@ pub(super) async fn replace(
     let (applied, in_force) = revised.await??;
     let Some(in_force) = in_force else { return Ok(Json(AppliedView { missing: unchecked, ..applied })) };
     in_force.await;
-    // A node of an earlier release confirms what it keeps without effect.
-    let mut missing = confirm_access(&shared.view).await;
-    missing.extend(unchecked.into_iter().filter(|it| it.reason == crate::admin::question::UNKNOWN));
-    missing.thin_sort();
-    missing.dedup_by(|one, other| one.node == other.node);
+    let missing = confirm_access(&shared.view).await;
     Ok(Json(AppliedView { missing, ..applied }))
 }
 

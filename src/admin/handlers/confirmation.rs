@@ -6,35 +6,13 @@ use std::sync::Arc;
 use axum::Json;
 
 use crate::admin::NodeView;
-use crate::admin::inspection::InspectionQuestion;
-use crate::admin::question::{Question, Replies, Reply, UNKNOWN};
+use crate::admin::question::{Question, Replies, Reply};
 use crate::admin::view::{Confirmed, MemberState, Missing};
-use crate::thin::{ThinCollect, ThinSort};
-
-const EARLIER: &str = "it runs a release without operators, roles and audit log: upgrade it";
+use crate::thin::ThinCollect;
 
 /// Returns the answer to a request that has changed users or bans, when the nodes have confirmed the change.
 pub(in crate::admin) async fn confirmed<T>(view: &Arc<dyn NodeView>, change: T) -> Json<Confirmed<T>> {
     Json(Confirmed { change, missing: confirm_access(view).await })
-}
-
-/// Like [`confirmed`], for a change that a node of 0.1.1 keeps without effect. Such a node counts as missing.
-pub(in crate::admin) async fn confirmed_by_team<T>(
-    view: &Arc<dyn NodeView>,
-    change: T,
-) -> Json<Confirmed<T>> {
-    let (mut missing, unable) = tokio::join!(confirm_access(view), nodes_without_team(view));
-    missing.extend(unable.into_iter().filter(|it| it.reason == EARLIER));
-    missing.thin_sort();
-    missing.dedup_by(|one, other| one.node == other.node);
-    Json(Confirmed { change, missing })
-}
-
-/// Returns the nodes that do not answer, or have no operators and no audit log.
-pub(in crate::admin) async fn nodes_without_team(view: &Arc<dyn NodeView>) -> Vec<Missing> {
-    let mut missing = Question::Inspect(InspectionQuestion::HasTeam {}).ask_cluster(view).await.missing;
-    missing.iter_mut().filter(|it| it.reason == UNKNOWN).for_each(|it| it.reason = EARLIER.to_owned());
-    missing
 }
 
 /// Waits for the nodes to confirm the changes made so far. Returns the nodes that have not, sorted.

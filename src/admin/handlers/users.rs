@@ -9,7 +9,7 @@ use axum::extract::{Path, State};
 use axum::http::StatusCode;
 use zeroize::Zeroizing;
 
-use super::confirmation::{confirmed, confirmed_by_team};
+use super::confirmation::confirmed;
 use super::diagnosis::blocking;
 use crate::access::password::PasswordVerifier;
 use crate::access::password::scram::ScramVerifier;
@@ -57,7 +57,7 @@ pub(in crate::admin) async fn add(
     if edit.changes_rights() {
         let unknown_roles = change_all(&shared, &requester, vec![edit]).await?;
         let user = inspection::of(&shared.view)?.user(&name).unwrap_or_default();
-        return Ok(confirmed_by_team(&shared.view, UserDetailsView { unknown_roles, ..user }).await);
+        return Ok(confirmed(&shared.view, UserDetailsView { unknown_roles, ..user }).await);
     }
     let scram = edit.verifiers.iter().any(|verifier| ScramVerifier::is_meant(verifier));
     let password = edit.verifiers.iter().any(|verifier| !ScramVerifier::is_meant(verifier));
@@ -88,7 +88,7 @@ pub(in crate::admin) async fn change(
     let unknown = edits.iter().filter(|edit| edit.verifiers.is_empty() && !node.has_password(&edit.name));
     let unknown_users = unknown.map(|edit| edit.name.clone()).collect();
     let unknown_roles = change_all(&shared, &requester, edits).await?;
-    Ok(confirmed_by_team(&shared.view, ChangedUsersView { users: count, unknown_roles, unknown_users }).await)
+    Ok(confirmed(&shared.view, ChangedUsersView { users: count, unknown_roles, unknown_users }).await)
 }
 
 async fn change_all(

@@ -148,7 +148,7 @@ pub struct ImportedView {
     #[serde(flatten)]
     pub restored: RestoredView,
     /// The number of sessions that are left out because their clients have other sessions by now. The rest of
-    /// `sessions_kept` are those of the backup themselves. Null if the node runs 0.1.1.
+    /// `sessions_kept` are those of the backup themselves.
     #[serde(default)]
     pub sessions_replaced: Option<usize>,
 }

@@ -68,10 +68,10 @@ pub struct NodeOverview {
 pub struct NodeReport {
     /// Its statistics. `peers` has only the eight busiest members, and those that are unreachable, behind or waited for.
     pub stats: NodeStats,
-    /// The processor time of its process, in seconds; null if it runs 0.1.1.
+    /// The processor time of its process, in seconds.
     #[serde(default)]
     pub processor_seconds: Option<f64>,
-    /// The resident memory of its process; null if it runs 0.1.1.
+    /// The resident memory of its process.
     #[serde(default)]
     pub memory_bytes: Option<u64>,
     /// The name and the address of each of its listeners.
@@ -80,7 +80,7 @@ pub struct NodeReport {
     /// The rows that wait on it for sinks.
     #[serde(default)]
     pub waiting_rows: u64,
-    /// Its links within its site; null if it runs 0.1.1.
+    /// Its links within its site.
     #[serde(default)]
     pub links: Option<Vec<LinkView>>,
     /// Its paths to the members in `stats.peers`.

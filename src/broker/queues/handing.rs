@@ -93,7 +93,7 @@ impl Queues {
         token: &Arc<DeliveryToken>,
         batch: &mut Batch,
     ) -> Sending {
-        // A session of 0.1.1 may have been granted QoS 2.
+        // A session that 0.1.1 has stored may have been granted QoS 2.
         let subscription = MatchOptions { qos: subscription.qos.min(QoS::AtLeastOnce), ..subscription };
         let mut state = to.client.lock();
         if state.epoch != to.epoch || !state.session.is_ready_for(subscription.qos) {

@@ -54,7 +54,7 @@ impl Queues {
         if let Some(lease) = LeaseId::of_copy(copy) {
             return self.mailbox.post_offer(name, Offered::new(origin, lease, message, key, batch.now));
         }
-        // A node of 0.1.1 does not lend its jobs, but hands them over.
+        // A forward that 0.1.1 has stored has no lease, and hands its job over.
         let Ok(share) = SubscriptionFilter::of_queue(name) else { return };
         self.append(&self.group(&share), message, key, batch);
         self.storage.when_stored(Box::new(move || origin.report(copy, ShareOutcome::Consumed)));

@@ -118,9 +118,7 @@ impl Ledger {
                 ended.unsent.extend(self.borrowers[index].handle_room(lease, jobs, round));
                 continue;
             }
-            // A session moves from a node of 0.1.1 with its jobs, and then another node reports on them.
-            let own = self.borrowers[index].remove(lease);
-            let Some(job) = own.or_else(|| self.borrowers.iter_mut().find_map(|it| it.remove(lease))) else {
+            let Some(job) = self.borrowers[index].remove(lease) else {
                 continue;
             };
             match outcome {

@@ -14,7 +14,6 @@ use super::{Queues, WantedRuns};
 use crate::backlog::Entry;
 use crate::broker::client::Subscriber;
 use crate::cluster::host::GroupEntry;
-use crate::cluster::link::MESH_PROTOCOL;
 use crate::cluster::shared::WaitingShares;
 use crate::cluster::wire::forward::Share;
 use crate::cluster::{Cluster, Peer};
@@ -23,8 +22,6 @@ use crate::router::{ShareGroup, ShareTarget, Strategy};
 
 /// The most jobs of one queue in a turn.
 pub(super) const TURN: usize = 1000;
-/// The jobs for each worker on a node of 0.1.1, which tells no room, unless the queue has a `prefetch`.
-const UNTOLD_PREFETCH: usize = 1024;
 
 /// A node with connected workers that can be reached.
 struct Candidate {
@@ -36,7 +33,6 @@ struct Candidate {
     workers: usize,
     limit: usize,
     is_near: bool,
-    knows_leases: bool,
 }
 
 /// A job that is to be sent to a candidate, with its key.
@@ -173,7 +169,6 @@ impl Queues {
                 queue.inbox.handle_offer(Offered::new(origin, lease, message, key, now));
                 continue;
             };
-            let message = if to.knows_leases { message } else { Attempts::of(&message).for_worker(message) };
             let share = Share { share: queue.share.clone(), key, copy: lease.copy() };
             cluster.streams.forward_share(peer.clone(), share, message, || None, now);
         }
@@ -232,27 +227,22 @@ impl Queues {
     }
 }
 
-fn candidates(Queue { group, ledger, limits, .. }: &mut Queue, cluster: &Cluster) -> Vec<Candidate> {
+fn candidates(Queue { group, ledger, .. }: &mut Queue, cluster: &Cluster) -> Vec<Candidate> {
     let context = &cluster.context;
     let others = group.peers().iter().filter_map(|it| {
         Some((ShareTarget::Peer(it.peer), it.members.connected as usize, Some(context.reached(it.peer)?)))
     });
     let candidate = |(target, workers, peer): (_, usize, Option<(ReplicaId, Arc<Peer>)>)| {
-        let (knows_leases, is_near, round_trip) = match &peer {
-            Some((node, peer)) => (
-                context.protocol_of(node)? >= MESH_PROTOCOL,
-                !context.has_sites() || peer.is_near(),
-                peer.round_trip(),
-            ),
-            None => (true, true, Duration::ZERO),
+        let (is_near, round_trip) = match &peer {
+            Some((_, peer)) => (!context.has_sites() || peer.is_near(), peer.round_trip()),
+            None => (true, Duration::ZERO),
         };
-        let untold = if knows_leases { 1 } else { limits.prefetch.map_or(UNTOLD_PREFETCH, usize::from) };
         let borrower = ledger.index_of(peer.as_ref().map(|(node, _)| node));
-        let limit = ledger.borrower(borrower).limit(workers.saturating_mul(untold), round_trip);
-        Some(Candidate { target, peer, borrower, workers, limit, is_near, knows_leases })
+        let limit = ledger.borrower(borrower).limit(workers, round_trip);
+        Candidate { target, peer, borrower, workers, limit, is_near }
     };
     let all = [(ShareTarget::Here, group.connected.len(), None)].into_iter().chain(others);
-    all.filter(|(_, workers, _)| *workers > 0).filter_map(candidate).collect()
+    all.filter(|(_, workers, _)| *workers > 0).map(candidate).collect()
 }
 
 fn note_dead_letter(queue: &mut Queue, message: &Message, attempts: Attempts, now: Instant) {

@@ -16,7 +16,7 @@ use crate::router::ShareGroup;
 use crate::topic::SubscriptionFilter;
 
 /// The dead letters of a queue are the backlog of a queue whose name has this end. No queue can be declared with such a name,
-/// so no worker can read it, and a keeper of 0.1.1 keeps it.
+/// so no worker can read it.
 const DEAD: &str = "/dead";
 
 /// The index of a queue in the [`Table`].

@@ -31,7 +31,7 @@ pub struct PortableRecord {
     /// The client's listener. If there is any, it follows at the end, after a list of further subscriptions.
     #[serde(skip)]
     pub scope: Option<ListenerScope>,
-    /// If there are any, they follow after the listener, which may then be one without a name. A node of 0.1.1 ignores them.
+    /// If there are any, they follow after the listener, which may then be one without a name.
     #[serde(skip)]
     pub readings: Readings,
 }
@@ -89,7 +89,7 @@ impl PortableRecord {
 
     /// Returns the record of a session without a connection. It is not owed retained messages.
     pub fn into_record(mut self) -> Result<SessionRecord, MalformedSession> {
-        // A session that has been on a node of 0.1.1 reads its histories anew.
+        // A session that 0.1.1 has stored reads its histories anew.
         for (text, _) in self.subscriptions.iter().filter(|(text, _)| is_reserved(text)) {
             if let (Ok(filter), Ok(request)) = (TopicFilter::parse(text), Request::parse(text, None)) {
                 self.readings

@@ -55,7 +55,7 @@ impl QueueConfig {
     pub(crate) const MAX: usize = 1000;
 }
 
-/// Nodes compare this text, so it is that of 0.1.1 unless a later key is set.
+/// Nodes compare this text, also with the previous release, so its form must not change.
 impl fmt::Debug for QueueTerms {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let (QueueLimits { max_age_secs, max_bytes, .. }, mut text) =

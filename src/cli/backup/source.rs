@@ -1,9 +1,7 @@
 //! Asks a member for the pages of its backup, through the node that the command was given.
 
-use std::cell::OnceCell;
-
 use super::PAGE_TIME;
-use crate::admin::view::{BackupList, BackupPage, BackupRequest, ClusterView, TargetGroup};
+use crate::admin::view::{BackupList, BackupPage, BackupRequest, ClusterView};
 use crate::cli::client::{AskedNode, parse, percent_encoded, unparse};
 use crate::cli::failure::Failure;
 
@@ -12,51 +10,24 @@ pub(super) struct Source {
     pub name: String,
     /// The node that the command was given.
     through: AskedNode,
-    /// The node's own HTTP address, if it is asked there.
-    direct: OnceCell<AskedNode>,
+    /// The path at which that node gives the pages.
+    path: String,
 }
 
 impl Source {
     /// Creates the source for a member of the cluster that `through` has shown in `view`.
     pub fn new(name: &str, through: &AskedNode, view: &ClusterView) -> Source {
-        let direct = if name == view.node { through.clone().into() } else { OnceCell::new() };
-        Source { name: name.to_owned(), through: through.clone(), direct }
+        let path = match name == view.node {
+            true => "/api/v1/backup".to_owned(),
+            false => format!("/api/v1/backup/nodes/{}", percent_encoded(name)),
+        };
+        Source { name: name.to_owned(), through: through.clone(), path }
     }
 
     /// Asks for a page.
     pub fn page(&self, list: BackupList, cursor: Option<String>) -> Result<BackupPage, Failure> {
         let request = unparse(&BackupRequest { list, cursor })?;
-        let direct = match self.direct.get() {
-            Some(direct) => direct,
-            None => {
-                let path = format!("/api/v1/backup/nodes/{}", percent_encoded(&self.name));
-                if let Some(page) = self.through.post_if_known(&path, &request, PAGE_TIME)? {
-                    return parse(&page);
-                }
-                let advertised = self.advertised()?;
-                self.direct.get_or_init(|| advertised)
-            }
-        };
-        parse(&direct.post_for("/api/v1/backup", &request, PAGE_TIME)?)
-    }
-
-    /// Returns the HTTP address that the node advertises. Nodes of 0.1.1 pass no pages through the cluster.
-    fn advertised(&self) -> Result<AskedNode, Failure> {
-        const REMEDY: &str = "(advertise_http), which an export with a node of 0.1.1 needs: save the sessions of each node with --scope node";
-        let name = &self.name;
-        let groups: Vec<TargetGroup> = parse(&self.through.ask("/api/v1/prometheus/targets", &[])?)?;
-        let group = groups.iter().find(|group| group.labels.get("node") == Some(name));
-        let Some(address) = group.and_then(|group| group.targets.first()) else {
-            return Err(Failure::Answer(format!("{name} has no HTTP address that others reach {REMEDY}")));
-        };
-        let target = AskedNode { http: format!("http://{address}"), ..self.through.clone() };
-        // The end mark must not name a node that was never asked.
-        match cluster(&target)?.node {
-            other if other != *name => Err(Failure::Answer(format!(
-                "{other} answers at {address}, the HTTP address of {name} {REMEDY}"
-            ))),
-            _ => Ok(target),
-        }
+        parse(&self.through.post_for(&self.path, &request, PAGE_TIME)?)
     }
 }
 

@@ -76,7 +76,7 @@ pub(in crate::cli) struct Nodes {
 impl Nodes {
     pub(in crate::cli) fn execute(self) -> Result<(), Failure> {
         let body = self.client.ask(CLUSTER, &[])?;
-        // A node of 0.1.1 has no such path.
+        // The members are shown even if their links cannot be gathered.
         let mesh: Option<MeshView> =
             self.client.ask("/api/v1/mesh", &[]).ok().and_then(|body| parse(&body).ok());
         if self.client.json {

@@ -28,7 +28,6 @@ use crate::cluster::sets::Introduction;
 use crate::cluster::wire::forward::append_small;
 use crate::cluster::wire::frame::Frame;
 use crate::cluster::wire::kind;
-use crate::cluster::wire::relay::{self, RelayHead, RoutedHead};
 use crate::machine::{clock, spawn_in};
 
 /// Longest time for the handshake.
@@ -235,19 +234,6 @@ impl Reader<'_> {
         self.frame_handler.is_held() || self.routed.is_held()
     }
 
-    /// Reads the head of frames that a node of 0.1.1 sends or passes on. Its relay frames name only the end that is not on
-    /// this link.
-    fn read_head<'a>(&self, frame: Frame<'a>) -> Option<(RoutedHead, &'a [u8])> {
-        if frame.kind == kind::ROUTED {
-            return relay::read(frame.body);
-        }
-        let (RelayHead { other, .. }, frames) = relay::read(frame.body)?;
-        match frame.kind {
-            kind::RELAY => Some((RoutedHead::new(self.link.replica.clone(), other), frames)),
-            _ => Some((RoutedHead::new(other, self.cluster.context.me()), frames)),
-        }
-    }
-
     fn handle_frame(&mut self, frame: Frame<'_>, now: Instant) -> Result<(), LinkError> {
         if self.frame_handler.handle_frame(self.cluster, frame, now)? {
             return Ok(());
@@ -268,11 +254,6 @@ impl Reader<'_> {
                 let sent_micros: u64 = read_body(frame)?;
                 let round_trip = self.link.handle_pong(sent_micros, now);
                 self.cluster.handle_pong(self.link, round_trip, now);
-                Ok(())
-            }
-            kind::RELAY | kind::RELAYED | kind::ROUTED => {
-                let (head, frames) = self.read_head(frame).ok_or(LinkError::MalformedFrame(frame.kind))?;
-                self.routed.handle(self.cluster, self.link, &head, frames, now);
                 Ok(())
             }
             kind::INTRODUCTIONS => {

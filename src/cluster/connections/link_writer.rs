@@ -36,7 +36,7 @@ pub async fn write_frames(
     mut sealer: Option<RecordSealer>,
 ) -> Result<(), LinkError> {
     let (mut frames, mut sealed, mut own_bytes) = (Vec::new(), Vec::new(), 0);
-    let mut packer = Packer::new((!link.is_old()).then(|| RoutedHead::direct(link.replica.clone())));
+    let mut packer = Packer::new(RoutedHead::direct(link.replica.clone()));
     let mut ping = tokio::time::interval(PING_INTERVAL);
     ping.set_missed_tick_behavior(MissedTickBehavior::Delay);
     let mut pinged = clock::now();

@@ -72,7 +72,7 @@ impl RoutedInbound {
                     }
                 }
                 Ok(None) if frames.is_empty() => break None,
-                Ok(None) => break Some(LinkError::MalformedFrame(kind::ROUTED)),
+                Ok(None) => break Some(LinkError::MalformedFrame(kind::RECORDS)),
                 Err(error) => break Some(error.into()),
             }
         };

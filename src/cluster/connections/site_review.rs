@@ -259,7 +259,6 @@ impl Cluster {
                 path: route.path ^ holder.and_then(|it| context.way_to(it)).map_or(0, |(_, path)| path),
                 through: near.into_iter().chain(ends.map(|it| it.name.clone())).collect(),
                 is_sound: true,
-                protocol: None,
                 convoy: Some(review.convoys.entry(member.site.clone()).or_default().clone()),
             };
             // The newest incarnation comes last.

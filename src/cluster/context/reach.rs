@@ -31,8 +31,8 @@ impl ClusterContext {
             .any(|it| !self.is_far(&it.name) && self.members.published_by(it).has_sessions.is_none())
     }
 
-    /// Returns the protocol version that this node and a peer have in common. For a peer of 0.1.1 or of another site
-    /// without a link, this is known once the peer's announcements have arrived.
+    /// Returns the protocol version that this node and a peer have in common. For a peer without a link,
+    /// this is known once the peer's announcements have arrived.
     pub(crate) fn protocol_of(&self, replica: &ReplicaId) -> Option<u16> {
         let linked = self.peers.find(&replica.name)?.protocol();
         linked.or_else(|| {
@@ -46,7 +46,9 @@ impl ClusterContext {
 
     /// Returns whether a peer is known to have a protocol in common with this node.
     pub(crate) fn is_understood(&self, replica: &ReplicaId) -> bool {
+        // Announcements come in datagrams, which may not get here. A path within the site is proof enough.
         self.protocol_of(replica).is_some()
+            || self.peers.find(&replica.name).is_some_and(|peer| !peer.is_far() && peer.way().is_some())
     }
 
     /// Returns whether there is a reliable way to the replica, and it counts as alive.

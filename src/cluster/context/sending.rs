@@ -6,7 +6,6 @@ use rumormq_gossip::ReplicaId;
 use serde::Serialize;
 
 use super::ClusterContext;
-use crate::cluster::link::MESH_PROTOCOL;
 use crate::cluster::wire::custody::{CUSTODY, CustodyMessage};
 use crate::cluster::wire::forward::append_small;
 use crate::cluster::wire::handover::{HandoverMessage, OfferMessage};
@@ -50,7 +49,7 @@ impl ClusterContext {
     /// Sends one frame, if there is a way to the replica. Within the site, it is sent again if that way loses it.
     pub(in crate::cluster) fn send_letter(&self, to: &ReplicaId, append: impl FnOnce(&mut Vec<u8>)) {
         let Some(peer) = self.peers.find(&to.name) else { return };
-        if peer.is_far() || self.protocol_of(to) < Some(MESH_PROTOCOL) {
+        if peer.is_far() || !self.is_understood(to) {
             return peer.send(to, append);
         }
         let mut frame = Vec::new();

@@ -9,7 +9,6 @@ use rumormq_gossip::{Incarnation, NodeName, Observation, ReplicaId, Status};
 
 use super::Copies;
 use crate::backlog::UnseenLosses;
-use crate::cluster::link::MESH_PROTOCOL;
 use crate::cluster::sets::SESSIONS;
 use crate::cluster::wire::custody::{CustodyMessage, CustodyQuestion};
 use crate::cluster::wire::held::{Answer, Held};
@@ -72,7 +71,7 @@ impl Copies {
             answer.reaches = self.context.reachable().len();
             answer.is_whole &= !self.sets.node().withholds_from(asker);
             self.add_unknown_members(&mut answer, &asker.name, disk);
-            if !answer.unknown.is_empty() && self.context.protocol_of(asker) >= Some(MESH_PROTOCOL) {
+            if !answer.unknown.is_empty() {
                 let starts = self.sets.last_starts_of(answer.unknown.iter().map(|member| &member.name));
                 self.context.tell(asker, &CustodyMessage::LastStarts(starts));
             }

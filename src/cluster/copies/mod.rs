@@ -197,10 +197,8 @@ impl Copies {
                     .tell(from, &CustodyMessage::Routes(has_all.then(|| self.sets.last_change(ROUTES))));
             }
             CustodyMessage::Routes(routes) => self.streams.handle_routes(from, routes),
-            CustodyMessage::Accounted(found) => {
-                lost_sessions::announce_before(&self.context, &self.sets, from, &found)
-            }
-            CustodyMessage::AccountedWithDisk(found, disk) => {
+            CustodyMessage::Reserved => {}
+            CustodyMessage::Accounted(found, disk) => {
                 lost_sessions::announce_skipped(&self.context, &self.sets, from, &found, &disk);
                 lost_sessions::announce_before(&self.context, &self.sets, from, &found)
             }

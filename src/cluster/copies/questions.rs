@@ -9,7 +9,6 @@ use tokio::sync::mpsc;
 use tokio::time::{sleep_until, timeout_at};
 
 use super::Copies;
-use crate::cluster::link::MESH_PROTOCOL;
 use crate::cluster::wakeups;
 use crate::cluster::wire::custody::{CustodyMessage, CustodyQuestion};
 use crate::cluster::wire::held::{Answer, Held};
@@ -88,16 +87,7 @@ impl<'a> Asker<'a> {
         let Copies { context, questions, .. } = self.copies;
         let (number, (sender, mut arrivals)) =
             (context.number(), mpsc::channel(REPEATS_MAX * nodes.len().max(1)));
-        let send = |to: &ReplicaId| {
-            let question = match question {
-                // Any answer of a node of 0.1.1 comes behind the claims that it has sent on its link.
-                CustodyQuestion::Claims if context.protocol_of(to) < Some(MESH_PROTOCOL) => {
-                    CustodyQuestion::Blocks(Vec::new())
-                }
-                question => question.clone(),
-            };
-            context.tell(to, &CustodyMessage::Ask(number, question));
-        };
+        let send = |to: &ReplicaId| context.tell(to, &CustodyMessage::Ask(number, question.clone()));
         let way_to = |to: &ReplicaId| match context.peers.link_to(&to.name).and(context.way_to(to)) {
             _ if !context.answers(to) || !context.is_understood(to) => Way::Silent,
             Some((link, route)) => Way::Link(link, route),

@@ -8,7 +8,6 @@ use rumormq_gossip::{Incarnation, NodeName, ReplicaId};
 
 use super::questions::Asker;
 use super::{Copies, lost_sessions};
-use crate::cluster::link::MESH_PROTOCOL;
 use crate::cluster::wakeups;
 use crate::cluster::wire::custody::{CustodyMessage, CustodyQuestion};
 use crate::cluster::wire::{AWAITED, LAST_FOUND, RESUMED, RETURNING, origin_of};
@@ -217,10 +216,7 @@ impl Copies {
             .filter(|it| context.is_understood(it))
             .min_by_key(|it| it.incarnation)
         {
-            Some(oldest) if context.protocol_of(oldest) >= Some(MESH_PROTOCOL) => {
-                context.tell(oldest, &CustodyMessage::AccountedWithDisk(found, self.disk_state()))
-            }
-            Some(oldest) => context.tell(oldest, &CustodyMessage::Accounted(found)),
+            Some(oldest) => context.tell(oldest, &CustodyMessage::Accounted(found, self.disk_state())),
             None => lost_sessions::announce_before(context, sets, &me, &found),
         }
     }

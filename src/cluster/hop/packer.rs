@@ -29,8 +29,8 @@ pub struct Batch<'a> {
 /// The packing end of a link.
 #[derive(Debug)]
 pub struct Packer {
-    /// The head that stands for the link itself, or `None` if the peer runs 0.1.1 and reads no records.
-    direct: Option<Arc<RoutedHead>>,
+    /// The head that stands for the link itself.
+    direct: Arc<RoutedHead>,
     encoder: Encoder,
     /// When there were last any records, and when any with this node's frames for further nodes.
     used: Option<Instant>,
@@ -38,30 +38,18 @@ pub struct Packer {
 }
 
 impl Packer {
-    /// Creates the packer of a new link. With `direct`, the peer reads records.
-    pub fn new(direct: Option<RoutedHead>) -> Packer {
-        Packer { direct: direct.map(Arc::new), encoder: Encoder::default(), used: None, carried: None }
+    /// Creates the packer of a new link.
+    pub fn new(direct: RoutedHead) -> Packer {
+        Packer { direct: Arc::new(direct), encoder: Encoder::default(), used: None, carried: None }
     }
 
     /// Packs a batch into the place of its `own` frames.
     pub fn pack(&mut self, Batch { carried, own, passing }: Batch<'_>, now: Instant) {
-        let Some(direct) = &self.direct else {
-            if !carried.is_empty() {
-                let later = std::mem::take(own);
-                carried.iter().for_each(|(head, frames)| head.append(own, frames));
-                own.extend_from_slice(&later);
-            }
-            for way in passing.chunk_by(|one, next| one.head == next.head) {
-                let frames: Vec<&[u8]> = way.iter().map(|queued| &*queued.frame).collect();
-                way.first().inspect(|first| first.head.append(own, &frames.concat()));
-            }
-            return;
-        };
         carried.iter().for_each(|(head, frames)| self.encoder.encode_frames(head, frames));
         self.carried =
             if carried.is_empty() { self.carried.filter(|at| now < *at + SHARED_FOR) } else { Some(now) };
         if self.carried.is_some() {
-            self.encoder.encode_frames(direct, own);
+            self.encoder.encode_frames(&self.direct, own);
             own.clear();
         }
         passing.iter().for_each(|queued| self.encoder.encode_frame(&queued.head, &queued.frame));

@@ -45,7 +45,7 @@ pub struct Hello {
     pub wall_clock_ms: u64,
     /// The node's site. Between two sites, the connection becomes a line.
     pub site: SiteGreeting,
-    /// The transport that the node wants for links. One of 0.1.1 names none, and has only TCP.
+    /// The transport that the node wants for links.
     pub transport: TransportChoice,
     /// The present addresses of a node that listens on all, for other nodes.
     pub listens_at: Vec<SocketAddr>,
@@ -54,10 +54,7 @@ pub struct Hello {
 /// The protocol versions that this node speaks. `max` is raised with every change that a node of the version before
 /// would not understand. Newer messages are then sent only on links that negotiated the version. `min` is the
 /// highest version of the release before, from which a cluster is upgraded node by node.
-pub const SPOKEN: ProtocolRange = ProtocolRange { min: 6, max: 7 };
-
-/// The first version with published links, QUIC, records on links, letters, and leases of jobs.
-pub const MESH_PROTOCOL: u16 = 7;
+pub const SPOKEN: ProtocolRange = ProtocolRange { min: 7, max: 7 };
 
 /// A range of protocol versions, both ends included.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]

@@ -32,7 +32,7 @@ pub use handshake::{
     shake_hands, shake_hands_with,
 };
 pub use held::HeldAck;
-pub use hello::{Addresses, Hello, MESH_PROTOCOL, ProtocolRange, SPOKEN};
+pub use hello::{Addresses, Hello, ProtocolRange, SPOKEN};
 pub use loss_probes::LossProbes;
 pub use preamble::Preamble;
 pub use secure::{HANDSHAKE_LEN, Initiator, RecordOpener, RecordSealer, SecureChannel, prologue, respond};

@@ -151,10 +151,10 @@ impl Peer {
         has_answered && state.destination() == Some(replica)
     }
 
-    /// Returns the protocol version of the link to the peer, or else the one that its route shows.
+    /// Returns the protocol version of the link to the peer.
     pub fn protocol(&self) -> Option<u16> {
         let state = self.state.lock();
-        state.link.as_ref().map(|link| link.protocol).or_else(|| state.routed.as_ref()?.route.protocol)
+        state.link.as_ref().map(|link| link.protocol)
     }
 
     /// Returns the incarnation to which there is a way.

@@ -22,8 +22,6 @@ pub struct LinkEntry {
     pub(super) id: u32,
     pub(super) grade: Grade,
     pub(super) round_trip_ms: u16,
-    /// Whether the other end runs 0.1.1, and so publishes no links.
-    pub(super) is_old: bool,
 }
 
 /// How well a link works, the best first.
@@ -65,12 +63,8 @@ impl LinkEntry {
 
     /// Returns the value of the element. Writing to memory does not fail.
     pub fn value(&self) -> Vec<u8> {
-        postcard::to_stdvec(self).unwrap_or_default()
-    }
-
-    /// Returns whether the other end runs 0.1.1.
-    pub fn is_old(&self) -> bool {
-        self.is_old
+        // Protocol 7 ends the value with a flag that is never set.
+        postcard::to_stdvec(&(self, false)).unwrap_or_default()
     }
 
     /// Returns the link with the worse of what its two ends say.

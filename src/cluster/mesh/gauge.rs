@@ -48,8 +48,6 @@ pub struct Reading<'a> {
     pub end: u64,
     /// When the addresses of either end have last changed.
     pub moved: Option<Instant>,
-    /// Whether that incarnation runs 0.1.1.
-    pub is_old: bool,
     /// The protocol under the link.
     pub transport: Transport,
     /// The link's last answer.
@@ -145,7 +143,7 @@ impl Gauge {
         };
         self.link = Some(link);
         let (grade, round_trip_ms) = (self.damper.review(measured, now), self.round_trips.published_ms);
-        Some(LinkEntry { id: reading.id as u32, grade, round_trip_ms, is_old: reading.is_old })
+        Some(LinkEntry { id: reading.id as u32, grade, round_trip_ms })
     }
 
     /// Returns whether the link is open and does not answer.

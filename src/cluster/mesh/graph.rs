@@ -25,8 +25,6 @@ pub struct Path {
     pub delay: Delay,
     /// Whether all its links answer.
     pub is_sound: bool,
-    /// Whether its end may run 0.1.1.
-    pub is_old: bool,
 }
 
 impl Graph {
@@ -64,7 +62,7 @@ impl Graph {
             {
                 let link = match self.0.get(end).and_then(|(_, links)| links.get(&node)) {
                     Some(back) => link.with(back),
-                    None if node == me || link.is_old => *link,
+                    None if node == me => *link,
                     None => continue,
                 };
                 // All nodes break ties in the same way, and in both directions.
@@ -83,11 +81,11 @@ impl Graph {
 impl Path {
     fn direct(end: u64, link: &LinkEntry) -> Path {
         let (id, is_sound) = (mix(end ^ u64::from(link.id)), link.grade != Grade::Silent);
-        Path { first: end, through: Arc::default(), id, delay: link.delay(), is_sound, is_old: link.is_old }
+        Path { first: end, through: Arc::default(), id, delay: link.delay(), is_sound }
     }
 
     /// Returns this path, which ends at the node called `last`, with a further link to `end`.
-    pub fn extended(&self, last: &NodeName, end: u64, link: &LinkEntry) -> Path {
+    fn extended(&self, last: &NodeName, end: u64, link: &LinkEntry) -> Path {
         let further = Path::direct(end, link);
         Path {
             first: self.first,
@@ -95,7 +93,6 @@ impl Path {
             id: mix(self.id) ^ further.id,
             delay: self.delay + further.delay,
             is_sound: self.is_sound && further.is_sound,
-            is_old: further.is_old,
         }
     }
 }

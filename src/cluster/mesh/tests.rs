@@ -9,7 +9,7 @@ use super::entry::Grade;
 use super::{Gauge, Graph, LinkEntry, LinkProof, Links, Path, Reading, Transport};
 
 fn link(grade: Grade) -> LinkEntry {
-    LinkEntry { id: 1, grade, round_trip_ms: 0, is_old: false }
+    LinkEntry { id: 1, grade, round_trip_ms: 0 }
 }
 
 /// The links of nodes 0 to 9, each of which has published its own.
@@ -78,7 +78,7 @@ fn the_cost_decides_between_one_hop_and_two() {
 }
 
 #[test]
-fn a_link_counts_if_both_ends_publish_it_or_one_cannot() {
+fn a_link_counts_if_both_ends_publish_it() {
     let mut site = Site::of(&[(0, 1, Grade::Good), (1, 2, Grade::Good), (2, 3, Grade::Good)]);
     let before = site.paths(0)[&3].id;
     site.0.get_mut(&2).expect("a node").insert(3, LinkEntry { id: 2, ..link(Grade::Good) });
@@ -86,9 +86,13 @@ fn a_link_counts_if_both_ends_publish_it_or_one_cannot() {
     // Node 2 has died, and its entry is still there.
     site.0.get_mut(&1).expect("a node").remove(&2);
     assert_eq!((site.through(0, 2), site.through(0, 3)), (None, None));
-    site.0.remove(&2);
-    site.0.get_mut(&1).expect("a node").insert(2, LinkEntry { is_old: true, ..link(Grade::Good) });
-    assert_eq!((site.through(0, 2), site.through(0, 3)), (Some("1".to_owned()), None));
+}
+
+#[test]
+fn a_link_is_published_in_the_format_of_protocol_7() {
+    let (entry, value) = (link(Grade::Poor), [1, 2, 0, 0]);
+    assert_eq!(entry.value(), value);
+    assert_eq!(LinkEntry::read(&LinkEntry::key(5), &value), Some((5, entry)));
 }
 
 /// A link with a ping every 500 ms, and its gauge with a reading every 100 ms.
@@ -135,7 +139,6 @@ impl Bench {
                 id: 1,
                 end: 7,
                 moved: self.moved,
-                is_old: false,
                 transport: Transport::Tcp,
                 proof,
                 worked: if self.is_full { self.now } else { proof.answered },

@@ -3,7 +3,6 @@
 use rumormq_gossip::ReplicaId;
 
 use super::SharedCopies;
-use crate::cluster::link::MESH_PROTOCOL;
 use crate::cluster::wire::forward::append_small;
 use crate::cluster::wire::{MemberLoad, Rebalance, kind};
 use crate::message::{LeaseId, ShareOutcome};
@@ -56,8 +55,7 @@ impl SharedCopies {
 
     /// Tells a node the load of the members that a group has on this one.
     pub fn tell_load(&self, to: &ReplicaId, share: &SubscriptionFilter, members: MemberLoad) {
-        let understands = self.context.protocol_of(to) >= Some(MESH_PROTOCOL);
-        if let Some(peer) = self.context.peers.find(&to.name).filter(|_| understands) {
+        if let Some(peer) = self.context.peers.find(&to.name) {
             peer.send(to, |out| {
                 append_small(out, kind::REBALANCE, &Rebalance { share: share.clone(), members })
             });

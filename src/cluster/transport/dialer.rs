@@ -12,7 +12,6 @@ use rumormq_gossip::chitchat::Spell;
 use rumormq_gossip::{MemberState, Node, NodeName, ReplicaId};
 
 use super::ClusterTransport;
-use crate::cluster::link::MESH_PROTOCOL;
 use crate::cluster::membership::Link;
 use crate::cluster::mesh::{Transport, TransportChoice};
 use crate::machine::clock;
@@ -255,7 +254,7 @@ impl ClusterTransport {
                 };
                 return Some(MemberTarget { address, status, plan: DialPlan::Change(wanted) });
             }
-            _ if spell.is_some() => (Urgency::Live, self.plan_for(replica, best)),
+            _ if spell.is_some() => (Urgency::Live, self.plan_for(best)),
             _ if has_moved => (Urgency::Live, self.seed_plan()),
             // Datagrams go to all members, and the first one that arrives tells that a link may work again.
             None if beats && self.context.path_to(replica).is_some() => (Urgency::Reached, DialPlan::Tcp),
@@ -270,9 +269,8 @@ impl ClusterTransport {
     }
 
     /// Returns how to dial a member whose datagrams arrive. `best` suits the network towards it.
-    fn plan_for(&self, replica: &ReplicaId, best: Transport) -> DialPlan {
+    fn plan_for(&self, best: Transport) -> DialPlan {
         match self.context.config.transport {
-            _ if self.context.members.published_by(replica).protocol < Some(MESH_PROTOCOL) => DialPlan::Tcp,
             TransportChoice::Auto => DialPlan::Prefer(best),
             TransportChoice::Tcp | TransportChoice::Quic => self.seed_plan(),
         }

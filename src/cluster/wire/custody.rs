@@ -76,18 +76,17 @@ pub enum CustodyMessage {
     AskRoutes,
     /// The sender's last change in the set of routes, if it has all the sessions of its earlier starts.
     Routes(Option<u64>),
-    /// The sender is about to settle. The receiver announces the lost sessions of its earlier starts.
-    Accounted(Accounted),
+    /// Never sent. It keeps the numbers of the following variants.
+    Reserved,
     /// These clients had sessions with these claims on a start that is lost. The receiver owns their present sessions.
     LostClaims(Vec<(String, Stamp)>),
     /// Comes before an answer about this node, if the sender knows of a copy of it.
     Evidence(NodeName, CopyEvidence),
     /// No disk and no copy has the sessions of this node. The receiver announces what it has kept for them.
     SessionsLost(NodeName),
-    /// Like `Accounted`, with the starts that the sender's disk has. Protocol 6 does not have this.
-    AccountedWithDisk(Accounted, FoundState),
-    /// Comes before an answer that names members whose routes are not known, with their last starts. Protocol 6 does not
-    /// have this.
+    /// The sender is about to settle, with this state on its disk. The receiver announces the lost sessions of its earlier starts.
+    Accounted(Accounted, FoundState),
+    /// Comes before an answer that names members whose routes are not known, with their last starts.
     LastStarts(Vec<ReplicaId>),
 }
 
@@ -111,7 +110,7 @@ pub enum CustodyQuestion {
     Heirs,
     /// The sender leaves, and the receiver shows these losses in its place.
     Losses(UnseenLosses),
-    /// The sender has stood still, and has to know all claims on sessions. Protocol 6 does not have this.
+    /// The sender has stood still, and has to know all claims on sessions.
     Claims,
 }
 

@@ -16,8 +16,8 @@ pub const MAX_BODY_LEN: usize = 16 * 1024 * 1024;
 /// Length of the head, which comes before the body.
 pub const HEAD_LEN: usize = 6;
 
-/// The additional length of a relay frame: its own head and the head of the frame that it contains.
-const RELAY_ROOM: usize = 2048;
+/// The additional length of a letter: its own head and the head of the frame that it contains.
+const LETTER_ROOM: usize = 1024;
 
 /// Marks frames that a peer may skip if it does not know their type. Without this flag, a frame of unknown type ends
 /// the link. Other bits are reserved for later versions and ignored.
@@ -78,8 +78,7 @@ impl<'a> Frame<'a> {
 
 fn max_body_len(kind: u8) -> usize {
     match kind {
-        kind::LETTER => MAX_BODY_LEN + RELAY_ROOM / 2,
-        kind::RELAY | kind::RELAYED | kind::ROUTED => MAX_BODY_LEN + RELAY_ROOM,
+        kind::LETTER => MAX_BODY_LEN + LETTER_ROOM,
         _ => MAX_BODY_LEN,
     }
 }

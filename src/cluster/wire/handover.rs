@@ -82,7 +82,7 @@ pub enum HandoverMessage {
         /// How many publishes the sender had numbered when it knew the routes. Those of them that are for the asking
         /// node are all in the stream now.
         publishes: u64,
-        /// An empty list. Nodes of 0.1.1 expect it, and ignore its content.
+        /// An empty list. Protocol 7 has it, and the receiver ignores its content.
         unused: Vec<u64>,
     },
     /// See [`HandoverMessage::Unused1`].

@@ -1,4 +1,4 @@
-//! The types of frames.
+//! The types of frames. Earlier protocols have used 18, 19 and 22.
 
 /// The node and its position in the streams of forwards. The first frame.
 pub const HELLO: u8 = 1;
@@ -22,16 +22,10 @@ pub const HANDOVER: u8 = 9;
 pub const SHARE_REPORT: u8 = 16;
 /// Confirms [`SHARE_REPORT`].
 pub const SHARE_REPORT_ACK: u8 = 17;
-/// Only from a node of 0.1.1: frames that the receiver is to pass on to one of its peers.
-pub const RELAY: u8 = 18;
-/// Only from a node of 0.1.1: frames that it passes on from another one.
-pub const RELAYED: u8 = 19;
 /// Asks for the position of the receiver in the stream of forwards. [`POSITION`] answers it.
 pub const ASK_POSITION: u8 = 20;
 /// Answers [`ASK_POSITION`].
 pub const POSITION: u8 = 21;
-/// Frames on their way between two nodes without a link. Between nodes of later versions than 0.1.1, [`RECORDS`] has them.
-pub const ROUTED: u8 = 22;
 /// A message of the replicated sets between two nodes without a link.
 pub const FAR_GOSSIP: u8 = 23;
 /// A numbered frame, which its sender repeats until [`LETTER_ACK`] confirms it.
@@ -48,5 +42,5 @@ pub const CALL: u8 = 29;
 pub const QUESTION: u8 = 30;
 /// Answers [`QUESTION`]. May be skipped.
 pub const ANSWER: u8 = 31;
-/// Looks for an idle member of a group or a queue, or offers one. Not for a node of 0.1.1.
+/// Looks for an idle member of a group or a queue, or offers one.
 pub const REBALANCE: u8 = 33;

@@ -91,7 +91,7 @@ fn encode(value: &impl Serialize) -> Vec<u8> {
     postcard::to_extend(value, vec![MARK]).expect("plain data can be written to memory")
 }
 
-/// Returns `None` for the answer of a node of 0.1.1.
+/// Returns `None` for bytes that are not about histories, or are malformed.
 fn decode<'a, T: Deserialize<'a>>(bytes: &'a [u8]) -> Option<T> {
     postcard::from_bytes(bytes.strip_prefix(&[MARK])?).ok()
 }

@@ -205,7 +205,6 @@ fn answer_in(reply: Option<Reply>) -> Result<Answer, NoRecords> {
     match reply {
         Some(Reply::Records(answer)) => Ok(answer),
         Some(Reply::Starting) => Err(NoRecords::Starting),
-        // A node of 0.1.1 records nothing.
         Some(Reply::Time(_)) | None => Ok(Answer::none()),
     }
 }

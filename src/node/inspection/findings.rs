@@ -52,7 +52,7 @@ pub(super) fn of(
         let advice = "No message passes between them. If they are in different locations, give each location its own --site; otherwise check their network.";
         found.add(true, guide::SITE_PARTITIONED, text, advice);
     }
-    found.paths(old);
+    found.paths();
     found.members();
     found.admission();
     found.losses();
@@ -131,31 +131,21 @@ impl<'a> Findings<'a> {
         Some((self.reports().map(number).fold(0, u64::saturating_add), nodes))
     }
 
-    fn paths(&mut self, old: &BTreeSet<NodeName>) {
+    fn paths(&mut self) {
         let nodes: BTreeMap<&str, &NodeOverview> =
             self.view.nodes.iter().map(|it| (&*it.name, it)).collect_map();
         let live = |name: &str| nodes.get(name).copied().filter(|it| it.state < MemberState::Dead);
         let (mut from, mut to) = (BTreeSet::new(), BTreeSet::new());
         for (node, report) in self.view.nodes.iter().filter_map(|node| Some((node, node.report.as_ref()?))) {
-            // A node of 0.1.1 reports no paths, but the age of its messages says how long one has been missing.
-            let stuck =
-                report.stats.peers.iter().filter(|it| it.link == LinkKind::None && it.oldest_seconds > LATE);
-            let stuck = stuck
-                .filter_map(|it| live(&it.node))
-                .filter(|it| it.site == node.site && report.links.is_none());
-            for member in report.without_path.iter().filter_map(|name| live(name)).chain(stuck) {
+            for member in report.without_path.iter().filter_map(|name| live(name)) {
                 from.insert(&*node.name);
                 to.insert(&*member.name);
             }
         }
         let (Some(from), Some(to)) = (names(from.into_iter()), names(to.into_iter())) else { return };
-        let mut advice = "Messages wait, and sessions cannot move. `rumormq nodes` shows the links: check that the firewalls let TCP \
-            reach the cluster ports, and that each node advertises an address that its neighbours reach."
-            .to_owned();
-        if let Some(old) = names(old.iter().map(NodeName::as_str)) {
-            advice += &format!(" Upgrade {old}: 0.1.1 relays over one hop only.");
-        }
-        self.add(true, guide::NO_PATH, format!("Alive, but without a path from {from}: {to}."), &advice);
+        let advice = "Messages wait, and sessions cannot move. `rumormq nodes` shows the links: check that the firewalls let TCP \
+            reach the cluster ports, and that each node advertises an address that its neighbours reach.";
+        self.add(true, guide::NO_PATH, format!("Alive, but without a path from {from}: {to}."), advice);
     }
 
     fn members(&mut self) {
@@ -548,7 +538,7 @@ mod tests {
     }
 
     /// Returns the findings of two nodes, if the first has had messages for the second for a minute.
-    fn findings_with(link: LinkKind, change: impl Fn(&mut NodeReport), old: &[&str]) -> Vec<Finding> {
+    fn findings_with(link: LinkKind, change: impl Fn(&mut NodeReport)) -> Vec<Finding> {
         let mut nodes = ["a@h", "b@h"].map(|name| node(name, "s", MemberState::Alive, &[]));
         let peer = serde_json::json!({
             "node": "b@h", "state": "alive", "link": link, "via": "c@h", "lag_ops": 0, "lag_seconds": 0, "unacked": 3,
@@ -557,27 +547,28 @@ mod tests {
         let report = nodes[0].report.as_mut().unwrap();
         (report.stats.peers, report.links) = (vec![serde_json::from_value(peer).unwrap()], Some(Vec::new()));
         change(report);
-        let old = old.iter().map(|name| NodeName::parse(name).unwrap()).collect();
-        of(&OverviewView { nodes: nodes.into(), ..OverviewView::default() }, &[], &[], &BTreeMap::new(), &old)
+        of(
+            &OverviewView { nodes: nodes.into(), ..OverviewView::default() },
+            &[],
+            &[],
+            &BTreeMap::new(),
+            &BTreeSet::new(),
+        )
     }
 
     #[test]
     fn a_live_member_without_a_path_is_critical_and_no_catching_up() {
-        let found = findings_with(LinkKind::None, |it| it.without_path = vec!["b@h".to_owned()], &[]);
+        let found = findings_with(LinkKind::None, |it| it.without_path = vec!["b@h".to_owned()]);
         let [Finding { critical: true, text, advice, .. }] = &found[..] else { panic!("{found:?}") };
         assert_eq!(text, "Alive, but without a path from a@h: b@h.");
         assert_eq!(found[0].help, "docs/guides/troubleshooting.md#a-node-has-no-path-to-a-member");
-        assert!(advice.contains("firewalls") && !advice.contains("0.1.1"), "{advice}");
-        let found = findings_with(LinkKind::None, |it| it.links = None, &["a@h"]);
-        assert!(found[0].critical && found[0].advice.contains("Upgrade a@h: 0.1.1"), "{found:?}");
+        assert!(advice.contains("firewalls"), "{advice}");
     }
 
     #[test]
     fn a_member_that_is_reached_through_others_is_no_fault() {
-        assert_eq!(findings_with(LinkKind::Relayed, |it| it.stats.peers[0].oldest_seconds = 0.0, &[]), []);
-        assert!(
-            findings_with(LinkKind::Relayed, |_| (), &[])[0].text.starts_with("The cluster is catching up")
-        );
+        assert_eq!(findings_with(LinkKind::Relayed, |it| it.stats.peers[0].oldest_seconds = 0.0), []);
+        assert!(findings_with(LinkKind::Relayed, |_| ())[0].text.starts_with("The cluster is catching up"));
     }
 
     #[test]

@@ -76,9 +76,8 @@ impl Inspector {
         let paths = mesh::path_views(&mesh::paths(cluster, &cluster.sets.status(clock::now()))).collect();
         let mut view = MeshView { node: overview.node, paths, ..MeshView::default() };
         for NodeOverview { name: node, report, silent, .. } in overview.nodes {
-            match report.map(|report| report.links) {
-                Some(Some(links)) => view.links.extend(links),
-                Some(None) => view.missing.push(Missing { node, reason: "it runs 0.1.1".to_owned() }),
+            match report.and_then(|report| report.links) {
+                Some(links) => view.links.extend(links),
                 None => view.missing.push(Missing {
                     node,
                     reason: silent.unwrap_or_else(|| "it is down or unreachable".to_owned()),

@@ -183,7 +183,6 @@ impl Inviter {
         let mut claims = self.claims(id);
         for answer in self.cluster.admin_rpc.ask_members(&question.expect("strings are JSON")).await {
             match answer.result {
-                // An earlier release does not know the question, and honours no invitation.
                 Ok(body) => claims.merge(serde_json::from_slice(&body).unwrap_or_default()),
                 Err(Unanswered::Late | Unanswered::Busy) => return Err(JoinRefusal::Busy),
                 Err(Unanswered::Dead | Unanswered::NoWay) => {}

@@ -9,7 +9,7 @@ use std::collections::BTreeMap;
 use std::io::{Read, Write};
 use std::net::TcpStream;
 
-use rumormq::cluster::link::{Addresses, Hello, Preamble, ProtocolRange};
+use rumormq::cluster::link::{Addresses, Hello, Preamble, ProtocolRange, SPOKEN};
 use rumormq::cluster::wire::{frame, kind};
 use rumormq::codec::packet::{Packet, Publish, QoS};
 use rumormq_gossip::{Incarnation, NodeName, ReplicaId};
@@ -37,7 +37,7 @@ fn start_mixed(command: &str) -> [Process; 3] {
     let old = launch("n2").command(command).join(one.cluster_addr()).start();
     let three = launch("n3").join(old.cluster_addr()).start();
     await_converged(&[&one, &old, &three]);
-    assert!(one.has_logged(&["link up", "n2@", "protocol=6"]));
+    assert!(one.has_logged(&["link up", "n2@", "protocol=7"]));
     [one, old, three]
 }
 
@@ -245,7 +245,7 @@ fn each_version_reads_the_report_of_the_other() {
         (&mesh["links"][0]["to"], &mesh["links"][0]["transport"]),
         (&json!(old.name()), &json!("tcp"))
     );
-    assert_eq!(mesh["missing"], json!([{"node": old.name(), "reason": "it runs 0.1.1"}]));
+    assert_eq!(mesh["missing"], json!([]));
 }
 
 /// Connects as a peer with these protocol versions, and sends a greeting.
@@ -278,7 +278,7 @@ fn greet(node: &Process, protocol: ProtocolRange) -> TcpStream {
 #[test]
 fn additions_of_later_versions_are_skipped() {
     let node = Launch::new("n1").start();
-    let mut stream = greet(&node, ProtocolRange { min: 1, max: 9 });
+    let mut stream = greet(&node, ProtocolRange { min: 1, max: 99 });
     let ping = |stream: &mut TcpStream, unknown: u8, skip: bool| {
         let mut bytes = Vec::new();
         frame::append(&mut bytes, unknown, skip, |out| out.extend_from_slice(b"of a later version"))
@@ -297,7 +297,9 @@ fn additions_of_later_versions_are_skipped() {
         assert!(count > 0, "the link is up");
         answers.extend_from_slice(&buffer[..count]);
     }
-    awaits("the link is up", PATIENCE, || node.has_logged(&["link up", "n9@", "protocol=7"]));
+    awaits("the link is up", PATIENCE, || {
+        node.has_logged(&["link up", "n9@", &format!("protocol={}", SPOKEN.max)])
+    });
     ping(&mut stream, 200, false);
     awaits("it is counted", PATIENCE, || node.rejected("link_protocol") == 1.0);
     awaits("it is told", PATIENCE, || node.has_logged(&["the peer sent a frame of unknown type 200"]));
@@ -309,19 +311,20 @@ fn both_nodes_report_that_they_have_no_common_version() {
     let one = Launch::new("n1").start();
     let two = Launch::new("n2").join(one.cluster_addr()).start();
     await_converged(&[&one, &two]);
-    for (node, min, max) in [(&one, 8, 9), (&two, 4, 5)] {
+    for (node, min, max) in [(&one, 98, 99), (&two, 5, 6)] {
         let mut stream = greet(node, ProtocolRange { min, max });
         // The node sends its versions before it closes the connection, so that its peer knows the reason, too.
         let mut answer = Vec::new();
         stream.read_to_end(&mut answer).expect("it closes");
         let (frame, _) =
             frame::Frame::parse(&answer[Preamble::LEN..]).expect("a frame").expect("a whole one");
-        assert_eq!(Hello::decode(frame.body).expect("a greeting").protocol, ProtocolRange { min: 6, max: 7 });
+        assert_eq!(Hello::decode(frame.body).expect("a greeting").protocol, SPOKEN);
         awaits("it is counted", PATIENCE, || node.rejected("link_no_common_protocol") == 1.0);
     }
-    one.logs(&["WARN", "the peer speaks protocol 8 to 9, this node 6 to 7"]);
+    let own = format!("this node {} to {}", SPOKEN.min, SPOKEN.max);
+    one.logs(&["WARN", &format!("the peer speaks protocol 98 to 99, {own}")]);
     assert!(!one.has_logged(&["upgrade the peer"]));
-    two.logs(&["WARN", "protocol 4 to 5, this node 6 to 7; upgrade the peer one release at a time"]);
+    two.logs(&["WARN", &format!("protocol 5 to 6, {own}; upgrade the peer one release at a time")]);
     await_converged(&[&one, &two]);
     let mut client = subscriber(&two, "c", &["t"], Q1);
     time_of_puback(&mut connect(&one, "p"), "t", "x");

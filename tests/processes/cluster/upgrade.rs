@@ -198,7 +198,7 @@ fn a_queue_works_in_both_directions_during_an_upgrade() {
         });
     };
     let post = |node: &Process, publisher| publish(&mut connect(node, "p"), publisher, |number| number < 100);
-    // This worker has jobs in its session when its node is upgraded.
+    // This worker has jobs when its node is upgraded.
     let _stuck = worker(&first, "stuck");
     let all = [post(&first, "a"), post(&second, "b"), upgrade(&mut first, &second)].concat();
     work(worker(&first, "on new"), &all);

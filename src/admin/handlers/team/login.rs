@@ -16,7 +16,7 @@ use crate::access::password::hashing::Hashing;
 use crate::access::{Denial, network_of};
 use crate::admin::authorization::{LOGIN_COOKIE, Proof, Requester};
 use crate::admin::body::{json, whole_of};
-use crate::admin::handlers::confirmation::{confirm_access, confirmed_by_team};
+use crate::admin::handlers::confirmation::{confirm_access, confirmed};
 use crate::admin::handlers::users::hash;
 use crate::admin::inspection::{self, Inspection};
 use crate::admin::refusal::ApiError;
@@ -94,7 +94,7 @@ pub(in crate::admin) async fn set_password(
     let entry = node.team().operators.set_password(&name, hash_new_password(password).await?)?;
     requester.begins(&name);
     node.write_team(vec![entry]);
-    Ok(confirmed_by_team(&shared.view, LoginView { name }).await)
+    Ok(confirmed(&shared.view, LoginView { name }).await)
 }
 
 /// Returns the hash of a password that an operator is to have.

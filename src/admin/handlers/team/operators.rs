@@ -9,7 +9,7 @@ use axum::http::StatusCode;
 use super::login::hash_new_password;
 use crate::admin::authorization::Requester;
 use crate::admin::body::{json, whole};
-use crate::admin::handlers::confirmation::confirmed_by_team;
+use crate::admin::handlers::confirmation::confirmed;
 use crate::admin::inspection;
 use crate::admin::refusal::ApiError;
 use crate::admin::shared::ApiView;
@@ -57,7 +57,7 @@ pub(in crate::admin) async fn add(
         node.write_team(entries);
         token
     };
-    Ok(confirmed_by_team(&shared.view, AddedOperatorView { name, token }).await)
+    Ok(confirmed(&shared.view, AddedOperatorView { name, token }).await)
 }
 
 pub(in crate::admin) async fn remove(
@@ -73,7 +73,7 @@ pub(in crate::admin) async fn remove(
         requester.begins(&name);
         node.write_team(entries);
     }
-    Ok(confirmed_by_team(&shared.view, RemovedOperatorView { name }).await)
+    Ok(confirmed(&shared.view, RemovedOperatorView { name }).await)
 }
 
 impl From<OperatorRefused> for ApiError {

@@ -65,11 +65,6 @@ pub struct Carried {
 }
 
 impl Link {
-    /// Returns whether the other end runs 0.1.1.
-    pub fn is_old(&self) -> bool {
-        self.protocol < crate::cluster::link::MESH_PROTOCOL
-    }
-
     /// Sends whole frames of one node to another. Returns the number of those for which there is no room.
     pub fn pass(&self, head: &RoutedHead, frames: &[u8], now: Instant) -> u64 {
         let dropped = self.passing.lock().push(head, frames, now);

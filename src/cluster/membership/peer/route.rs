@@ -43,8 +43,6 @@ pub struct Route {
     pub through: Arc<[NodeName]>,
     /// Whether all its links answer.
     pub is_sound: bool,
-    /// A protocol version that the peer is known to speak. Its announcements come in datagrams, which may not get here.
-    pub protocol: Option<u16>,
     /// The streams to the peer's site, if that is another one.
     pub convoy: Option<Arc<Convoy>>,
 }
@@ -148,7 +146,7 @@ impl Peer {
             return (!gauge.is_silent())
                 .then(|| PathStatus { through: Vec::new(), round_trip: gauge.round_trip() });
         };
-        // A node of 0.1.1 finds no way back over more than two hops.
+        // The peer may know no way back.
         let is_unanswered = routed.answered_in.is_none() && routed.asked.is_some_and(|(_, times)| times > 1);
         // The published round trip of a short link is zero. Each is taken to be like the first one.
         let like_first = routed.route.via.round_trip() * (routed.route.through.len() as u32 + 1);

@@ -98,23 +98,23 @@ fn a_birth_outside_the_grant_replaces_the_certificate_too() {
 
 #[test]
 #[ignore = "needs the last release"]
-fn data_of_a_released_box_gets_no_names_rather_than_wrong_ones() {
+fn data_of_a_released_box_gets_the_names_of_its_own_birth() {
     let Some(command) = released() else { return };
     let mut hub = start_hub("births-released-box", |launch| launch);
     let shop = hub.connected(hub.add("a").command(&command));
-    assert_eq!(names_around_an_outage(&mut hub, &shop), ["heat", "none", "none", "none"]);
+    assert_eq!(names_around_an_outage(&mut hub, &shop), ["heat", "tilt", "flow", "flow"]);
 }
 
 #[test]
 #[ignore = "needs the last release"]
-fn a_released_hub_gets_the_certificates_after_its_upgrade() {
+fn a_released_hub_has_the_certificates_before_and_after_its_upgrade() {
     let Some(command) = released() else { return };
     let mut hub = start_hub("births-released-hub", |launch| launch.command(&command));
     let shop = hub.connected(hub.add("a"));
     names_around_an_outage(&mut hub, &shop);
-    assert!(has_certificate(&hub, "heat"));
+    assert!(has_certificate(&hub, "flow"));
     assert_eq!(shop.metric("bridge_dropped_total", &[]), 0.0);
     hub.nodes[0].kill();
     hub.nodes[0].restart_with(Launch::present_command);
-    awaits("the certificate follows", 3 * PATIENCE, || has_certificate(&hub, "flow"));
+    awaits("the certificate is still there", 3 * PATIENCE, || has_certificate(&hub, "flow"));
 }

@@ -1,18 +1,11 @@
 // Joins the reports of both ends of each link. This module is pure.
 
-import type { Link, Member, Report } from "../answers";
+import type { Link, Member } from "../answers";
 
 /** The share of lost packets from which a link is shown as lossy. */
 export const LOSSY = 0.01;
 
 export const edgeKey = (one: string, other: string): string => (one < other ? `${one} ${other}` : `${other} ${one}`);
-
-/** Returns the links that a node reports. A node of 0.1.1 has only TCP, and reports its peers instead. */
-export const linksOf = (name: string, report: Report | null): Link[] =>
-  report?.links ??
-  (report?.stats.peers ?? [])
-    .filter((peer) => peer.link === "direct")
-    .map((peer) => ({ from: name, to: peer.node, transport: "tcp", rtt_ms: peer.rtt_ms ?? 0, loss: 0, silent: false }));
 
 /** Returns how bad a link is. */
 export const trouble = (link: Link): number => link.loss + Number(link.silent);
@@ -21,7 +14,7 @@ export const trouble = (link: Link): number => link.loss + Number(link.silent);
 export function edgesOf(members: Member[]): Link[] {
   const names = new Set(members.map((member) => member.name));
   const edges = new Map<string, Link>();
-  for (const link of members.flatMap(({ name, report }) => linksOf(name, report))) {
+  for (const link of members.flatMap(({ report }) => report?.links ?? [])) {
     const key = edgeKey(link.from, link.to);
     const other = edges.get(key);
     if (names.has(link.to) && (!other || trouble(link) > trouble(other))) edges.set(key, link);

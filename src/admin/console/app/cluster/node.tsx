@@ -5,7 +5,6 @@ import { brief, bytes, duration, number, percent, shortened, someNames } from ".
 import { usePolled } from "../hooks";
 import { useLive } from "../live";
 import { Card, Facts, NodeLink, Note, Table } from "../parts";
-import { linksOf } from "./edges";
 import { History } from "./history";
 import { State } from "./page";
 
@@ -28,7 +27,7 @@ export function NodePage({ name }: { name: string }): JSX.Element {
       </Card>
     );
   const [{ report }, own] = [member, rates.get(name)];
-  const links = linksOf(name, report).map((link) => [
+  const links = (report?.links ?? []).map((link) => [
     <NodeLink name={link.to} />,
     link.transport.toUpperCase(),
     duration(link.rtt_ms),
