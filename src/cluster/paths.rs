@@ -74,6 +74,9 @@ impl Paths {
         }
         let members = self.sets.with_replication(now, |it| state.members(&mut it.node, now));
         self.take_ways(&me, &members, &links, now);
+        if is_changed {
+            self.context.changes.note();
+        }
     }
 
     /// Handles the end of a link or a line. The frames that it carried need another way.
@@ -86,6 +89,7 @@ impl Paths {
             }
             peer.confirm_unreachable(now);
         }
+        self.context.changes.note();
     }
 
     /// Returns the link to a peer and what to publish of it, if there is one.
@@ -143,6 +147,7 @@ impl Paths {
             });
             if peer.review_route(route, path.delay, is_alive, now) {
                 context.counters.path_changes.inc();
+                context.changes.note();
                 log_way(replica, path);
             }
             if path.is_sound && is_alive {

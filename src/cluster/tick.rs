@@ -4,7 +4,7 @@
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use super::sets::{HEALTH_EVERY, HealthWatch, Introduced};
+use super::sets::{HEALTH_EVERY, HealthWatch};
 use super::stamps::wall_clock_ms;
 use super::transport::ROUND;
 use super::wire::{FULL, WORK_LEFT};
@@ -15,11 +15,8 @@ use crate::machine::clock;
 /// Does the due work of the replicated sets, and the periodic work.
 pub(super) async fn run(cluster: Arc<Cluster>) {
     const NOTE_EVERY: Duration = Duration::from_secs(1);
-    const INTRODUCE_EVERY: Duration = Duration::from_millis(500);
     let mut next_round = clock::now();
     let mut next_note = next_round;
-    let mut next_introductions = next_round;
-    let mut introduced = Introduced::default();
     let mut next_health_check = next_round;
     let mut health_watch = HealthWatch::default();
     let mut work_left = [0; 2];
@@ -52,10 +49,6 @@ pub(super) async fn run(cluster: Arc<Cluster>) {
             cluster.readers.meet_present_origins();
             cluster.handovers.handle_tick(now);
         }
-        if now >= next_introductions {
-            next_introductions = wakeups::next(now, INTRODUCE_EVERY);
-            cluster.sets.introduce(&mut introduced, now);
-        }
         if now >= next_health_check {
             cluster.context.events.note_all(health_watch.poll_news(&cluster.sets.status(now), now));
             cluster.context.events.sum_up();
@@ -64,7 +57,6 @@ pub(super) async fn run(cluster: Arc<Cluster>) {
         }
         if now >= next_note {
             next_note = wakeups::next(now, NOTE_EVERY);
-            cluster.transport.note_present(now);
             let before = std::mem::replace(&mut work_left, cluster.context.work.awaited());
             for (key, left) in WORK_LEFT.iter().zip(work_left).filter(|_| before != work_left) {
                 cluster.transport.announce_within_site(key, left.to_string());
@@ -75,7 +67,6 @@ pub(super) async fn run(cluster: Arc<Cluster>) {
 
 impl Cluster {
     fn handle_round(&self, now: Instant) {
-        self.paths.review(now);
         for peer in self.context.peers.all() {
             peer.handle_round(now, self.context.config.puback_timeout);
             self.context.counters.late_lost.inc_by(peer.stream().take_unkept());
@@ -96,9 +87,5 @@ impl Cluster {
         self.streams.warn_of_losses(now);
         self.sets.release_retained_waiters(now);
         self.shared.share_again(now);
-        for (key, head) in self.sets.handle_round(now) {
-            self.transport.announce_within_site(&key, head);
-        }
-        self.transport.serve_if_synced(&self.sets.node(), now);
     }
 }

@@ -2,8 +2,35 @@
 
 use std::time::{Duration, Instant};
 
+use tokio::sync::{Notify, watch};
+
 use crate::custody::Patience;
 use crate::machine::clock;
+
+/// A signal that some state has changed. It does not say how: a task that it wakes reads the state again.
+#[derive(Debug, Default)]
+pub struct Changes {
+    unseen: Notify,
+    subscribers: watch::Sender<()>,
+}
+
+impl Changes {
+    /// Wakes the waiting tasks. Call this after the change, or under the lock that guards it.
+    pub fn note(&self) {
+        self.unseen.notify_one();
+        self.subscribers.send_replace(());
+    }
+
+    /// Waits for a change since this method last returned. Only one task may call it; other tasks subscribe.
+    pub async fn next(&self) {
+        self.unseen.notified().await;
+    }
+
+    /// Returns a receiver of all changes from now on. Subscribe first, and then read the state.
+    pub fn subscribe(&self) -> watch::Receiver<()> {
+        self.subscribers.subscribe()
+    }
+}
 
 /// Returns the next common time after `now` for a task that wakes once every `period`.
 pub fn next(now: Instant, period: Duration) -> Instant {

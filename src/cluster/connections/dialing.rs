@@ -1,22 +1,41 @@
 //! Dials seeds, and members to which there is no working link.
 
 use std::sync::Arc;
-use std::time::Instant;
+use std::time::{Duration, Instant};
 
 use rumormq_gossip::NodeName;
 
 use super::dial_host::{dial_host, dial_node};
 use crate::cluster::addresses::MDNS_SEED;
 use crate::cluster::mesh::Transport;
+use crate::cluster::sets::Introduced;
 use crate::cluster::transport::{DialOutcome, DialPlan, MemberTarget, SEED, Target};
 use crate::cluster::{Cluster, wakeups};
 use crate::machine::{clock, spawn};
 
+const NOTE_EVERY: Duration = Duration::from_secs(1);
+const INTRODUCE_EVERY: Duration = Duration::from_millis(500);
+
 /// Dials until the task is dropped.
 pub async fn keep_dialling(cluster: Arc<Cluster>) {
     let (mut reached_at, mut whole_at) = (clock::now(), clock::now());
+    let (mut next_note, mut next_introductions) = (clock::now(), clock::now());
+    let mut introduced = Introduced::default();
     while !cluster.transport.has_ended() {
         let now = clock::now();
+        cluster.paths.review(now);
+        for (key, head) in cluster.sets.handle_round(now) {
+            cluster.transport.announce_within_site(&key, head);
+        }
+        cluster.transport.serve_if_synced(&cluster.sets.node(), now);
+        if now >= next_introductions {
+            next_introductions = wakeups::next(now, INTRODUCE_EVERY);
+            cluster.sets.introduce(&mut introduced, now);
+        }
+        if now >= next_note {
+            next_note = wakeups::next(now, NOTE_EVERY);
+            cluster.transport.note_present(now);
+        }
         cluster.sets.with_replication(now, |it| cluster.transport.review_links(&mut it.node, now));
         cluster.transport.locator.redirect_gossip();
         let members = cluster.transport.members_to_dial(&cluster.sets.node(), now);

@@ -145,6 +145,7 @@ impl Cluster {
         drop(node);
         self.transport.speak();
         self.transport.note_present(now);
+        self.context.changes.note();
         // A node that was alone has pauses that are too long for a cluster.
         self.sets.wake();
         self.transport.end_if_revoked(link); // The handshake may have begun with a former revocation list.

@@ -81,6 +81,7 @@ impl Cluster {
             replication.node.handle_observation(observation, now);
             settled.inspect(|replica| replication.node.handle_settled(replica, now));
         });
+        self.context.changes.note();
     }
 
     /// Returns the keys that the parts announce from the beginning.

@@ -78,6 +78,9 @@ impl Cluster {
         self.review_far_ways(review, now);
         self.dial_sites(review, now);
         self.note_statuses(review, is_changed, now);
+        if is_changed {
+            self.context.changes.note();
+        }
     }
 
     /// Reads the entries that have changed, and writes this node's. Returns the former, and whether anything has changed.

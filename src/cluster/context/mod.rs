@@ -21,6 +21,7 @@ use crate::cluster::membership::{Link, Members, Peer, Peers};
 use crate::cluster::observe::{ClusterCounters, Events, LongWork};
 use crate::cluster::sites::{SiteConfig, SiteName, WaitFor};
 use crate::cluster::stamps::wall_clock_ms;
+use crate::cluster::wakeups::Changes;
 use crate::cluster::wire::identity_of;
 use crate::custody::{Phase, Standstill};
 use crate::machine::clock;
@@ -44,6 +45,9 @@ pub struct ClusterContext {
     pub(super) host: Arc<dyn Host>,
     pub(super) members: Members,
     pub(super) peers: Peers,
+    /// Changes of the topology: a member's state or announced keys, a link or a line, a path, whether a link answers,
+    /// this node's addresses, and its readiness.
+    pub changes: Changes,
     /// The lines, and the routes to other sites.
     pub sites: SiteRoutes,
     /// The number of this node's name, for groups that choose a member by it.
@@ -83,6 +87,7 @@ impl ClusterContext {
             answers: Arc::default(),
             members: Members::default(),
             peers: Peers::new(&config),
+            changes: Changes::default(),
             sites: SiteRoutes::default(),
             identity: identity_of(config.replica.name.as_str()),
             counters: ClusterCounters::default(),
@@ -237,7 +242,9 @@ impl ClusterContext {
 
     /// Shows all tasks the phase that the node's life has reached.
     pub(super) fn show_phase(&self, phase: Phase) {
-        self.phase.store(phase as u8, Ordering::Release);
+        if self.phase.swap(phase as u8, Ordering::AcqRel) != phase as u8 {
+            self.changes.note();
+        }
     }
 
     /// Returns whether this node has lately gone on as a new incarnation. Origins had then dropped its routes, and

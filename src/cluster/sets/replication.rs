@@ -95,6 +95,8 @@ pub struct Effects {
     restarted: Option<ReplicaId>,
     /// Whether a member is alive that was dead or unknown.
     has_met: bool,
+    /// Whether a member's state, its links or its entry in the set of sites has changed.
+    changes_topology: bool,
     news: Vec<News>,
 }
 
@@ -297,6 +299,8 @@ impl Replication {
         now: Instant,
     ) {
         let (peers, host, counters) = (&context.peers, &*context.host, &context.counters);
+        effects.changes_topology |=
+            matches!(event, Event::Member { .. } | Event::Changed { set: SITES | LINKS, .. });
         match event {
             Event::Changed { set: SITES, replica, .. } => {
                 peers.note_sites();
@@ -514,6 +518,10 @@ impl Effects {
             }
             sets.watcher.upgrade().inspect(|it| it.handle_incarnation());
             sets.restarted.notify_one();
+            sets.context.changes.note();
+        }
+        if self.changes_topology {
+            sets.context.changes.note();
         }
     }
 }

@@ -122,6 +122,7 @@ impl ClusterTransport {
     pub(super) fn give_up_name(&self, taken: NameTaken) {
         let _ = self.life.name_taken.set(taken);
         self.life.ready.send_replace(true);
+        self.context.changes.note();
     }
 
     /// Runs a task until the node stops.
@@ -132,12 +133,14 @@ impl ClusterTransport {
     /// Opens and accepts no more links.
     pub(crate) fn refuse_links(&self) {
         self.life.has_ended.store(true, Ordering::Release);
+        self.context.changes.note();
     }
 
     /// Lets clients in as soon as the node has the state of its peers.
     pub(crate) fn serve_if_synced(&self, node: &Node, now: Instant) {
         if !self.is_ready() && self.has_synced(node, now) {
             self.life.ready.send_replace(true);
+            self.context.changes.note();
         }
     }
 
@@ -193,7 +196,9 @@ impl ClusterTransport {
 
     /// Tells all nodes a value.
     pub(crate) fn announce(&self, key: &str, value: String) {
-        self.announced.lock().insert(key.to_owned(), value.clone());
+        if self.announced.lock().insert(key.to_owned(), value.clone()).as_ref() != Some(&value) {
+            self.context.changes.note();
+        }
         self.announce_within_site(key, value);
     }
 
@@ -233,6 +238,7 @@ impl ClusterTransport {
             never = self.tell_who_is_awaited() => match never {},
         }
         self.life.ready.send_replace(true);
+        self.context.changes.note();
         match self.life.name_taken.get() {
             Some(taken) => Err(taken.clone()),
             None => {

@@ -162,6 +162,7 @@ impl ClusterTransport {
         if !self.recent_members(now).contains(&member.name) {
             self.context.peers.note_site_if_new(&member.name, self.context.site().other(member).as_ref());
             self.known_peers.lock().note(&member.name, &member.address, now, member.last_seen_ms);
+            self.context.changes.note();
             self.identity_changed.notify_one();
         }
     }
@@ -211,6 +212,7 @@ impl ClusterTransport {
             known_peers.addresses().map(|(name, _)| name.clone()).collect_set();
         drop(known_peers);
         if changed {
+            self.context.changes.note();
             self.identity_changed.notify_one();
         }
         names.extend(self.context.members.addresses().into_iter().map(|(replica, ..)| replica.name));
@@ -251,6 +253,7 @@ impl ClusterTransport {
     /// Forgets a member that has left for good.
     pub(super) fn forget_member(&self, name: &NodeName) {
         if self.known_peers.lock().remove(name) {
+            self.context.changes.note();
             self.identity_changed.notify_one();
         }
     }
