@@ -351,6 +351,22 @@ tests:
               description: Two machines claim to be this edge, or its grant is missing. `rumormq edges` shows which.
               runbook: "docs/guides/troubleshooting.md#an-edge-needs-an-operator"
 
+  - name: the network is full for long at one node, and briefly at another
+    interval: 15s
+    input_series:
+      - {series: 'rumormq_network_bottleneck{cluster="c", node="n1@h"}', values: "1x20 0 1x40"}
+      - {series: 'rumormq_network_bottleneck{cluster="c", node="n2@h"}', values: "1x8 0x52"}
+    alert_rule_test:
+      - {eval_time: 5m, alertname: RumorMQNetworkBottleneck}
+      - eval_time: 12m
+        alertname: RumorMQNetworkBottleneck
+        exp_alerts:
+          - exp_labels: {severity: warning, cluster: c, node: n1@h}
+            exp_annotations:
+              summary: "Messages of n1@h wait for the network"
+              description: The network carries less than the nodes send. `rumormq status` shows what the bytes are spent on.
+              runbook: "docs/guides/troubleshooting.md#the-network-is-the-bottleneck"
+
   - name: a path is missing, and a link loses packets
     interval: 15s
     input_series:

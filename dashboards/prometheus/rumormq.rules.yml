@@ -68,6 +68,16 @@ groups:
           description: Messages still arrive, but later. Check the cable, the radio or the VPN between the two nodes.
           runbook: "docs/guides/troubleshooting.md#a-link-is-broken-or-slow"
 
+      - alert: RumorMQNetworkBottleneck
+        expr: max by (cluster, node) (avg_over_time(rumormq_network_bottleneck[5m])) > 0.5
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Messages of {{ $labels.node }} wait for the network"
+          description: The network carries less than the nodes send. `rumormq status` shows what the bytes are spent on.
+          runbook: "docs/guides/troubleshooting.md#the-network-is-the-bottleneck"
+
       - alert: RumorMQSiteAway
         expr: max by (cluster, site) (rumormq_site_backlog_oldest_seconds and rumormq_site_up == 0)
         for: 5m

@@ -60,7 +60,8 @@ pub use leaving::{
 };
 pub use mesh::{LinkView, MeshView, PathView};
 pub use overview::{
-    DeclinedView, Difference, Finding, HistoryView, NodeOverview, NodeReport, OverviewView, Sample, WorkView,
+    BottleneckView, DeclinedView, Difference, Finding, HistoryView, NodeOverview, NodeReport, OverviewView,
+    Sample, WorkView,
 };
 pub use publish::{PublishProperties, PublishRequest, PublishedView, UserProperties};
 pub use queues::{

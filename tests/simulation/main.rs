@@ -57,6 +57,7 @@ mod sinks;
 mod sites;
 mod stalls;
 mod timers;
+mod traffic;
 mod traps;
 mod wiring;
 mod worker;

@@ -33,8 +33,8 @@ pub struct OverviewView {
 pub struct Finding {
     /// Whether messages are lost, or parts of the cluster do not work.
     pub critical: bool,
-    /// Its subject: `members`, `paths`, `losses`, `backlogs`, `copies`, `work`, `sinks`, `queues`, `bridges`, `edges` or
-    /// `config`.
+    /// Its subject: `members`, `paths`, `network`, `losses`, `backlogs`, `copies`, `work`, `sinks`, `queues`, `bridges`,
+    /// `edges` or `config`.
     pub subject: String,
     /// A sentence with the fact.
     pub text: String,
@@ -60,6 +60,18 @@ pub struct NodeOverview {
     pub report: Option<NodeReport>,
     /// The reason why it has not answered, if it was asked.
     pub silent: Option<String>,
+}
+
+/// A link that carries less than it is given.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[non_exhaustive]
+pub struct BottleneckView {
+    /// The node at its other end.
+    pub to: String,
+    /// The time that frames spend in queues, in milliseconds.
+    pub delay_ms: u64,
+    /// The bytes a second that the node has sent on all links since this one is full, by purpose.
+    pub bytes_per_second: BTreeMap<String, u64>,
 }
 
 /// The data that a node has of itself.
@@ -89,6 +101,9 @@ pub struct NodeReport {
     /// The live members to which it has had no path for five seconds.
     #[serde(default)]
     pub without_path: Vec<String>,
+    /// Its worst link on which messages wait because the network is full; null if there is none.
+    #[serde(default)]
+    pub bottleneck: Option<BottleneckView>,
     /// Its queues that are stuck or have dead letters.
     #[serde(default)]
     pub queues: Vec<QueueStateView>,

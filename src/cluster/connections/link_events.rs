@@ -82,6 +82,8 @@ impl Cluster {
             proof: Mutex::new(LinkProof { answered: now, asked: now }),
             carried: Carried::default(),
             passing: Mutex::default(),
+            sent: self.context.counters.sent.clone(),
+            congestion: Mutex::default(),
             shortest_round_trip: AtomicU64::new(u64::MAX),
             heard_micros: AtomicU64::new(0),
             moved_micros: AtomicU64::new(0),

@@ -87,6 +87,7 @@ pub async fn write_frames(
                     write_within(&mut write, &link, &sealed).await?;
                 }
             }
+            link.sent.add_write(packer.take_content(&frames), frames.len().max(sealed.len()));
         }
         for buffer in [&mut frames, &mut sealed] {
             if buffer.capacity() > CAPACITY_KEPT {

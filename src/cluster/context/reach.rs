@@ -8,6 +8,7 @@ use rumormq_gossip::{NodeName, ReplicaId};
 use super::ClusterContext;
 use crate::cluster::link::SPOKEN;
 use crate::cluster::membership::Peer;
+use crate::cluster::observe::Bottleneck;
 use crate::cluster::wire::origin_of;
 use crate::machine::clock;
 use crate::router::PeerIndex;
@@ -90,6 +91,17 @@ impl ClusterContext {
     /// Returns whether every node that has not left can be reached, directly or through others.
     pub fn reaches_all(&self) -> bool {
         self.peers.all().iter().all(|peer| peer.is_reachable() || peer.name() == self.name_of_node())
+    }
+
+    /// Returns the worst link on which messages wait because the network is full, by the name of its other end.
+    pub fn bottleneck(&self, now: Instant) -> Option<(NodeName, Bottleneck)> {
+        let sent = self.counters.sent.totals();
+        let all = self.peers.all().into_iter().filter(|peer| peer.is_reachable()).filter_map(|peer| {
+            let (link, waited) = (peer.first_link_to(&peer.destination()?)?, peer.backlog(now).oldest);
+            let bottleneck = link.congestion.lock().bottleneck(waited, sent, now)?;
+            Some((link.replica.name.clone(), bottleneck))
+        });
+        all.max_by_key(|(_, bottleneck)| bottleneck.delay)
     }
 
     /// Returns whether the present link to a member has worked again since another one was dialled.

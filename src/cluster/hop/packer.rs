@@ -5,8 +5,9 @@ use std::time::{Duration, Instant};
 
 use super::queue::Queued;
 use super::records::Encoder;
+use crate::cluster::wire::frame::{self, Frame};
 use crate::cluster::wire::relay::RoutedHead;
-use crate::cluster::wire::{frame, kind};
+use crate::cluster::wire::{BytesByPurpose, Purpose, kind};
 
 /// The most bytes of records in one frame. A record may go on in the next frame.
 const FRAME_MAX: usize = 256 << 10;
@@ -64,5 +65,17 @@ impl Packer {
             self.encoder = Encoder::default();
             append(&[]);
         }
+    }
+
+    /// Returns the content of a write: the batch that was packed last, and any frames behind it.
+    pub fn take_content(&mut self, mut frames: &[u8]) -> BytesByPurpose {
+        let mut content = std::mem::take(&mut self.encoder.uncounted);
+        while let Ok(Some((frame, length))) = Frame::parse(frames) {
+            if frame.kind != kind::RECORDS {
+                content.add(Purpose::of(frame), length);
+            }
+            frames = frames.get(length..).unwrap_or_default();
+        }
+        content
     }
 }

@@ -10,8 +10,8 @@ use serde::{Deserialize, Serialize};
 
 use crate::cluster::link::MalformedLine;
 use crate::cluster::wire::frame::{self, Frame};
-use crate::cluster::wire::kind;
 use crate::cluster::wire::relay::RoutedHead;
+use crate::cluster::wire::{BytesByPurpose, Purpose, kind};
 use crate::machine::FastHasher;
 
 /// The bytes of the messages that are remembered. The last one is, whatever its size.
@@ -89,6 +89,8 @@ pub struct Encoder {
     indexes: HashMap<Bytes, u64, FastHasher>,
     /// The records that were not taken yet.
     pub out: VecDeque<u8>,
+    /// The bytes of the records that were not counted as sent yet.
+    pub uncounted: BytesByPurpose,
 }
 
 /// The receiving end of a stream.
@@ -136,7 +138,9 @@ fn encoded(value: &impl Serialize) -> Vec<u8> {
 impl Encoder {
     /// Appends a message of the line itself. Returns its length.
     pub fn encode_control(&mut self, control: Control) -> usize {
-        self.append(&Record::Control(control))
+        let purpose =
+            if matches!(control, Control::Gossip(_)) { Purpose::Repair } else { Purpose::Membership };
+        self.append(&Record::Control(control), purpose)
     }
 
     /// Appends whole frames.
@@ -154,12 +158,13 @@ impl Encoder {
         else {
             return;
         };
+        let purpose = Purpose::of(frame);
         if !self.channels.contains_key(head) {
             if self.channels.len() == CHANNELS_MAX {
                 self.channels.clear();
             }
             self.channels.insert(head.clone(), (self.channels.len() as u32, Steps::default()));
-            self.append(&Record::Channel(RoutedHead::clone(head)));
+            self.append(&Record::Channel(RoutedHead::clone(head)), purpose);
         }
         let Some((channel, steps)) = self.channels.get_mut(head) else { return };
         let forward =
@@ -168,7 +173,7 @@ impl Encoder {
             .and_then(|(position, it)| Some((position, it, postcard::take_from_bytes::<u64>(it).ok()?)));
         let Some((position, message, (publish, rest))) = forward else {
             let record = Record::Frame(*channel, frame.kind, flags, frame.body);
-            self.append(&record);
+            self.append(&record, purpose);
             return;
         };
         let (flags, position) = match position {
@@ -184,13 +189,14 @@ impl Encoder {
                 Record::Forward(*channel, flags, position, step_to(&mut steps.publish, publish), rest)
             }
         };
-        self.append(&record);
+        self.append(&record, purpose);
     }
 
-    fn append(&mut self, record: &Record<'_>) -> usize {
-        let bytes = encoded(record);
+    fn append(&mut self, record: &Record<'_>, purpose: Purpose) -> usize {
+        let (bytes, before) = (encoded(record), self.out.len());
         self.out.extend(encoded(&bytes.len()));
         self.out.extend(&bytes);
+        self.uncounted.add(purpose, self.out.len() - before);
         bytes.len()
     }
 }

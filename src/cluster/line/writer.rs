@@ -12,6 +12,7 @@ use super::Line;
 use super::chunks::ChunkWriter;
 use crate::cluster::hop::{Control, Encoder};
 use crate::cluster::link::{LinkError, RecordSealer, WriteHalf};
+use crate::cluster::wire::BytesByPurpose;
 use crate::machine::clock;
 
 /// The time between two pings. Only the end that has dialled sends them.
@@ -183,8 +184,10 @@ impl Writer {
     /// Writes all urgent records and a part of the others. Returns whether there were any.
     async fn write_part(&mut self) -> Result<bool, LinkError> {
         let urgent = Vec::from(std::mem::take(&mut self.urgent.out));
-        let [others, bulk] = [&mut self.others.out, &mut self.bulk.out].map(|out| {
+        let mut content: BytesByPurpose = std::mem::take(&mut self.urgent.uncounted);
+        let [others, bulk] = [&mut self.others, &mut self.bulk].map(|Encoder { out, uncounted, .. }| {
             let part: Vec<u8> = out.drain(..self.part.min(out.len())).collect();
+            uncounted.move_to(&mut content, part.len());
             if out.is_empty() {
                 out.shrink_to(2 * PART_MAX);
             }
@@ -202,6 +205,7 @@ impl Writer {
             let from = clock::now();
             self.write.write_all(piece).await?;
             self.write.flush().await?;
+            self.line.link.sent.add_write(content, piece.len());
             self.line.counters.sent.fetch_add(piece.len() as u64, Ordering::Relaxed);
             if let Some(rate) = self.rate {
                 let whole = piece.len() + PACKET.0 * piece.len().div_ceil(PACKET.1);

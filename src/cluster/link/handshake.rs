@@ -32,6 +32,14 @@ pub struct LinkCredentials {
 }
 
 impl LinkCredentials {
+    /// Returns the bytes that one end sends in a handshake with this HELLO, without those of encryption.
+    pub fn handshake_len(&self, hello: &Hello) -> usize {
+        let mut body = Vec::new();
+        hello.encode(&mut body);
+        let proof = if self.psks.is_empty() { 0 } else { HANDSHAKE_LEN };
+        Preamble::LEN + proof + frame::HEAD_LEN + body.len()
+    }
+
     fn preamble(&self) -> Preamble {
         Preamble::new(self.tls.is_some(), !self.psks.is_empty())
     }

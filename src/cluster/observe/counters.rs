@@ -3,6 +3,8 @@
 use prometheus::core::Collector;
 use prometheus::{Histogram, HistogramOpts, IntCounter, IntCounterVec, Opts, Registry};
 
+use super::SentBytes;
+
 /// The counters of the cluster. Values that can be computed on request are in its
 /// [`ClusterStatus`](crate::cluster::ClusterStatus).
 #[derive(Debug)]
@@ -13,6 +15,8 @@ pub struct ClusterCounters {
     pub rejected: IntCounterVec,
     /// Changes of members' states, by the new state.
     pub member_transitions: IntCounterVec,
+    /// Bytes sent to other nodes.
+    pub sent: SentBytes,
     /// Bytes of deltas sent.
     pub delta_bytes_out: IntCounter,
     /// Bytes of deltas received.
@@ -61,6 +65,11 @@ impl Default for ClusterCounters {
             counters("member_transitions_total", "Changes of members' states, by the new state.", "to");
         let bytes =
             counters("delta_bytes_total", "Bytes of replicated changes exchanged with peers.", "direction");
+        let sent = counters(
+            "cluster_sent_bytes_total",
+            "Bytes sent to other nodes, by purpose, without packet headers and retransmissions.",
+            "purpose",
+        );
         let seconds = |name: &str, help: &str| {
             let buckets = prometheus::exponential_buckets(0.0001, 2.0, 17).expect("a valid range");
             let options = HistogramOpts::new(format!("rumormq_{name}"), help).buckets(buckets);
@@ -121,6 +130,7 @@ impl Default for ClusterCounters {
             retained_unconfirmed,
             delta_bytes_out: bytes.with_label_values(&["out"]),
             delta_bytes_in: bytes.with_label_values(&["in"]),
+            sent: SentBytes::new(&sent),
             rejected,
             member_transitions,
             propagation_seconds,

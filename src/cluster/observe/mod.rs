@@ -1,10 +1,14 @@
 //! Shows the cluster to operators: counters, events, and the progress of long work. Nothing here changes a route, a
 //! message or a session.
 
+mod congestion;
 mod counters;
 mod events;
 mod long_work;
+mod sent_bytes;
 
+pub use congestion::{Bottleneck, Congestion};
 pub use counters::{ClusterCounters, ForwardCounters};
 pub use events::{EventSubject, Events, Move, Newest, News, Occurrence};
 pub use long_work::{LongWork, Work, seconds_for_rest};
+pub use sent_bytes::SentBytes;

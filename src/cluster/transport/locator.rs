@@ -93,7 +93,8 @@ impl Locator {
 
     /// Returns the socket for membership gossip.
     pub(crate) fn gossip_socket(&self, socket: Arc<dyn Datagrams>) -> Arc<dyn Datagrams> {
-        Arc::new(GossipSocket { socket, redirections: self.redirections.clone() })
+        let sent = self.context.counters.sent.clone();
+        Arc::new(GossipSocket { socket, redirections: self.redirections.clone(), sent })
     }
 
     /// Returns the address from which membership gossip sees the datagrams of a member come.

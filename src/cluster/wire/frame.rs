@@ -42,7 +42,7 @@ pub struct Frame<'a> {
 /// A frame is not valid. The peer sent it, or this node tried to send it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum FrameError {
-    /// The body is longer than [`MAX_BODY_LEN`]. Relay frames may be a little longer.
+    /// The body is longer than [`MAX_BODY_LEN`]. Letters may be a little longer.
     #[error("a frame of {0} bytes exceeds the limit of {MAX_BODY_LEN}")]
     TooLong(usize),
 }

@@ -44,3 +44,5 @@ pub const QUESTION: u8 = 30;
 pub const ANSWER: u8 = 31;
 /// Looks for an idle member of a group or a queue, or offers one.
 pub const REBALANCE: u8 = 33;
+/// A message of the membership protocol. Protocol 7 does not have it.
+pub const MEMBERSHIP: u8 = 34;

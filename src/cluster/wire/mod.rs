@@ -8,6 +8,7 @@ pub mod handover;
 pub mod held;
 pub mod kind;
 mod letters;
+mod purpose;
 mod rebalance;
 pub mod relay;
 mod share_reports;
@@ -21,6 +22,7 @@ pub use announced::{
     head_key, read_origins, write_origins,
 };
 pub use letters::{LetterHead, LettersIn, LettersOut};
+pub use purpose::{BytesByPurpose, Purpose};
 pub use rebalance::{MemberLoad, Rebalance};
 pub use share_reports::{ShareReport, ShareReportAck, ShareReports};
 

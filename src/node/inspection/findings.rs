@@ -15,6 +15,7 @@ use crate::admin::view::{
 };
 use crate::broker::{KnownEdge, Revision};
 use crate::cluster::sites::SiteName;
+use crate::cluster::wire::Purpose;
 use crate::thin::{ThinCollect, ThinSort};
 
 /// The drops that clients and access rules ask for: QoS 0 for a client that is offline, expiry, and denial.
@@ -53,6 +54,7 @@ pub(super) fn of(
         found.add(true, guide::SITE_PARTITIONED, text, advice);
     }
     found.paths();
+    found.network();
     found.members();
     found.admission();
     found.losses();
@@ -146,6 +148,41 @@ impl<'a> Findings<'a> {
         let advice = "Messages wait, and sessions cannot move. `rumormq nodes` shows the links: check that the firewalls let TCP \
             reach the cluster ports, and that each node advertises an address that its neighbours reach.";
         self.add(true, guide::NO_PATH, format!("Alive, but without a path from {from}: {to}."), advice);
+    }
+
+    fn network(&mut self) {
+        let all: Vec<_> =
+            self.reports().filter_map(|it| Some((&*it.stats.node, it.bottleneck.as_ref()?))).collect();
+        let Some((from, worst)) = all.iter().max_by_key(|(_, it)| it.delay_ms) else { return };
+        let mut rates = Purpose::ALL.map(|purpose| {
+            let each = all.iter().filter_map(|(_, it)| it.bytes_per_second.get(purpose.label()).copied());
+            (purpose, each.fold(0, u64::saturating_add))
+        });
+        rates.thin_sort_by_key(|(_, rate)| Reverse(*rate));
+        let total = rates.iter().map(|(_, rate)| *rate).fold(0, u64::saturating_add);
+        let shares = rates.iter().filter_map(|(purpose, rate)| {
+            let percent = rate.saturating_mul(100) / total.max(1);
+            (percent > 0).then(|| format!(", {percent} % for {}", purpose.label()))
+        });
+        let remedy = match rates[0].0 {
+            Purpose::Messages => "Publish less, or connect subscribers to the node of their publishers.",
+            Purpose::Replicas => "Use fewer persistent sessions, or give distant nodes their own --site.",
+            Purpose::Repair => "Change subscriptions and retained messages less often.",
+            Purpose::Queries => "Close the console, and postpone exports, traces and reads of histories.",
+            Purpose::Membership => {
+                "Look for other traffic on the network, and for nodes that keep reconnecting."
+            }
+        };
+        let (nodes, seconds) =
+            (names(all.iter().map(|(node, _)| *node)).unwrap_or_default(), worst.delay_ms as f64 / 1000.0);
+        let text =
+            format!("The network is the bottleneck: queues add {seconds:.1} s from {from} to {}.", worst.to);
+        let advice = format!(
+            "Sent by {nodes}: {} a second{}. {remedy}",
+            counted(total, "byte"),
+            String::from_iter(shares)
+        );
+        self.add(false, guide::BOTTLENECK, text, &advice);
     }
 
     fn members(&mut self) {
@@ -299,7 +336,7 @@ impl<'a> Findings<'a> {
                 advice,
             );
         }
-        if self.all.iter().any(|finding| finding.subject == "paths") {
+        if self.all.iter().any(|finding| matches!(&*finding.subject, "paths" | "network")) {
             return;
         }
         let late = |it: &NodeReport| {
@@ -569,6 +606,18 @@ mod tests {
     fn a_member_that_is_reached_through_others_is_no_fault() {
         assert_eq!(findings_with(LinkKind::Relayed, |it| it.stats.peers[0].oldest_seconds = 0.0), []);
         assert!(findings_with(LinkKind::Relayed, |_| ())[0].text.starts_with("The cluster is catching up"));
+    }
+
+    #[test]
+    fn a_bottleneck_names_what_the_bytes_are_spent_on() {
+        let bottleneck =
+            r#"{"to": "b@h", "delay_ms": 2500, "bytes_per_second": {"messages": 1000, "replicas": 3000}}"#;
+        let found =
+            findings_with(LinkKind::Direct, |it| it.bottleneck = serde_json::from_str(bottleneck).unwrap());
+        let [Finding { critical: false, text, advice, .. }] = &found[..] else { panic!("{found:?}") };
+        assert_eq!(text, "The network is the bottleneck: queues add 2.5 s from a@h to b@h.");
+        let expected = "Sent by a@h: 4,000 bytes a second, 75 % for replicas, 25 % for messages. Use fewer";
+        assert!(advice.starts_with(expected), "{advice}");
     }
 
     #[test]

@@ -170,6 +170,7 @@ impl Inspector {
                 .filter(|path| stats.peers.iter().any(|it| it.node == path.to))
                 .collect(),
             without_path: self.missing_paths.lock().handle_paths(&paths, clock::now()),
+            bottleneck: mesh::bottleneck(cluster, clock::now()),
             stats,
             refusing: broker.intake.exceeded_limit().or(is_full.then_some("max_connections")).map(Into::into),
             changes: status.heads.first().map_or(0, |(_, head)| head.seq),

@@ -47,6 +47,7 @@ entries! {
     UNREACHABLE: "members", "a-node-is-down-or-unreachable";
     NO_PATH: "paths", "a-node-has-no-path-to-a-member";
     BAD_LINK: "members", "a-link-is-broken-or-slow";
+    BOTTLENECK: "network", "the-network-is-the-bottleneck";
     SITE_PARTITIONED: "config", "a-site-is-partitioned";
     SESSIONS_MOVING: "work", "sessions-are-being-moved";
     INTERNAL_ERROR: "members", "a-node-reports-an-internal-error";

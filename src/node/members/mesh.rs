@@ -1,14 +1,15 @@
 //! This node's links and paths, in the terms of the HTTP API.
 
 use std::collections::BTreeMap;
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use rumormq_gossip::{MemberState, NodeName};
 
-use crate::admin::view::{LinkView, PathView};
+use crate::admin::view::{BottleneckView, LinkView, PathView};
 use crate::cluster::mesh::PathStatus;
+use crate::cluster::wire::Purpose;
 use crate::cluster::{Cluster, ClusterStatus};
-use crate::thin::ThinSort;
+use crate::thin::{ThinCollect, ThinSort};
 
 /// The path to each other live member, or `None` if there is none.
 pub(in crate::node) type MemberPaths = BTreeMap<NodeName, Option<PathStatus>>;
@@ -23,6 +24,17 @@ pub(in crate::node) fn paths(cluster: &Cluster, snapshot: &ClusterStatus) -> Mem
     }
     paths.remove(&snapshot.me.name);
     paths
+}
+
+/// Returns the worst link on which messages wait because the network is full.
+pub(in crate::node) fn bottleneck(cluster: &Cluster, now: Instant) -> Option<BottleneckView> {
+    let (to, bottleneck) = cluster.context.bottleneck(now)?;
+    let purposes = Purpose::ALL.iter().map(|purpose| purpose.label().to_owned());
+    Some(BottleneckView {
+        to: to.to_string(),
+        delay_ms: bottleneck.delay.as_millis() as u64,
+        bytes_per_second: purposes.zip(bottleneck.rates.0).collect_map(),
+    })
 }
 
 /// Returns the paths that exist.

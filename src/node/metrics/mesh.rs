@@ -41,4 +41,9 @@ impl Page {
                 .filter_map(|(to, path)| Some((vec![to.as_str()], path.as_ref()?.round_trip.as_secs_f64()))),
         );
     }
+
+    pub fn bottleneck(&mut self, has_bottleneck: bool) {
+        let help = "1 if messages wait because the network within the site is full, otherwise 0.";
+        self.gauge("network_bottleneck", help, f64::from(has_bottleneck));
+    }
 }

@@ -47,6 +47,7 @@ pub(super) fn render(
     page.convergence(&snapshot);
     page.members(&snapshot, cluster.sets.unheard_members().len());
     page.mesh(&links(cluster), &paths(cluster, &snapshot));
+    page.bottleneck(cluster.context.bottleneck(now).is_some());
     page.forwards(cluster, now);
     page.sites(cluster, &snapshot);
     page.sinks(sinks);

@@ -44,6 +44,8 @@ const CONTRACT: &[(&str, &str, &[&str])] = &[
     ("link_silent", "gauge", &["peer"]),
     ("path_hops", "gauge", &["peer"]),
     ("path_rtt_seconds", "gauge", &["peer"]),
+    ("cluster_sent_bytes_total", "counter", &["purpose"]),
+    ("network_bottleneck", "gauge", &[]),
     ("path_changes_total", "counter", &[]),
     ("quic_datagrams_dropped_total", "counter", &[]),
     ("clock_skew_seconds", "gauge", &["peer"]),

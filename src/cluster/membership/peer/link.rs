@@ -11,6 +11,7 @@ use tokio::sync::Notify;
 use super::Peer;
 use crate::cluster::hop::HopQueue;
 use crate::cluster::mesh::{LinkProof, Transport};
+use crate::cluster::observe::{Congestion, SentBytes};
 use crate::cluster::wire::relay::RoutedHead;
 use crate::machine::socket::PacketCount;
 use crate::pki::revocation::CertificateId;
@@ -54,6 +55,10 @@ pub struct Link {
     pub carried: Carried,
     /// The routed frames that wait for the writer. No other lock is taken while this is held.
     pub(in crate::cluster) passing: Mutex<HopQueue>,
+    /// The counters of the bytes that the node sends on all links.
+    pub sent: SentBytes,
+    /// The recent late answers to pings. No other lock is taken while this is held.
+    pub congestion: Mutex<Congestion>,
 }
 
 /// The peers that are reached through the other end of a link.
@@ -79,7 +84,15 @@ impl Link {
         *self.proof.lock() = LinkProof { answered: now, asked };
         let round_trip = now.saturating_duration_since(asked);
         self.shortest_round_trip.fetch_min(round_trip.as_micros() as u64, Ordering::Relaxed);
+        let delay = self.queueing_delay(now);
+        self.congestion.lock().handle_answer(delay, self.sent.totals(), now);
         round_trip
+    }
+
+    /// Returns the time that frames spend in queues: the latest round trip of a ping minus the shortest.
+    pub fn queueing_delay(&self, _now: Instant) -> Duration {
+        let LinkProof { answered, asked } = *self.proof.lock();
+        answered.saturating_duration_since(asked).saturating_sub(self.round_trip())
     }
 
     /// Returns the shortest round trip, which has no waits and losses, or zero if it is not known.

@@ -90,6 +90,24 @@ const PANELS: &[Panel] = &[
         ..LINES
     },
     Panel {
+        title: "Bytes between nodes, by purpose",
+        unit: "Bps",
+        queries: &[query(
+            "sum by (purpose) (rate(rumormq_cluster_sent_bytes_total{@}[$__rate_interval]))",
+            "{{purpose}}",
+        )],
+        shows: "The bytes that nodes send to each other, without packet headers and retransmissions.",
+        healthy: "mostly messages and replicas under load, and well below the network's rate.",
+        ..LINES
+    },
+    Panel {
+        title: "The network is the bottleneck",
+        queries: &[query("rumormq_network_bottleneck{@}", "{{node}}")],
+        shows: "1 while a node's messages wait because the network within its site is full.",
+        healthy: "0, except after a burst or a partition.",
+        ..LINES
+    },
+    Panel {
         title: "Changes of paths",
         unit: "ops",
         queries: &[query("rate(rumormq_path_changes_total{@}[$__rate_interval])", "{{node}}")],

@@ -1,0 +1,96 @@
+//! Decides whether a link is the bottleneck. This module is pure.
+//!
+//! Loss delays some pings, and a slow subscriber delays only messages. A full network delays all pings and the messages.
+
+use std::time::{Duration, Instant};
+
+use crate::cluster::wire::BytesByPurpose;
+
+/// A ping or a message is late if it waits for this long.
+const LATE: Duration = Duration::from_millis(500);
+/// The least time from the first late answer to the last. After an outage, the late answers arrive together.
+const LASTS_MIN: Duration = Duration::from_secs(10);
+/// The least number of late answers in a row.
+const ANSWERS_MIN: usize = 4;
+/// The time for which an answer says anything about the link.
+const ANSWER_HOLDS: Duration = Duration::from_secs(60);
+
+/// The answers to a link's pings since the last one that was in time.
+#[derive(Debug, Default)]
+pub struct Congestion(Option<LateAnswers>);
+
+#[derive(Debug)]
+struct LateAnswers {
+    first: Instant,
+    last: Instant,
+    count: usize,
+    delay: Duration,
+    /// The bytes that the node had sent at the first answer.
+    sent: BytesByPurpose,
+}
+
+/// A link that carries less than it is given.
+#[derive(Debug, PartialEq, Eq)]
+pub struct Bottleneck {
+    /// The time that frames spend in queues.
+    pub delay: Duration,
+    /// The bytes a second that the node has sent meanwhile, on all links: they may share one channel.
+    pub rates: BytesByPurpose,
+}
+
+impl Congestion {
+    /// Handles the answer to a ping that has spent `delay` in queues. `sent` has the node's bytes so far.
+    pub fn handle_answer(&mut self, delay: Duration, sent: BytesByPurpose, now: Instant) {
+        let earlier = self.0.take().filter(|late| now < late.last + ANSWER_HOLDS);
+        self.0 = (delay >= LATE).then(|| match earlier {
+            Some(late) => LateAnswers { last: now, count: late.count.saturating_add(1), delay, ..late },
+            None => LateAnswers { first: now, last: now, count: 1, delay, sent },
+        });
+    }
+
+    /// Returns the bottleneck, if the link is one. The oldest message for the link has `waited` for this long.
+    pub fn bottleneck(&self, waited: Duration, sent: BytesByPurpose, now: Instant) -> Option<Bottleneck> {
+        let late = self.0.as_ref().filter(|late| now < late.last + ANSWER_HOLDS)?;
+        let lasts = late.count >= ANSWERS_MIN && late.last >= late.first + LASTS_MIN;
+        let seconds = now.saturating_duration_since(late.first).as_secs().max(1);
+        let rates =
+            BytesByPurpose(std::array::from_fn(|at| sent.0[at].saturating_sub(late.sent.0[at]) / seconds));
+        (lasts && waited >= LATE).then_some(Bottleneck { delay: late.delay, rates })
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::machine::clock;
+
+    const SECOND: Duration = Duration::from_secs(1);
+
+    /// Returns the verdict at second 100, after answers at these seconds with these delays in milliseconds.
+    fn verdict(answers: impl IntoIterator<Item = (u32, u64)>, waited: Duration) -> Option<Bottleneck> {
+        let (mut congestion, start) = (Congestion::default(), clock::now());
+        let sent = |second: u32| BytesByPurpose([9, 0, 0, 1000 * u64::from(second), 0]);
+        for (second, delay) in answers {
+            congestion.handle_answer(Duration::from_millis(delay), sent(second), start + SECOND * second);
+        }
+        congestion.bottleneck(waited, sent(100), start + SECOND * 100)
+    }
+
+    #[test]
+    fn a_lasting_queue_is_a_bottleneck_while_messages_wait() {
+        let full = || (80..100).map(|second| (second, 1000));
+        let rates = BytesByPurpose([0, 0, 0, 1000, 0]);
+        assert_eq!(verdict(full(), SECOND), Some(Bottleneck { delay: SECOND, rates }));
+        assert_eq!(verdict(full(), Duration::ZERO), None);
+        assert_eq!(verdict(full().chain([(100, 20)]), SECOND), None, "the queue is gone");
+    }
+
+    #[test]
+    fn other_delays_are_no_bottleneck() {
+        assert_eq!(verdict((0..100).map(|at| (at, 1)), 90 * SECOND), None, "a slow subscriber");
+        assert_eq!(verdict((0..100).map(|at| (at, u64::from(at % 5) * 700)), SECOND), None, "loss");
+        assert_eq!(verdict((1..15).map(|late| (85, late * 1000)), SECOND), None, "an outage");
+        assert_eq!(verdict([(70, 900), (99, 900)], SECOND), None, "two lost pings");
+        assert_eq!(verdict((0..20).map(|at| (at, 1000)), SECOND), None, "an earlier queue");
+    }
+}

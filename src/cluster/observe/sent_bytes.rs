@@ -1,0 +1,34 @@
+//! Counts the bytes that this node sends to other nodes.
+
+use prometheus::{IntCounter, IntCounterVec};
+
+use crate::cluster::wire::{BytesByPurpose, Purpose};
+
+/// A counter for each [`Purpose`]. Clones share the counters.
+#[derive(Clone, Debug)]
+pub struct SentBytes([IntCounter; Purpose::ALL.len()]);
+
+impl SentBytes {
+    pub(super) fn new(family: &IntCounterVec) -> SentBytes {
+        SentBytes(Purpose::ALL.map(|purpose| family.with_label_values(&[purpose.label()])))
+    }
+
+    /// Counts a datagram or a handshake.
+    pub fn add_membership(&self, bytes: usize) {
+        self.0[Purpose::Membership as usize].inc_by(bytes as u64);
+    }
+
+    /// Counts a write with this content, which has taken `written` bytes after compression and encryption.
+    pub fn add_write(&self, content: BytesByPurpose, written: usize) {
+        for (counter, bytes) in
+            self.0.iter().zip(content.scaled_to(written).0).filter(|(_, bytes)| *bytes > 0)
+        {
+            counter.inc_by(bytes);
+        }
+    }
+
+    /// Returns the bytes since the node's start.
+    pub fn totals(&self) -> BytesByPurpose {
+        BytesByPurpose(self.0.each_ref().map(IntCounter::get))
+    }
+}
