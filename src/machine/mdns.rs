@@ -1,15 +1,22 @@
 //! Announces and finds services on the local network, by multicast DNS (RFC 6762 and 6763).
 
 use std::collections::VecDeque;
+use std::future::pending;
 use std::io;
 use std::net::IpAddr;
+use std::time::{Duration, Instant};
 
 use mdns_sd::{Receiver, ResolvedService, ServiceDaemon, ServiceEvent, ServiceInfo};
+use tokio::time::sleep_until;
 
-use super::simulated;
+use super::{clock, simulated};
 
 /// The most services that are remembered. A further one replaces the oldest.
 const FOUND_MAX: usize = 1024;
+/// For this long after a change of the interfaces, the daemon reads them every second. It cannot be told to read them once.
+const FOLLOWS_FOR: Duration = Duration::from_secs(3);
+/// The time between two exchanges of services on a simulated network.
+const EXCHANGE_EVERY: Duration = Duration::from_millis(500);
 
 /// An instance of a service. Anybody on the network can make one up.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -24,9 +31,11 @@ pub struct Service {
     pub port: u16,
     /// The keys and values of its TXT record.
     pub text: Vec<(String, String)>,
+    /// The seconds for which other hosts cache its records, instead of the defaults of RFC 6762, 10.
+    pub ttl: Option<u32>,
 }
 
-/// A responder and browser, on the interfaces that the machine had at its start. It withdraws its services when it is dropped.
+/// A responder and browser. It withdraws its services when it is dropped.
 pub struct Mdns {
     own: Vec<Service>,
     /// `None` on a simulated machine.
@@ -34,48 +43,110 @@ pub struct Mdns {
     events: Option<Receiver<ServiceEvent>>,
     /// The newest comes first.
     found: VecDeque<Service>,
+    /// When the daemon stops reading the interfaces.
+    follows_until: Option<Instant>,
+    next_exchange: Instant,
 }
 
 impl Mdns {
     /// Begins to announce services.
     pub fn start(own: Vec<Service>) -> io::Result<Mdns> {
         let daemon = simulated().is_none().then(ServiceDaemon::new).transpose().map_err(io::Error::other)?;
-        let mdns = Mdns { own, daemon, events: None, found: VecDeque::new() };
+        let mdns = Mdns {
+            own,
+            daemon,
+            events: None,
+            found: VecDeque::new(),
+            follows_until: None,
+            next_exchange: clock::now(),
+        };
         let Some(daemon) = &mdns.daemon else { return Ok(mdns) };
-        for Service { kind, instance, addresses, port, text } in &mdns.own {
-            ServiceInfo::new(kind, instance, &format!("{instance}.local."), &addresses[..], *port, &text[..])
-                .and_then(|info| daemon.register(info))
-                .map_err(io::Error::other)?;
+        mdns.read_interfaces_every(0);
+        for service in &mdns.own {
+            info_of(service).and_then(|info| daemon.register(info)).map_err(io::Error::other)?;
         }
         Ok(mdns)
     }
 
-    /// Asks for the instances of a type now, and then at intervals that grow.
+    /// Asks for the instances of a type now, and then at intervals that double from a second to an hour (RFC 6762, 5.2).
+    /// A query lists the known instances, and these do not answer (7.1).
     pub fn ask(&mut self, kind: &str) -> io::Result<()> {
         self.events = self.daemon.as_ref().map(|it| it.browse(kind)).transpose().map_err(io::Error::other)?;
         Ok(())
     }
 
-    /// Returns the services that have answered and were not withdrawn, the newest first.
-    pub fn poll_found(&mut self) -> impl Iterator<Item = &Service> {
-        if let Some(machine) = simulated() {
-            self.found = machine.exchange_services(&self.own).into();
+    /// Returns whether the queries go on. The daemon ends them if answers come faster than they are read.
+    pub fn is_asking(&self) -> bool {
+        self.daemon.is_none() || self.events.is_some()
+    }
+
+    /// Has the daemon follow a change of the machine's interfaces.
+    pub fn follow_interfaces(&mut self) {
+        if self.follows_until.replace(clock::now() + FOLLOWS_FOR).is_none() {
+            self.read_interfaces_every(1);
         }
-        for event in self.events.iter().flat_map(Receiver::try_iter).take(FOUND_MAX) {
-            match event {
-                ServiceEvent::ServiceResolved(resolved) => {
-                    let service = service_of(&resolved);
-                    match self.found.iter_mut().find(|it| it.instance == service.instance) {
-                        Some(known) => *known = service,
-                        None => self.found.push_front(service),
-                    }
-                    self.found.truncate(FOUND_MAX);
+    }
+
+    /// Returns the services that have answered and were not withdrawn, the newest first.
+    pub fn found(&self) -> impl Iterator<Item = &Service> {
+        self.found.iter()
+    }
+
+    /// Waits until [`Mdns::found`] or [`Mdns::is_asking`] may have changed. Cancelling loses no change.
+    pub async fn changed(&mut self) {
+        if let Some(machine) = simulated() {
+            loop {
+                sleep_until(self.next_exchange.into()).await;
+                self.next_exchange = clock::now() + EXCHANGE_EVERY;
+                let heard = machine.exchange_services(&self.own);
+                if self.found != heard {
+                    self.found = heard.into();
+                    return;
                 }
-                ServiceEvent::ServiceRemoved(_, name) => self.found.retain(|it| it.instance != name),
-                _ => {}
             }
         }
-        self.found.iter()
+        let events = self.events.clone();
+        let next = async {
+            match &events {
+                Some(events) => {
+                    events.recv_async().await.map(|first| [first].into_iter().chain(events.try_iter()))
+                }
+                None => pending().await,
+            }
+        };
+        let settled = sleep_until(self.follows_until.unwrap_or_else(clock::now).into());
+        tokio::select! {
+            next = next => match next {
+                Ok(events) => events.take(FOUND_MAX).for_each(|event| self.handle_event(event)),
+                Err(_) => self.events = None,
+            },
+            () = settled, if self.follows_until.is_some() => {
+                self.follows_until = None;
+                self.read_interfaces_every(0);
+            }
+        }
+    }
+
+    fn handle_event(&mut self, event: ServiceEvent) {
+        match event {
+            ServiceEvent::ServiceResolved(resolved) => {
+                let service = service_of(&resolved);
+                match self.found.iter_mut().find(|it| it.instance == service.instance) {
+                    Some(known) => *known = service,
+                    None => self.found.push_front(service),
+                }
+                self.found.truncate(FOUND_MAX);
+            }
+            ServiceEvent::ServiceRemoved(_, name) => self.found.retain(|it| it.instance != name),
+            _ => {}
+        }
+    }
+
+    /// Sets how often the daemon reads the interfaces. With 0, it never does.
+    fn read_interfaces_every(&self, seconds: u32) {
+        if let Some(Err(error)) = self.daemon.as_ref().map(|it| it.set_ip_check_interval(seconds)) {
+            tracing::debug!(%error, "mDNS takes no command");
+        }
     }
 }
 
@@ -87,6 +158,16 @@ impl Drop for Mdns {
     }
 }
 
+fn info_of(Service { kind, instance, addresses, port, text, ttl }: &Service) -> mdns_sd::Result<ServiceInfo> {
+    let mut info =
+        ServiceInfo::new(kind, instance, &format!("{instance}.local."), &addresses[..], *port, &text[..])?;
+    if let Some(ttl) = *ttl {
+        info.set_host_ttl(ttl)?;
+        info.set_other_ttl(ttl)?;
+    }
+    Ok(info)
+}
+
 fn service_of(resolved: &ResolvedService) -> Service {
     let mut addresses: Vec<_> = resolved.addresses.iter().map(|it| it.to_ip_addr()).collect();
     addresses.sort_unstable();
@@ -95,6 +176,7 @@ fn service_of(resolved: &ResolvedService) -> Service {
         instance: resolved.fullname.clone(),
         addresses,
         port: resolved.port,
+        ttl: None,
         text: resolved
             .txt_properties
             .iter()

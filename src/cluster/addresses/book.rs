@@ -66,14 +66,16 @@ impl AddressBook {
         }
     }
 
-    /// Handles all nodes that answer by mDNS now.
-    pub fn handle_found(&mut self, found: BTreeMap<NodeName, Vec<SocketAddr>>, now: Instant) {
+    /// Handles all nodes that answer by mDNS now. Returns whether they or their addresses have changed.
+    pub fn handle_found(&mut self, found: BTreeMap<NodeName, Vec<SocketAddr>>, now: Instant) -> bool {
+        let has_changed = !self.found.iter().map(|(name, hints)| (name, &hints.addresses)).eq(&found);
         self.found.retain(|name, _| found.contains_key(name));
         for (name, addresses) in found {
             // A member that answers again has withdrawn its former addresses.
             let is_known = self.members.contains_key(&name);
             self.found.entry(name).or_insert(Hints { is_known, ..Hints::default() }).replace(addresses, now);
         }
+        has_changed
     }
 
     /// Forgets the nodes that are no members any more.

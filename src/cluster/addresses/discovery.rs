@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 use std::net::{IpAddr, SocketAddr};
+use std::ops::Range;
 
 use ring::hmac;
 use rumormq_gossip::NodeName;
@@ -15,6 +16,9 @@ pub const NODE_SERVICE: &str = "_rumormq._tcp.local.";
 const MQTT_SERVICE: &str = "_mqtt._tcp.local.";
 /// The most bytes of a label in DNS.
 const LABEL_MAX: usize = 63;
+/// The seconds for which a node's records are cached. Before they expire, all other nodes ask for them at the same moment. So
+/// the time is long, and differs from node to node.
+const TTL: Range<u32> = 3600..4500;
 
 /// The signs by which the nodes of one site of one cluster know each other. Two clusters may have the same name, but not
 /// the same cookie.
@@ -41,7 +45,8 @@ impl Beacon {
             crc32fast::hash(format!("{tags}{at:?}").as_bytes())
         );
         let text = vec![("node".to_owned(), self.me.to_string()), ("tags".to_owned(), tags)];
-        Some(Service { text, ..service(NODE_SERVICE, instance, at)? })
+        let ttl = Some(TTL.start + crc32fast::hash(instance.as_bytes()) % (TTL.end - TTL.start));
+        Some(Service { text, ttl, ..service(NODE_SERVICE, instance, at)? })
     }
 
     /// Returns the other nodes of this site among these services, with their addresses.
@@ -82,7 +87,14 @@ pub fn mqtt_service(name: &NodeName, at: &[SocketAddr]) -> Option<Service> {
 
 fn service(kind: &str, instance: String, at: &[SocketAddr]) -> Option<Service> {
     let addresses = at.iter().map(SocketAddr::ip).collect();
-    Some(Service { kind: kind.to_owned(), instance, addresses, port: at.first()?.port(), text: Vec::new() })
+    Some(Service {
+        kind: kind.to_owned(),
+        instance,
+        addresses,
+        port: at.first()?.port(),
+        text: Vec::new(),
+        ttl: None,
+    })
 }
 
 fn is_of_one_host(ip: IpAddr) -> bool {

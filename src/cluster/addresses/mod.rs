@@ -12,6 +12,7 @@
 mod book;
 mod discovery;
 mod gossip_socket;
+mod search;
 
 use std::net::SocketAddr;
 
@@ -20,6 +21,7 @@ pub use book::AddressBook;
 pub use discovery::fuzz;
 pub use discovery::{Beacon, NODE_SERVICE, mqtt_service};
 pub use gossip_socket::{GossipSocket, Redirections};
+pub use search::Search;
 
 /// The seed that stands for the members which answer by mDNS.
 pub const MDNS_SEED: &str = "mdns";

@@ -1,61 +1,94 @@
 //! Watches the addresses of the machine, and announces and finds nodes by mDNS.
 
+use std::future::pending;
 use std::io;
 use std::net::IpAddr;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use crate::cluster::addresses::{Beacon, NODE_SERVICE, listening_at, mqtt_service};
-use crate::cluster::{Cluster, wakeups};
-use crate::log_throttle::LogThrottle;
-use crate::machine::mdns::{Mdns, Service};
-use crate::machine::{clock, socket};
+use tokio::sync::watch;
+use tokio::time::{sleep, sleep_until};
 
-/// The time between two looks at the addresses and at the answers.
-const POLL_EVERY: Duration = Duration::from_millis(500);
-/// The shortest and the longest time between two questions while a member is missing. Multicast is often lost on Wi-Fi.
-const ASK_EVERY: (Duration, Duration) = (Duration::from_secs(2), Duration::from_secs(30));
+use crate::cluster::Cluster;
+use crate::cluster::addresses::{Beacon, NODE_SERVICE, Search, listening_at, mqtt_service};
+use crate::log_throttle::LogThrottle;
+use crate::machine::clock;
+use crate::machine::mdns::{Mdns, Service};
+use crate::machine::socket::{self, InterfaceWatch};
+use crate::thin::ThinCollect;
+
+/// The time for which events are gathered. An address that is replaced makes several.
+const GATHER_FOR: Duration = Duration::from_millis(200);
+/// The pause after an error of the system.
+const RETRY_AFTER: Duration = Duration::from_secs(5);
 
 /// The node's view of its local network.
 pub struct Neighbourhood {
     cluster: Arc<Cluster>,
+    changes: watch::Receiver<()>,
+    interfaces: InterfaceWatch,
+    /// The addresses of the machine, unless they have to be read again.
+    machine: Option<Vec<IpAddr>>,
     /// The responder, with the services that it announces.
     mdns: Option<(Mdns, Vec<Service>)>,
-    asked_at: Option<Instant>,
-    /// When no member was missing, or the addresses changed.
-    calm_at: Instant,
+    search: Search,
+    /// When to poll even without an event.
+    deadline: Option<Instant>,
     warnings: LogThrottle<600>,
 }
 
 impl Neighbourhood {
-    /// Takes the first look, unless the node has fixed addresses and no use for mDNS.
+    /// Announces the node's addresses, unless it has fixed ones and no use for mDNS.
     pub fn start(cluster: Arc<Cluster>) -> Option<Neighbourhood> {
         let addressing = &cluster.context.config.addressing;
         (addressing.announces || addressing.discovers || addressing.mqtt_service.is_some()).then_some(())?;
         let mut this = Neighbourhood {
+            changes: cluster.context.changes.subscribe(),
             cluster,
+            interfaces: InterfaceWatch::start(),
+            machine: None,
             mdns: None,
-            asked_at: None,
-            calm_at: clock::now(),
+            search: Search::default(),
+            deadline: None,
             warnings: LogThrottle::default(),
         };
         this.poll(clock::now());
         Some(this)
     }
 
-    /// Keeps looking until the task is dropped.
+    /// Follows the interfaces, the answers by mDNS and the members, until the task is dropped.
     pub async fn run(mut self) {
+        let discovers = self.cluster.context.config.addressing.discovers;
         loop {
-            wakeups::sleep(POLL_EVERY).await;
+            let answers = async {
+                match &mut self.mdns {
+                    Some((mdns, _)) => mdns.changed().await,
+                    None => pending().await,
+                }
+            };
+            tokio::select! {
+                () = self.interfaces.changed(self.machine.as_deref().unwrap_or_default()) => {
+                    self.machine = None;
+                    self.mdns.iter_mut().for_each(|(mdns, _)| mdns.follow_interfaces());
+                }
+                () = answers => {}
+                Ok(()) = self.changes.changed(), if discovers => {}
+                () = sleep_until(self.deadline.unwrap_or_else(clock::now).into()), if self.deadline.is_some() => {}
+            }
+            sleep(GATHER_FOR).await;
+            self.changes.mark_unchanged();
             self.poll(clock::now());
         }
     }
 
     fn poll(&mut self, now: Instant) {
-        let polled = socket::own_addresses().and_then(|machine| {
+        let polled = self.machine.take().map_or_else(socket::own_addresses, Ok).and_then(|machine| {
             self.announce(&machine, now);
-            self.poll_mdns(&machine, now)
+            let polled = self.poll_mdns(&machine, now);
+            self.machine = Some(machine);
+            polled
         });
+        self.deadline = if polled.is_ok() { self.search.poll_timeout() } else { Some(now + RETRY_AFTER) };
         if let Err(error) = polled
             && self.warnings.admit(now).is_some()
         {
@@ -81,21 +114,25 @@ impl Neighbourhood {
         let for_devices =
             addressing.mqtt_service.and_then(|bound| mqtt_service(me, &listening_at(bound, machine)));
         let services: Vec<_> = for_nodes.into_iter().chain(for_devices).collect();
-        self.mdns.take_if(|(_, announced)| *announced != services);
+        if self.mdns.take_if(|(_, announced)| *announced != services).is_some() {
+            self.search = Search::default();
+        }
         if self.mdns.is_none() && !services.is_empty() {
             self.mdns = Some((Mdns::start(services.clone())?, services));
-            (self.asked_at, self.calm_at) = (None, now);
         }
         let Some(((mdns, _), beacon)) = self.mdns.as_mut().zip(beacon) else { return Ok(()) };
-        let found = beacon.members(mdns.poll_found());
-        transport.locator.book().handle_found(found, now);
-        if transport.is_cluster_of_one() || context.has_links() && context.reaches_all() {
-            self.calm_at = now;
+        let found = beacon.members(mdns.found());
+        if transport.locator.book().handle_found(found, now) {
+            context.changes.note();
         }
-        let pause = (now.saturating_duration_since(self.calm_at) / 8).clamp(ASK_EVERY.0, ASK_EVERY.1);
-        if self.asked_at.is_none_or(|at| self.calm_at < now && at + pause <= now) {
+        let missing = context
+            .peers
+            .all()
+            .into_iter()
+            .filter(|it| !it.is_far() && !it.is_reachable() && it.name() != me);
+        if self.search.poll_restart(missing.map(|it| it.name().clone()).collect_set(), mdns.is_asking(), now)
+        {
             mdns.ask(NODE_SERVICE)?;
-            self.asked_at = Some(now);
         }
         Ok(())
     }

@@ -59,6 +59,7 @@ impl ClusterTransport {
         *present = Secrets::new(&present.credentials.cluster, keys, tls);
         drop(present);
         self.use_present_keys();
+        self.context.changes.note();
         self.context.connections().for_each(|link| self.end_if_revoked(&link));
         Ok(())
     }

@@ -3,6 +3,7 @@
 mod control;
 mod datagrams;
 mod dialing;
+mod interfaces;
 mod stream;
 
 use std::fmt::Debug;
@@ -20,6 +21,7 @@ use crate::thin::ThinSort;
 pub use control::{PacketCount, SocketControl};
 pub use datagrams::{DatagramSocket, SimulatedDatagrams};
 pub use dialing::{connect_by_name, connect_in_turn, connect_to_any, interleave_families};
+pub use interfaces::InterfaceWatch;
 pub use stream::{SimulatedStream, SocketReader, SocketStream, SocketWriter};
 
 /// Most connections that the kernel queues before they are accepted.

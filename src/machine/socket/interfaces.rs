@@ -1,0 +1,68 @@
+//! Waits for changes of the machine's network interfaces.
+
+use std::io;
+use std::net::IpAddr;
+use std::os::fd::OwnedFd;
+use std::time::{Duration, Instant};
+
+use rustix::net::netlink::SocketAddrNetlink;
+use rustix::net::{AddressFamily, SocketFlags, SocketType};
+use tokio::io::Interest;
+use tokio::io::unix::AsyncFd;
+use tokio::time::sleep_until;
+
+use super::own_addresses;
+use crate::machine::{clock, simulated};
+
+/// `RTMGRP_LINK`, `RTMGRP_IPV4_IFADDR` and `RTMGRP_IPV6_IFADDR`.
+const GROUPS: u32 = 0x1 | 0x10 | 0x100;
+/// The time between two comparisons on a machine without notifications.
+const COMPARE_EVERY: Duration = Duration::from_millis(500);
+
+/// A subscription to changes of interfaces and their addresses. Create it before reading the addresses.
+pub struct InterfaceWatch {
+    /// `None` on a simulated machine, and in a sandbox that refuses the subscription.
+    netlink: Option<AsyncFd<OwnedFd>>,
+    compared: Instant,
+}
+
+impl InterfaceWatch {
+    /// Subscribes to the kernel's notifications, if it can.
+    pub fn start() -> InterfaceWatch {
+        let netlink = simulated().is_none().then(subscribe).and_then(|subscribed| {
+            subscribed.inspect_err(|error| tracing::debug!(%error, "addresses are polled")).ok()
+        });
+        InterfaceWatch { netlink, compared: clock::now() }
+    }
+
+    /// Waits until an interface may have changed. `known` has the addresses that were read last. Cancelling loses no change.
+    pub async fn changed(&mut self, known: &[IpAddr]) {
+        if let Some(netlink) = &self.netlink {
+            let discard =
+                |socket: &OwnedFd| rustix::io::read(socket, &mut [0_u8; 1]).map_err(io::Error::from);
+            match netlink.async_io(Interest::READABLE, discard).await {
+                // An overflow of the socket's buffer also means that something has changed.
+                Err(error) if error.raw_os_error() != Some(rustix::io::Errno::NOBUFS.raw_os_error()) => {
+                    self.netlink = None
+                }
+                _ => while discard(netlink.get_ref()).is_ok() {},
+            }
+            return;
+        }
+        loop {
+            sleep_until((self.compared + COMPARE_EVERY).into()).await;
+            self.compared = clock::now();
+            if own_addresses().is_ok_and(|present| present != known) {
+                return;
+            }
+        }
+    }
+}
+
+fn subscribe() -> io::Result<AsyncFd<OwnedFd>> {
+    let flags = SocketFlags::CLOEXEC | SocketFlags::NONBLOCK;
+    // The default protocol is `NETLINK_ROUTE`.
+    let socket = rustix::net::socket_with(AddressFamily::NETLINK, SocketType::RAW, flags, None)?;
+    rustix::net::bind(&socket, &SocketAddrNetlink::new(0, GROUPS))?;
+    AsyncFd::with_interest(socket, Interest::READABLE)
+}
