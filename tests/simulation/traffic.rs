@@ -1,8 +1,9 @@
 //! The bytes between nodes by purpose, and the sign that the network is the bottleneck.
 
 use crate::isolation::isolated;
-use crate::laws::{leave_session, publish, two_sites};
+use crate::laws::{leave_session, publish};
 use crate::script::{SOON, Script};
+use crate::sites::two_sites;
 use crate::world::{HostId, Line};
 
 fn sent(script: &mut Script, node: HostId, purpose: &str) -> f64 {
