@@ -43,6 +43,8 @@ pub struct Mdns {
     events: Option<Receiver<ServiceEvent>>,
     /// The newest comes first.
     found: VecDeque<Service>,
+    /// The interfaces on which the services are announced.
+    interfaces: Vec<Option<u32>>,
     /// When the daemon stops reading the interfaces.
     follows_until: Option<Instant>,
     next_exchange: Instant,
@@ -51,12 +53,14 @@ pub struct Mdns {
 impl Mdns {
     /// Begins to announce services.
     pub fn start(own: Vec<Service>) -> io::Result<Mdns> {
+        let interfaces = interfaces_of(&own);
         let daemon = simulated().is_none().then(ServiceDaemon::new).transpose().map_err(io::Error::other)?;
         let mdns = Mdns {
             own,
             daemon,
             events: None,
             found: VecDeque::new(),
+            interfaces,
             follows_until: None,
             next_exchange: clock::now(),
         };
@@ -78,6 +82,11 @@ impl Mdns {
     /// Returns whether the queries go on. The daemon ends them if answers come faster than they are read.
     pub fn is_asking(&self) -> bool {
         self.daemon.is_none() || self.events.is_some()
+    }
+
+    /// Returns whether an interface of the services has gone up or down. The daemon announces them only at its start.
+    pub fn needs_restart(&self) -> bool {
+        interfaces_of(&self.own) != self.interfaces
     }
 
     /// Has the daemon follow a change of the machine's interfaces.
@@ -156,6 +165,13 @@ impl Drop for Mdns {
             tracing::debug!(%error, "mDNS has ended already");
         }
     }
+}
+
+/// Returns the indexes of the interfaces that are up and have an address of these services.
+fn interfaces_of(services: &[Service]) -> Vec<Option<u32>> {
+    let all = simulated().is_none().then(if_addrs::get_if_addrs).and_then(Result::ok).unwrap_or_default();
+    let is_used = |ip| services.iter().any(|service| service.addresses.contains(&ip));
+    all.iter().filter(|it| it.is_oper_up() && is_used(it.ip())).map(|it| it.index).collect()
 }
 
 fn info_of(Service { kind, instance, addresses, port, text, ttl }: &Service) -> mdns_sd::Result<ServiceInfo> {

@@ -82,6 +82,9 @@ impl Neighbourhood {
     }
 
     fn poll(&mut self, now: Instant) {
+        if self.machine.is_none() {
+            self.mdns.take_if(|(mdns, _)| mdns.needs_restart());
+        }
         let polled = self.machine.take().map_or_else(socket::own_addresses, Ok).and_then(|machine| {
             self.announce(&machine, now);
             let polled = self.poll_mdns(&machine, now);
@@ -114,7 +117,8 @@ impl Neighbourhood {
         let for_devices =
             addressing.mqtt_service.and_then(|bound| mqtt_service(me, &listening_at(bound, machine)));
         let services: Vec<_> = for_nodes.into_iter().chain(for_devices).collect();
-        if self.mdns.take_if(|(_, announced)| *announced != services).is_some() {
+        self.mdns.take_if(|(_, announced)| *announced != services);
+        if self.mdns.is_none() {
             self.search = Search::default();
         }
         if self.mdns.is_none() && !services.is_empty() {
