@@ -394,9 +394,14 @@ impl Broker {
         self.storage.restore(state, configure, &|session| self.installer.restore_session(session))
     }
 
-    /// Returns whether no client, message or will of this node can need [`Broker::handle_tick`] soon.
-    pub fn is_idle(&self) -> bool {
-        self.sessions.registry().is_empty() && !self.storage.has_orphaned_wills() && self.delayed.len() == 0
+    /// Returns whether [`Broker::handle_tick`] may have work before `until`, even without activity.
+    pub fn has_work_before(&self, until: Instant) -> bool {
+        self.sessions.has_due_timer(until)
+            || self.system.is_due(until)
+            || self.storage.has_orphaned_wills()
+            || self.delayed.len() > 0
+            || self.queues.is_in_use()
+            || self.shares.has_crowded_groups()
     }
 
     /// Does the work that is due. Call this about ten times a second, or every half second if the broker is

@@ -8,7 +8,7 @@ use parking_lot::Mutex;
 use rumormq_gossip::ReplicaId;
 use tokio::sync::oneshot;
 use tokio::task::JoinSet;
-use tokio::time::{Instant, sleep, timeout, timeout_at};
+use tokio::time::{Instant, timeout, timeout_at};
 
 use super::context::ClusterContext;
 use super::forward::Streams;
@@ -87,7 +87,7 @@ impl Fences {
                         Some(fenced) => fenced,
                         None => fences.ask_fence(&replica, to).await?,
                     };
-                    fences.streams.receive(&replica, fenced.sequence).await;
+                    fences.streams.receive(&peer, &replica, fenced.sequence).await;
                     Some((replica, fenced))
                 }),
             );
@@ -152,13 +152,8 @@ impl Fences {
         let _ = timeout_at(deadline, self.sets.settle_own(LOCAL_RETAINED)).await;
         for peer in self.context.peers.all() {
             let last = peer.last_forward();
-            while peer.is_awaited()
-                && peer.is_reachable()
-                && !peer.stream().is_done(last)
-                && Instant::now() < deadline
-            {
-                sleep(Duration::from_millis(1)).await;
-            }
+            let is_waiting = || peer.is_awaited() && peer.is_reachable() && !peer.stream().is_done(last);
+            peer.progress.wait_while(deadline.into_std(), is_waiting).await;
         }
     }
 

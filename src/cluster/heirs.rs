@@ -120,6 +120,7 @@ impl Heirs {
         }
         if !names.is_empty() {
             streams.tidy_inherited();
+            self.context.activity.note_if(|| streams.unsaved_forwards() > 0);
             streams.keep_order(&me, now);
             let (key, value) = streams.published_key();
             self.transport.announce(&key, value);

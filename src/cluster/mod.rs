@@ -4,7 +4,7 @@
 //!
 //! | module | part | job |
 //! |---|---|---|
-//! | `lifecycle`, `tick`, `connections` | | drive the parts: at the start and the end, in rounds, and with what other nodes send |
+//! | `lifecycle`, `tick`, `connections` | | drive the parts: at the start and the end, when they have work, and with what other nodes send |
 //! | `copies` | `Copies` | lets sessions survive the loss of their machine |
 //! | `handover` | `Handovers` | moves sessions between nodes |
 //! | `heirs` | `Heirs` | delivers the streams of origins that have ended |
@@ -31,8 +31,10 @@
 //! | `wire` | | has the frames and messages |
 //! | `sites` | | works out the ways to other sites |
 //! | `addresses` | | knows where nodes may be reached, while their addresses change |
+//! | `activity` | | wakes the periodic tasks of a node that is in use |
 //! | `stamps`, `wakeups` | | read the clock, and wait |
 
+pub mod activity;
 pub mod addresses;
 mod admin_rpc;
 pub mod config;

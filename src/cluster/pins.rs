@@ -16,6 +16,7 @@ use super::forward::Streams;
 use super::host::{Departing, Portion};
 use super::sets::Sets;
 use super::wire::handover::{HandoverMessage, PINS_MAX};
+use crate::cluster::wakeups::next_slow_round;
 use crate::custody::{NotNeeded, Pin, PinId, SessionPart, StreamPosition};
 use crate::machine::clock;
 use crate::thin::ThinCollect;
@@ -43,6 +44,11 @@ pub struct Pins {
 impl Pins {
     pub(crate) fn new(context: Arc<ClusterContext>, streams: Arc<Streams>, sets: Arc<Sets>) -> Pins {
         Pins { context, streams, sets, table: Mutex::default() }
+    }
+
+    /// Returns when to call [`Pins::handle_tick`].
+    pub(super) fn poll_timeout(&self, now: Instant) -> Option<Instant> {
+        (!self.streams.floors().is_empty()).then(|| next_slow_round(now))
     }
 
     /// Asks the current owners which pins their sessions still need.
@@ -112,6 +118,7 @@ impl Pins {
         };
         let state = session.state(&mut own, &fence.received, portion, self.context.is_far(&owner.name))?;
         let (mut floors, claim) = (self.streams.floors(), own.claim);
+        self.context.activity.note();
         let pins = own.after.into_iter().map(|(origin, position)| {
             floors.pin(client, Pin { claim, origin, position: position.sequence });
             PinId { client: client.into(), origin, claim }
@@ -170,6 +177,7 @@ impl Pins {
         for pins in not_needed.chunk_by(|one, next| one.client == next.client) {
             pins.iter().for_each(|pin| self.streams.floors().unpin(pin));
             self.drop_routes_without_pins(&pins[0].client);
+            self.context.activity.note();
         }
         self.drop_own_routes();
     }

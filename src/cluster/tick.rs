@@ -1,72 +1,202 @@
-//! Periodic work of the cluster. The replicated sets say when they have something to do; other work has fixed
-//! intervals.
+//! Runs the parts of the cluster when they have work, and sleeps otherwise.
+//!
+//! | cause | the parts that run |
+//! |---|---|
+//! | the topology has [changed](super::ClusterContext::changes) | all, in the next round |
+//! | there was [activity](super::activity) | those that follow it, and those whose `poll_timeout` now names the next round |
+//! | the deadline of a part has come | that part |
+//! | the sweep, which is only a safety net | all |
 
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use super::sets::{HEALTH_EVERY, HealthWatch};
+use tokio::time::timeout;
+
+use super::activity::report_missed;
+use super::sets::HealthWatch;
 use super::stamps::wall_clock_ms;
-use super::transport::ROUND;
+use super::wakeups::{ROUND, earliest, next_round, next_slow_round};
 use super::wire::{FULL, WORK_LEFT};
 use super::{Cluster, wakeups};
 use crate::backlog::Overflow;
 use crate::machine::clock;
 
-/// Does the due work of the replicated sets, and the periodic work.
+/// The time between two sweeps.
+const SWEEP_EVERY: Duration = Duration::from_secs(2);
+/// The time between two announcements of the work that is left.
+const PROGRESS_EVERY: Duration = Duration::from_secs(1);
+
+/// Work that is done together.
+#[derive(Clone, Copy, Debug)]
+enum Part {
+    Sites,
+    Life,
+    Members,
+    Streams,
+    Copies,
+    Heirs,
+    Handovers,
+    Health,
+    Progress,
+}
+
+/// The parts in the order in which they run, each with its name and its period on an active node.
+const PARTS: [(Part, &str, Option<Duration>); 9] = [
+    (Part::Sites, "sites", None),
+    (Part::Life, "life", None),
+    (Part::Members, "members", None),
+    (Part::Streams, "streams", Some(ROUND)),
+    (Part::Copies, "copies", Some(ROUND)),
+    (Part::Heirs, "heirs", None),
+    (Part::Handovers, "handovers", None),
+    (Part::Health, "health", Some(wakeups::SLOW_ROUND)),
+    (Part::Progress, "progress", None),
+];
+
+struct Driver {
+    cluster: Arc<Cluster>,
+    deadlines: [Option<Instant>; PARTS.len()],
+    health: HealthWatch,
+    /// The earliest time for the next check of the health.
+    next_health_check: Instant,
+    /// The work that was last announced, and the earliest time for the next announcement.
+    progress: ([u64; 2], Instant),
+}
+
+/// Does the due work of the replicated sets and of all parts.
 pub(super) async fn run(cluster: Arc<Cluster>) {
-    const NOTE_EVERY: Duration = Duration::from_secs(1);
-    let mut next_round = clock::now();
-    let mut next_note = next_round;
-    let mut next_health_check = next_round;
-    let mut health_watch = HealthWatch::default();
-    let mut work_left = [0; 2];
+    let (context, now) = (&cluster.context, clock::now());
+    let (mut changes, mut activity) = (context.changes.subscribe(), context.activity.watch());
+    let mut driver = Driver {
+        cluster: cluster.clone(),
+        deadlines: Default::default(),
+        health: HealthWatch::default(),
+        next_health_check: now,
+        progress: ([0; 2], now),
+    };
+    let (mut due, mut next_sweep, mut is_changed) = (now, now, true);
     loop {
-        let now = clock::now();
-        if cluster.sets.wait_for_work(next_round).await {
-            next_round = next_round.min(wakeups::next(now, ROUND));
+        let is_active = activity.is_active();
+        if is_active || is_changed {
+            due = due.min(next_round(clock::now()));
+        }
+        tokio::select! {
+            biased;
+            Ok(()) = changes.changed() => {
+                is_changed = true;
+                context.activity.note();
+                context.custody_news.notify();
+            }
+            () = activity.active(), if !is_active => continue,
+            () = cluster.sets.wait_for_work(due) => {}
         }
         let now = clock::now();
         cluster.sets.with_replication(now, |replication| {
             replication.node.handle_wall_clock(wall_clock_ms());
             replication.node.handle_tick(now);
         });
-        if now >= next_round {
-            next_round = wakeups::next(now, cluster.transport.round());
-            cluster.review_sites(now);
-            cluster.handle_round(now);
-            if cluster.copies.handle_tick(now) {
-                // Other tasks get a turn, and the takeover goes on.
-                next_round = clock::now() + ROUND / 20;
-            }
-            cluster.streams.review_sieves(
-                |of, routes| cluster.sets.has_routes_of(of, routes),
-                |name| cluster.sets.is_unknown(name),
-                now,
-            );
-            cluster.sets.review_newcomers(now);
-            cluster.heirs.handle_tick(now);
-            cluster.sets.review_heirs();
-            cluster.readers.meet_present_origins();
-            cluster.handovers.handle_tick(now);
+        if now < due {
+            continue;
         }
-        if now >= next_health_check {
-            cluster.context.events.note_all(health_watch.poll_news(&cluster.sets.status(now), now));
-            cluster.context.events.sum_up();
-            // With many members, a check takes some time. It may take at most a hundredth of all time.
-            next_health_check = wakeups::next(now + 100 * clock::since(now), HEALTH_EVERY);
-        }
-        if now >= next_note {
-            next_note = wakeups::next(now, NOTE_EVERY);
-            let before = std::mem::replace(&mut work_left, cluster.context.work.awaited());
-            for (key, left) in WORK_LEFT.iter().zip(work_left).filter(|_| before != work_left) {
-                cluster.transport.announce_within_site(key, left.to_string());
+        let is_sweep = now >= next_sweep;
+        if is_sweep
+            && !is_changed
+            && !activity.is_active()
+            && let Some(part) = driver.find_unplanned(now)
+        {
+            // The signal follows the change, and may be on its way.
+            let has_come = timeout(2 * ROUND, activity.active()).await.is_ok();
+            if !has_come && !matches!(changes.has_changed(), Ok(true)) && driver.find_unplanned(now).is_some()
+            {
+                report_missed(part);
             }
+        }
+        let (runs_all, now) = (std::mem::take(&mut is_changed) || is_sweep, clock::now());
+        driver.handle_round(runs_all, activity.begin_round(), now);
+        next_sweep = if runs_all { wakeups::next(now, SWEEP_EVERY) } else { next_sweep };
+        due = driver.deadlines.into_iter().flatten().fold(next_sweep, Instant::min);
+    }
+}
+
+impl Driver {
+    fn handle_round(&mut self, runs_all: bool, is_active: bool, now: Instant) {
+        for (at, (part, _, period)) in PARTS.into_iter().enumerate() {
+            let (planned, period) = (self.deadlines[at], period.filter(|_| is_active));
+            if !runs_all && period != Some(ROUND) && planned.is_none_or(|due| now < due) {
+                // A planned run stays, because a part has to see that its work is over.
+                let wanted = self.poll_timeout(part, now);
+                if wanted.is_none_or(|due| due > now + ROUND) || wanted == planned {
+                    self.deadlines[at] = earliest([planned, wanted, period.map(|it| wakeups::next(now, it))]);
+                    continue;
+                }
+            }
+            self.handle_timeout(part, now);
+            self.deadlines[at] = self.poll_timeout(part, now);
+        }
+    }
+
+    /// Returns the name of a part that has work before the next sweep, and no deadline for it.
+    fn find_unplanned(&self, now: Instant) -> Option<&'static str> {
+        let is_near = |due: Option<Instant>| due.is_some_and(|due| due < now + SWEEP_EVERY);
+        let mut unplanned = PARTS.into_iter().zip(self.deadlines).filter(|(_, planned)| !is_near(*planned));
+        unplanned.find_map(|((part, name, _), _)| is_near(self.poll_timeout(part, now)).then_some(name))
+    }
+
+    /// Returns when a part has to run, unless the topology changes before.
+    fn poll_timeout(&self, part: Part, now: Instant) -> Option<Instant> {
+        let Cluster { context, sets, streams, copies, handovers, .. } = &*self.cluster;
+        match part {
+            Part::Sites => self.cluster.poll_sites_timeout(now),
+            Part::Life => copies.has_life_to_review().then(|| next_round(now)),
+            Part::Members => sets.poll_members_timeout(now),
+            Part::Streams if sets.has_retained_waiters() => Some(next_round(now)),
+            Part::Streams => streams.poll_timeout(now),
+            Part::Copies => copies.poll_timeout(now),
+            Part::Heirs => streams.has_inherited().then(|| next_round(now)),
+            Part::Handovers => handovers.poll_timeout(now),
+            Part::Health => self.health.is_behind().then(|| next_slow_round(now)),
+            Part::Progress => (context.work.awaited() != self.progress.0).then(|| next_slow_round(now)),
+        }
+    }
+
+    fn handle_timeout(&mut self, part: Part, now: Instant) {
+        let Cluster { context, transport, sets, copies, heirs, readers, handovers, .. } = &*self.cluster;
+        match part {
+            Part::Sites => self.cluster.review_sites(now),
+            Part::Life => copies.review_life(now),
+            Part::Members => {
+                sets.review_awaited_members(now);
+                sets.review_unknown_members(now);
+                sets.remove_left_peers(now);
+                sets.review_newcomers(now);
+            }
+            Part::Streams => self.cluster.review_streams(now),
+            Part::Copies => copies.handle_tick(now),
+            Part::Heirs => {
+                heirs.handle_tick(now);
+                sets.review_heirs();
+                readers.meet_present_origins();
+            }
+            Part::Handovers => handovers.handle_tick(now),
+            Part::Health if now >= self.next_health_check => {
+                context.events.note_all(self.health.poll_news(&sets.status(now), now));
+                context.events.sum_up();
+                // With many members, a check takes some time. It may take at most a hundredth of all time.
+                self.next_health_check = now + 100 * clock::since(now);
+            }
+            Part::Progress if now >= self.progress.1 && context.work.awaited() != self.progress.0 => {
+                self.progress = (context.work.awaited(), wakeups::next(now, PROGRESS_EVERY));
+                for (key, left) in WORK_LEFT.iter().zip(self.progress.0) {
+                    transport.announce_within_site(key, left.to_string());
+                }
+            }
+            Part::Health | Part::Progress => {}
         }
     }
 }
 
 impl Cluster {
-    fn handle_round(&self, now: Instant) {
+    fn review_streams(&self, now: Instant) {
         for peer in self.context.peers.all() {
             peer.handle_round(now, self.context.config.puback_timeout);
             self.context.counters.late_lost.inc_by(peer.stream().take_unkept());
@@ -77,15 +207,16 @@ impl Cluster {
         if self.context.blocks().budget().overflow == Overflow::Refuse {
             self.transport.announce(FULL, if self.context.blocks().is_full() { "1" } else { "" }.to_owned());
         }
-        self.copies.review_life(now);
-        self.sets.review_awaited_members(now);
-        self.sets.review_unknown_members(now);
         self.streams.drop_own_stream(now);
-        self.sets.remove_left_peers(now);
         self.streams.tell_released();
         self.streams.relieve_buffers(now);
         self.streams.warn_of_losses(now);
         self.sets.release_retained_waiters(now);
         self.shared.share_again(now);
+        self.streams.review_sieves(
+            |of, routes| self.sets.has_routes_of(of, routes),
+            |name| self.sets.is_unknown(name),
+            now,
+        );
     }
 }

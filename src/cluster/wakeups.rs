@@ -1,11 +1,17 @@
-//! Common times at which the periodic tasks of a node wake. If they wake together, a small machine sleeps longer.
+//! Signals that wake tasks, and common times for their deadlines. If tasks wake together, a small machine sleeps longer.
 
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
 use tokio::sync::{Notify, watch};
 
 use crate::custody::Patience;
 use crate::machine::clock;
+
+/// The time between two rounds of a part with unfinished work.
+pub const ROUND: Duration = Duration::from_millis(100);
+/// The time between two rounds of a part that only waits, for example for a member that is down.
+pub const SLOW_ROUND: Duration = Duration::from_millis(500);
 
 /// A signal that some state has changed. It does not say how: a task that it wakes reads the state again.
 #[derive(Debug, Default)]
@@ -32,10 +38,60 @@ impl Changes {
     }
 }
 
+/// A condition variable for tasks. While no task waits, a notification is one load.
+#[derive(Debug, Default)]
+pub struct Condition {
+    is_awaited: AtomicBool,
+    notified: Notify,
+}
+
+impl Condition {
+    /// Has the waiting tasks check their conditions. Call this after the change, or under the lock that guards it.
+    #[inline]
+    pub fn notify(&self) {
+        if self.is_awaited.load(Ordering::SeqCst) {
+            self.is_awaited.store(false, Ordering::SeqCst);
+            self.notified.notify_waiters();
+        }
+    }
+
+    /// Waits until `is_over` holds. It is also checked in each round, so it may depend on the time.
+    pub async fn wait_until(&self, is_over: impl Fn() -> bool) {
+        loop {
+            let notified = self.notified.notified();
+            self.is_awaited.store(true, Ordering::SeqCst);
+            if is_over() {
+                return;
+            }
+            let _ = tokio::time::timeout_at(next_round(clock::now()).into(), notified).await;
+        }
+    }
+
+    /// Waits while `is_waiting` holds, at most until `deadline`. Returns whether it has ceased to hold.
+    pub async fn wait_while(&self, deadline: Instant, is_waiting: impl Fn() -> bool) -> bool {
+        tokio::time::timeout_at(deadline.into(), self.wait_until(|| !is_waiting())).await.is_ok()
+    }
+}
+
 /// Returns the next common time after `now` for a task that wakes once every `period`.
 pub fn next(now: Instant, period: Duration) -> Instant {
     let passed = now.saturating_duration_since(clock::beginning()).as_nanos() % period.as_nanos();
     now + period - Duration::from_nanos(passed as u64)
+}
+
+/// Returns the time of the next [`ROUND`].
+pub fn next_round(now: Instant) -> Instant {
+    next(now, ROUND)
+}
+
+/// Returns the time of the next [`SLOW_ROUND`].
+pub fn next_slow_round(now: Instant) -> Instant {
+    next(now, SLOW_ROUND)
+}
+
+/// Returns the earliest of these deadlines.
+pub fn earliest<const N: usize>(deadlines: [Option<Instant>; N]) -> Option<Instant> {
+    deadlines.into_iter().flatten().min()
 }
 
 /// Sleeps until the next common time of tasks with this period.
@@ -44,15 +100,13 @@ pub async fn sleep(period: Duration) {
     tokio::time::sleep_until(next(now.into_std(), period).into()).await;
 }
 
-/// Checks every few milliseconds whether `is_waiting` still holds, at most until `deadline`.
+/// Polls `is_waiting` with growing pauses, at most until `deadline`. This is for rare waits that span many parts, such
+/// as those of a stop. Other waits use a [`Condition`].
 pub async fn wait_while(deadline: Instant, is_waiting: impl Fn() -> bool) {
-    wait_until(|| !is_waiting() || clock::now() >= deadline).await;
-}
-
-/// Checks every few milliseconds whether `is_over` holds.
-pub async fn wait_until(is_over: impl Fn() -> bool) {
-    while !is_over() {
-        tokio::time::sleep(Duration::from_millis(5)).await;
+    let began = clock::now();
+    while is_waiting() && clock::now() < deadline {
+        let pause = (clock::since(began) / 8).clamp(ROUND / 20, ROUND);
+        tokio::time::sleep_until(deadline.min(clock::now() + pause).into()).await;
     }
 }
 

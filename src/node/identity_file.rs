@@ -10,7 +10,7 @@ use tokio::sync::oneshot;
 use tokio::task::JoinHandle;
 
 use super::blocking::blocking;
-use crate::cluster::{Cluster, wall_clock_ms};
+use crate::cluster::{Cluster, wakeups, wall_clock_ms};
 use crate::machine::spawn;
 use crate::store::{DataDir, FoundIdentity, StoreError, StoredIdentity};
 
@@ -156,11 +156,9 @@ struct Book {
 impl Book {
     /// Runs the task. If its [`IdentityWriter`] is dropped, it ends without writing, like a crash.
     async fn keep(mut self, mut stopping: oneshot::Receiver<Last>) {
-        let mut ticks = tokio::time::interval(CHECK_EVERY);
-        ticks.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
         loop {
             tokio::select! {
-                _ = ticks.tick() => {}
+                () = wakeups::sleep(CHECK_EVERY) => {}
                 () = self.cluster.transport.identity_changed() => {}
                 asked = &mut stopping => {
                     if let Ok(last) = asked {

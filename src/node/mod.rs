@@ -19,7 +19,6 @@ mod listeners;
 mod members;
 mod metrics;
 mod paging;
-mod pause;
 mod preflight;
 mod questions;
 mod saver;
@@ -53,6 +52,7 @@ use crate::cluster::link::{LinkTls, LinkTlsError};
 use crate::cluster::observe::{EventSubject, News};
 use crate::cluster::sites::{SiteConfig, SiteGreeting};
 use crate::cluster::stream::ForwardLimits;
+use crate::cluster::wakeups::SLOW_ROUND;
 use crate::cluster::{Answerer, Cluster, ClusterConfig, Endpoint, NameTaken, SecretsError};
 use crate::config::{Config, ConfigError, HostPort, SETTINGS};
 use crate::edge::{self, Uplink};
@@ -75,7 +75,6 @@ use inspection::{AuditWriter, Inspected, Inspector};
 pub(crate) use joining::fuzz as fuzz_invitation;
 use joining::{Cookies, Inviter, Rotation};
 use listeners::ListenerTls;
-use pause::pause;
 #[doc(hidden)]
 pub use preflight::unusable_files;
 use saver::{Directory, Saver};
@@ -467,6 +466,12 @@ impl Node {
         self.https
     }
 
+    /// Returns the node's part of the cluster, for simulations.
+    #[doc(hidden)]
+    pub fn cluster(&self) -> &Arc<Cluster> {
+        &self.cluster
+    }
+
     /// Returns the data that the HTTP API shows.
     pub fn view(&self) -> Arc<dyn NodeView> {
         self.view.clone()
@@ -684,8 +689,11 @@ fn note(cluster: &Cluster, text: &str) {
 }
 
 async fn tick(broker: Arc<Broker>, audit: Arc<AuditWriter>) {
+    let mut activity = broker.context.activity.watch();
     loop {
-        let lag = pause(&broker, TICK).await.elapsed();
+        // Expiry by the wall clock has no deadlines. The pulse wakes an idle node at the same times.
+        let has_work = broker.has_work_before(clock::now() + SLOW_ROUND) || broker.intake.watches_load();
+        let lag = clock::since(activity.pause(TICK, if has_work { TICK } else { SLOW_ROUND }).await);
         if broker.intake.watches_load() {
             let memory = crate::machine::resident_bytes().unwrap_or(0);
             broker.intake.note_load(Load { memory, lag });

@@ -114,15 +114,19 @@ fn names_in(text: &str) -> impl Iterator<Item = Name> {
     })
 }
 
-/// Writes the events that it gets into the open journal.
+/// Writes the events that it gets into the open journal. It fails any history in which a sweep finds work.
 pub struct Recorder;
 
 impl<S: Subscriber> Layer<S> for Recorder {
     fn on_event(&self, event: &Event<'_>, _: Context<'_, S>) {
+        let mut fields = Fields::default();
+        event.record(&mut fields);
+        if fields.0.get("machine").is_some_and(|machine| machine == "sweep") {
+            let ((node, at), part) = (world::running().unwrap_or_default(), &fields.0["state"]);
+            panic!("{} n{node}: a sweep has found work for the {part}, so a wake-up is missing", Seconds(at));
+        }
         OPEN.with_borrow_mut(|journal| {
             if let Some((journal, place)) = journal.as_mut().zip(world::running()) {
-                let mut fields = Fields::default();
-                event.record(&mut fields);
                 journal.record(place, fields);
             }
         });

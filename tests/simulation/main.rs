@@ -15,7 +15,7 @@
 //! | [`check`] | judges a history |
 //! | [`custody`] | has schedules that must have no finding |
 //! | [`search`] | tries random schedules |
-//! | [`script`] | lets a test say each step, as those in [`addresses`], [`alarms`], [`backlogs`], [`bridges`], [`edges`], [`endings`], [`histories`], [`interruptions`], [`kills`], [`laws`], [`mesh`], [`queues`], [`rules`], [`sinks`], [`sites`], [`timers`] and [`traps`] do |
+//! | [`script`] | lets a test say each step, as those in [`addresses`], [`alarms`], [`backlogs`], [`bridges`], [`edges`], [`endings`], [`histories`], [`idle`], [`interruptions`], [`kills`], [`laws`], [`mesh`], [`queues`], [`rules`], [`sinks`], [`sites`], [`timers`] and [`traps`] do |
 //! | [`worker`] | takes jobs in such tests |
 //! | [`isolation`] | runs each history in a process of its own, so that a seed repeats it |
 //!
@@ -36,6 +36,7 @@ mod fleet;
 mod histories;
 mod history;
 mod holdings;
+mod idle;
 mod interruptions;
 mod isolation;
 mod journal;

@@ -1,10 +1,11 @@
 //! The nodes of a simulated cluster, as an operator handles them. They have default settings.
 
 use std::collections::BTreeMap;
-use std::sync::Arc;
+use std::sync::{Arc, Weak};
 
 use parking_lot::Mutex;
 use rumormq::admin::{ForgetRefused, Inspection, Later, LeaveRequest, NodeView};
+use rumormq::cluster::Cluster;
 use rumormq::config::{Config, EdgeToken};
 use rumormq::node::Node;
 use rumormq_gossip::NodeName;
@@ -37,6 +38,7 @@ pub struct Nodes {
 struct Process {
     /// Set once the node is ready for clients.
     view: Mutex<Option<Arc<dyn NodeView>>>,
+    cluster: Mutex<Weak<Cluster>>,
     terminate: Notify,
 }
 
@@ -124,6 +126,10 @@ impl Nodes {
         self.world.is_running(node) && self.members[&node].view.lock().is_some()
     }
 
+    pub fn cluster(&self, node: HostId) -> Arc<Cluster> {
+        self.members[&node].cluster.lock().upgrade().expect("the node runs")
+    }
+
     /// Calls `ask` with the data of a node's HTTP API, if the node answers.
     pub fn ask<T>(&mut self, node: HostId, ask: impl FnOnce(&dyn NodeView) -> T) -> Option<T> {
         let view = self.members.get(&node)?.view.lock().clone()?;
@@ -190,6 +196,7 @@ async fn run(config: Config, process: Arc<Process>) {
     let node =
         node.unwrap_or_else(|error| panic!("a node does not start at {:?}: {error}", world::running()));
     *process.view.lock() = Some(node.view());
+    *process.cluster.lock() = Arc::downgrade(node.cluster());
     tokio::select! {
         () = process.terminate.notified() => node.stop().await,
         () = node.asked_to_leave() => node.leave().await,

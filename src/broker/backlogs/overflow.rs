@@ -101,15 +101,18 @@ impl BudgetWatch {
             self.note_event(advice.to_owned());
         }
         due.has_warned = is_high;
+        self.context.activity.note_if(|| blocks.is_full() != budget.refuses(usage));
         blocks.note_full(budget.refuses(usage));
         let excess = budget.to_drop(usage);
         if excess > 0 && is_due(due.relief) {
             self.relieve(excess, usage);
+            self.context.activity.note();
             due.relief = Some(clock::now() + RELEASED_WITHIN);
         }
         let (limit, used) = budget.of_blocks(blocks.usage());
         self.storage.accept_blocks((limit / 100 * ROOM_BELOW).saturating_sub(used));
         if is_due(due.announcement) && self.announce_losses() {
+            self.context.activity.note();
             due.announcement = Some(now + ANNOUNCE_EVERY);
         }
     }

@@ -10,6 +10,7 @@ use tokio::sync::Notify;
 
 use super::unsaved_turn::UnsavedTurn;
 use super::{Client, ClientState};
+use crate::cluster::activity::Activity;
 use crate::custody::open_turns::OpenTurns;
 use crate::custody::saver::DiskPromise;
 use crate::session::outbox::Outbox;
@@ -38,6 +39,8 @@ pub struct DurabilityGate {
     wants_jobs: AtomicBool,
     /// Wakes the saver.
     wake: Notify,
+    /// Wakes the saver for changes for which nothing waits.
+    pub(super) activity: Arc<Activity>,
 }
 
 /// The output of a client while part of it waits. Newer output is in its session's outbox.
@@ -54,6 +57,11 @@ pub struct GatedOutput {
 }
 
 impl DurabilityGate {
+    /// Creates a gate at which nothing waits.
+    pub fn new(activity: Arc<Activity>) -> DurabilityGate {
+        DurabilityGate { activity, ..DurabilityGate::default() }
+    }
+
     /// Holds all output of stored sessions back until the changes behind it are synced.
     pub fn wait_for_disk(&self) {
         self.for_sync.store(true, Ordering::Relaxed);
@@ -169,6 +177,7 @@ impl DurabilityGate {
     /// Asks for a batch, because a client waits for it.
     pub fn wake_writer(&self) {
         if !self.wants_batch.swap(true, Ordering::AcqRel) {
+            self.activity.note();
             self.wake.notify_one();
         }
     }

@@ -6,8 +6,6 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 
 use parking_lot::Mutex;
-use tokio::sync::Notify;
-use tokio::sync::futures::Notified;
 
 use super::Client;
 use crate::access::client_id::split_id;
@@ -21,8 +19,6 @@ pub struct Registry {
     hasher: RandomState,
     /// The number of clients in all shards. It changes under the lock of the changed shard.
     len: AtomicUsize,
-    /// Notified when a client comes and there was none.
-    first_came: Notify,
     /// Whether there has been a client whose identifier contains a mountpoint.
     had_separate_ids: AtomicBool,
 }
@@ -96,7 +92,6 @@ impl Default for Registry {
             shards,
             hasher: RandomState::new(),
             len: AtomicUsize::new(0),
-            first_came: Notify::new(),
             had_separate_ids: AtomicBool::new(false),
         }
     }
@@ -178,16 +173,7 @@ impl Registry {
 
     /// Counts a further client, and returns how many there were.
     fn count_one(&self) -> usize {
-        let before = self.len.fetch_add(1, Ordering::Relaxed);
-        if before == 0 {
-            self.first_came.notify_waiters();
-        }
-        before
-    }
-
-    /// Waits until a client comes although there was none.
-    pub fn first_client(&self) -> Notified<'_> {
-        self.first_came.notified()
+        self.len.fetch_add(1, Ordering::Relaxed)
     }
 
     /// Returns the number of clients.

@@ -154,6 +154,7 @@ impl Sleepers {
     /// Like [`StoredCopy::note_with_messages`], for a sleeper.
     pub(super) fn note_unsaved(&self, client: &Arc<Client>) {
         self.changed.upgrade().inspect(|changed| changed.lock().push(client.clone()));
+        self.gate.activity.note();
         self.gate.want_messages();
     }
 

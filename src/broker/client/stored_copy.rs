@@ -71,6 +71,7 @@ impl StoredCopy {
         {
             self.is_noted = true;
             changed.lock().push(client);
+            self.gate.activity.note();
         }
     }
 

@@ -21,6 +21,7 @@ use crate::broker::naming::is_of_edge_link;
 use crate::broker::record::Fresh;
 use crate::broker::settings::Limits;
 use crate::cluster::Cluster;
+use crate::cluster::activity::Activity;
 use crate::custody::Phase;
 use crate::machine::clock;
 use crate::observation::slow::SlowSubscribers;
@@ -60,6 +61,8 @@ pub struct BrokerContext {
     pub incidents: Incidents,
     /// The blocks and the budgets of all backlogs.
     pub blocks: Arc<Blocks>,
+    /// Wakes the periodic tasks of the node.
+    pub activity: Arc<Activity>,
     /// The runs that clients wait for.
     pub loads: LoadRequests,
     pub(super) message_interner: MessageInterner,
@@ -80,6 +83,7 @@ impl BrokerContext {
             top_topics: TopTopics::default(),
             incidents: Default::default(),
             blocks: Arc::default(),
+            activity: Arc::default(),
             loads: LoadRequests::default(),
             message_interner: MessageInterner::default(),
         }

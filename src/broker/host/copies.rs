@@ -1,6 +1,7 @@
 //! Gives the cluster access to the copies of other nodes' states.
 
 use std::collections::BTreeMap;
+use std::sync::Arc;
 use std::time::Duration;
 
 use rumormq_gossip::{ReplicaId, Stamp};
@@ -9,6 +10,7 @@ use super::ClusterHost;
 use crate::broker::Broker;
 use crate::broker::context::Batch;
 use crate::broker::persistence::Kept;
+use crate::cluster::activity::Activity;
 use crate::cluster::host::MalformedSession;
 use crate::cluster::host::{Copied, CopyHost};
 use crate::cluster::wire::custody::PublishedWill;
@@ -120,6 +122,10 @@ impl CopyHost for ClusterHost {
 
     fn restored_batches(&self) -> Vec<(ReplicaId, u64)> {
         self.with_broker(|broker| broker.storage.restored_batches())
+    }
+
+    fn activity(&self) -> Arc<Activity> {
+        self.with_broker(|broker| broker.context.activity.clone())
     }
 
     fn want_batch(&self) {

@@ -92,7 +92,7 @@ impl Storage {
         routing: Arc<Routing>,
         delayed: Arc<Delayed>,
     ) -> Storage {
-        let (unsaved, gate) = (Unsaved::default(), Arc::<DurabilityGate>::default());
+        let (unsaved, gate) = (Unsaved::default(), Arc::new(DurabilityGate::new(context.activity.clone())));
         Storage {
             sleepers: Arc::new(Sleepers::new(
                 context.blocks.clone(),
@@ -114,6 +114,7 @@ impl Storage {
 
     /// Notes the value that a key has in the set of operators' decisions about clients.
     pub(super) fn note_access(&self, key: &[u8], entry: Option<&Entry>) {
+        self.context.activity.note();
         if self.unsaved.has_disk.load(Ordering::Relaxed) {
             self.unsaved.access.lock().insert(key.into(), entry.cloned());
         }

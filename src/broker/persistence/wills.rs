@@ -116,6 +116,7 @@ impl Storage {
             wills.extract_if(.., |will| will.due <= now).collect()
         };
         for OrphanedWill { client, claim, will, on_disk, .. } in due {
+            self.context.activity.note();
             self.unsaved.sessions.note_will_over(on_disk);
             publish(&client, claim, will);
         }

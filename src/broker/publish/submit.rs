@@ -100,6 +100,7 @@ impl Publishing {
         message: ApplicationMessage<'_>,
         batch: &mut Batch,
     ) -> Result<bool, Rejection> {
+        self.context.activity.note();
         let (client, publisher) = source.client_and_publisher();
         let (from, router) = (client.map(|client| &**client), &*self.router);
         let cause = if let Source::Operator { cause, .. } = source { cause } else { None };
@@ -235,6 +236,7 @@ impl Publishing {
         }
         for _ in 0..DELAYED_A_TICK {
             let Some(Entry { message, publisher }) = self.delayed.pop(batch.now) else { return };
+            self.context.activity.note();
             if message.is_expired(batch.now) {
                 self.context.metrics.messages_dropped.with_label_values(&["expired"]).inc();
                 continue;

@@ -139,9 +139,14 @@ impl Queues {
         self.mailbox.post(Event::Rebalance(from.clone(), rebalance));
     }
 
+    /// Returns whether this node has had a job or a worker.
+    pub(crate) fn is_in_use(&self) -> bool {
+        self.is_in_use.load(Ordering::Relaxed)
+    }
+
     /// Has the next turn do the periodic work.
     pub(crate) fn handle_tick(&self) {
-        if self.is_in_use.load(Ordering::Relaxed) {
+        if self.is_in_use() {
             self.mailbox.post(Event::Tick);
         }
     }

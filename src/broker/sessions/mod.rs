@@ -10,7 +10,6 @@ use std::sync::{Arc, Weak};
 use std::time::Instant;
 
 use parking_lot::Mutex;
-use tokio::sync::futures::Notified;
 
 use crate::broker::client::{Client, ClientState, Close, Handled, Registry};
 use crate::broker::context::BrokerContext;
@@ -33,11 +32,6 @@ pub struct Sessions {
 impl Sessions {
     pub(super) fn new(context: Arc<BrokerContext>) -> Sessions {
         Sessions { context, registry: Arc::default(), timers: Mutex::default(), adopted: Mutex::default() }
-    }
-
-    /// Waits until this node gets a session although it had none.
-    pub fn first_session(&self) -> Notified<'_> {
-        self.registry.first_client()
     }
 
     /// Notes that a session is here although its client has not chosen this node.

@@ -47,6 +47,7 @@ impl Sessions {
 
     /// Sets a timer of a client.
     pub(crate) fn set_timer(&self, at: Instant, due: Due, client: &Arc<Client>) -> TimerKey {
+        self.context.activity.note();
         self.timers.lock().set(at, due, Arc::downgrade(client))
     }
 

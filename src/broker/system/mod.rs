@@ -103,6 +103,11 @@ impl SystemTopics {
         }
     }
 
+    /// Returns whether the values are due at this time.
+    pub(crate) fn is_due(&self, at: Instant) -> bool {
+        !self.interval.is_zero() && self.state.lock().next <= at
+    }
+
     /// Publishes the values if it is time.
     pub(crate) fn publish_system(&self, batch: &mut Batch) {
         self.publish_site_states(batch);

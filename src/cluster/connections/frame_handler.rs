@@ -135,6 +135,7 @@ impl FrameHandler {
                 Some(message) => cluster.copies.handle_message(&self.replica, message),
                 None if let Some(message) = CustodyMessage::read(frame.body) => {
                     cluster.copies.handle_custody(&self.replica, message);
+                    cluster.context.custody_news.notify();
                 }
                 None => cluster.handovers.handle_handover(&self.replica, read_body(frame)?),
             },
@@ -152,12 +153,14 @@ impl FrameHandler {
             kind::GOODBYE => cluster.handle_goodbye(&self.replica, now),
             _ => return Ok(false),
         }
+        cluster.context.activity.note();
         Ok(true)
     }
 
     /// Ends the batch. Returns the frames to send back on the way by which it came.
     pub fn finish(&mut self, now: Instant) -> Vec<u8> {
         self.inbound.finish();
+        self.peer.progress.notify();
         let Turn { received, duplicate, acknowledge, late, letters, mut answers } =
             std::mem::take(&mut self.turn);
         letters.inspect(|next| append_small(&mut answers, kind::LETTER_ACK, next));

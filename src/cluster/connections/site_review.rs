@@ -8,8 +8,7 @@ use rumormq_gossip::chitchat::{self, Liveness};
 use rumormq_gossip::{Head, MemberState, NodeName, Observation, ReplicaId, Status};
 
 use super::dial_host::dial_site;
-use super::site_status::Drains;
-use crate::cluster::Cluster;
+use super::site_status::{Drains, MEASURE_EVERY};
 use crate::cluster::link::Addresses;
 use crate::cluster::membership::Route;
 use crate::cluster::mesh::Delay;
@@ -20,6 +19,7 @@ use crate::cluster::sites::{
 };
 use crate::cluster::wire::relay::RoutedHead;
 use crate::cluster::wire::{STATUS, head_key, identity_of};
+use crate::cluster::{Cluster, wakeups};
 use crate::machine::{clock, spawn};
 use crate::store::KnownPeer;
 use crate::thin::{ThinCollect, ThinSort};
@@ -49,7 +49,17 @@ pub struct Review {
 }
 
 impl Cluster {
-    /// Brings all that depends on the sites up to date. Called periodically.
+    /// Returns when to review the sites, unless the topology changes before.
+    pub(in crate::cluster) fn poll_sites_timeout(&self, now: Instant) -> Option<Instant> {
+        let review = self.context.has_sites().then(|| self.site_review.lock())?;
+        let attempts = review.dialers.values().filter_map(SiteDialer::poll_timeout);
+        let deadlines =
+            attempts.chain(review.replaced.values().copied()).chain(review.began.map(|at| at + MEETS_WITHIN));
+        // Backlogs and round trips are measured.
+        deadlines.filter(|due| *due > now).chain([wakeups::next(now, MEASURE_EVERY)]).min()
+    }
+
+    /// Brings all that depends on the sites up to date.
     pub(in crate::cluster) fn review_sites(self: &Arc<Self>, now: Instant) {
         if !self.context.has_sites() {
             return;
@@ -342,6 +352,7 @@ impl Cluster {
                         .get_mut(&site)
                         .into_iter()
                         .for_each(|it| it.handle_ended(clock::now()));
+                    cluster.context.changes.note();
                 });
             }
         }

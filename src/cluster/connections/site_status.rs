@@ -6,13 +6,13 @@ use std::time::{Duration, Instant};
 use rumormq_gossip::NodeName;
 
 use super::site_review::Review;
-use crate::cluster::Cluster;
 use crate::cluster::context::{LineStatus, SiteStatus};
 use crate::cluster::observe::{EventSubject, News};
 use crate::cluster::sites::{Seen, SiteName, topology};
+use crate::cluster::{Cluster, wakeups};
 
 /// The time between two measurements of the backlogs.
-const MEASURE_EVERY: Duration = Duration::from_secs(1);
+pub(super) const MEASURE_EVERY: Duration = Duration::from_secs(1);
 
 /// How fast the backlogs for the sites shrink.
 #[derive(Debug, Default)]
@@ -34,7 +34,8 @@ impl Cluster {
     /// Brings the statuses up to date, if the topology has changed or it is time.
     pub(super) fn note_statuses(&self, review: &mut Review, is_changed: bool, now: Instant) {
         let since = review.drains.measured.map_or(MEASURE_EVERY, |at| now.saturating_duration_since(at));
-        if since < MEASURE_EVERY && !is_changed {
+        let is_due = review.drains.measured.is_none_or(|at| now >= wakeups::next(at, MEASURE_EVERY));
+        if !is_due && !is_changed {
             return;
         }
         let (context, former) = (&self.context, self.context.sites.statuses());
@@ -77,7 +78,7 @@ impl Cluster {
                 former.iter().find(|it| it.name == status.name),
                 review.drains.rates.entry(status.name.clone()).or_default(),
             );
-            if since >= MEASURE_EVERY {
+            if is_due {
                 let shrunk =
                     before.map_or(0, |it| it.backlog.messages) as f64 - status.backlog.messages as f64;
                 *rate = if status.line.is_some() {
@@ -97,7 +98,7 @@ impl Cluster {
                 context.events.note(News { subject: EventSubject::Link, node: None, text });
             }
         }
-        review.drains.measured = if since >= MEASURE_EVERY { Some(now) } else { review.drains.measured };
+        review.drains.measured = if is_due { Some(now) } else { review.drains.measured };
         context.sites.set_statuses(sites.into_values());
     }
 }

@@ -15,13 +15,14 @@ use rumormq_gossip::{NodeName, ReplicaId};
 use smallvec::SmallVec;
 
 use crate::backlog::Blocks;
+use crate::cluster::activity::Activity;
 use crate::cluster::config::ClusterConfig;
 use crate::cluster::host::Host;
 use crate::cluster::membership::{Link, Members, Peer, Peers};
 use crate::cluster::observe::{ClusterCounters, Events, LongWork};
 use crate::cluster::sites::{SiteConfig, SiteName, WaitFor};
 use crate::cluster::stamps::wall_clock_ms;
-use crate::cluster::wakeups::Changes;
+use crate::cluster::wakeups::{Changes, Condition};
 use crate::cluster::wire::identity_of;
 use crate::custody::{Phase, Standstill};
 use crate::machine::clock;
@@ -48,6 +49,10 @@ pub struct ClusterContext {
     /// Changes of the topology: a member's state or announced keys, a link or a line, a path, whether a link answers,
     /// this node's addresses, and its readiness.
     pub changes: Changes,
+    /// The use of the node, by clients and by peers.
+    pub activity: Arc<Activity>,
+    /// Notified when the topology has changed, and after each message or round about custody.
+    pub(super) custody_news: Condition,
     /// The lines, and the routes to other sites.
     pub sites: SiteRoutes,
     /// The number of this node's name, for groups that choose a member by it.
@@ -86,7 +91,9 @@ impl ClusterContext {
             longest_delay_ms: AtomicU64::new(0),
             answers: Arc::default(),
             members: Members::default(),
-            peers: Peers::new(&config),
+            peers: Peers::new(&config, host.activity()),
+            activity: host.activity(),
+            custody_news: Condition::default(),
             changes: Changes::default(),
             sites: SiteRoutes::default(),
             identity: identity_of(config.replica.name.as_str()),

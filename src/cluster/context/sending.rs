@@ -1,7 +1,5 @@
 //! Sends messages, and long ones in pieces.
 
-use std::time::Duration;
-
 use rumormq_gossip::ReplicaId;
 use serde::Serialize;
 
@@ -71,8 +69,8 @@ impl ClusterContext {
 
     /// Waits until the queue of the way to a replica has room.
     pub(in crate::cluster) async fn wait_for_room(&self, to: &ReplicaId) {
-        while !self.has_room(to) {
-            tokio::time::sleep(Duration::from_millis(1)).await;
+        if let Some(peer) = self.peers.find(&to.name) {
+            peer.progress.wait_until(|| self.has_room(to)).await;
         }
     }
 

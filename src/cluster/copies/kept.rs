@@ -7,8 +7,10 @@ use rumormq_gossip::{Incarnation, ReplicaId};
 use super::Copies;
 use super::own::CopyScope;
 use crate::cluster::observe::Work;
+use crate::cluster::wakeups::{ROUND, earliest, next_round, next_slow_round};
 use crate::cluster::wire::custody::CustodyMessage;
-use crate::custody::{CopyId, Duty, FoundState, KeeperStep, KeptCopy, Outdated, Phase, Sighting};
+use crate::custody::{CopyId, CopyStage, Duty, FoundState, KeeperStep, KeptCopy, Outdated, Phase, Sighting};
+use crate::machine::clock;
 
 impl Copies {
     /// Notes that a start has settled. Returns whether the routes of its earlier starts may go now.
@@ -28,8 +30,8 @@ impl Copies {
         self.keeper.lock().is_judged(copy)
     }
 
-    /// Handles the copies on this node. Called periodically. Returns whether a takeover has run out of time.
-    pub(in crate::cluster) fn handle_tick(&self, now: Instant) -> bool {
+    /// Handles the copies on this node.
+    pub(in crate::cluster) fn handle_tick(&self, now: Instant) {
         let copies = self.context.host.copies();
         self.announce_declined(&copies);
         let is_any_away = copies.iter().any(|copy| !self.context.answers(&copy.head.of));
@@ -50,6 +52,7 @@ impl Copies {
             self.pass_on_if_alone(copy);
             let seen = self.sighting(copy, is_cut_off);
             let steps = self.keeper.lock().handle_sighting(copy, &seen, now);
+            self.context.activity.note_if(|| !steps.is_empty());
             untaken += if steps.contains(&KeeperStep::TakeOver) { copy.sessions } else { 0 };
             steps.into_iter().for_each(|step| is_cut_short |= self.keep(copy, step, now));
         }
@@ -61,16 +64,31 @@ impl Copies {
         self.context.work.note(Work::Takeover, untaken, now);
         self.incoming
             .retain(|from| copies.iter().any(|copy| copy.head.of == *from) || self.context.has_way_to(from));
-        let last_tick = self.last_tick.lock().replace(now);
         let wants_copy = self.own.lock().scope == Some(CopyScope::Sessions);
-        if wants_copy
+        let is_single = wants_copy
             && self.whole_keeper().is_none()
-            && (self.has_site_mates() || self.context.site().copies_across)
-        {
-            let time = now.saturating_duration_since(last_tick.unwrap_or(now));
-            self.context.counters.single_copy_seconds.inc_by(time.as_secs_f64());
+            && (self.has_site_mates() || self.context.site().copies_across);
+        if let Some(since) = std::mem::replace(&mut *self.single_at.lock(), is_single.then_some(now)) {
+            self.context
+                .counters
+                .single_copy_seconds
+                .inc_by(now.saturating_duration_since(since).as_secs_f64());
         }
-        is_cut_short
+        // Other tasks get a turn before the takeover goes on.
+        *self.resumes_at.lock() = is_cut_short.then(|| clock::now() + ROUND / 20);
+    }
+
+    /// Returns when to call [`Copies::handle_tick`], unless there is activity before.
+    pub(in crate::cluster) fn poll_timeout(&self, now: Instant) -> Option<Instant> {
+        let (context, resumes_at) = (&self.context, *self.resumes_at.lock());
+        let mut copies = context.host.copies();
+        copies.retain(|copy| {
+            !context.answers(&copy.head.of) || copy.has_news() || copy.head.stage > CopyStage::Intact
+        });
+        let stands_in = copies.iter().any(|copy| copy.is_untaken() || copy.has_wills);
+        let is_single = self.single_at.lock().is_some();
+        let waits = is_single || !copies.is_empty() || !context.reaches_all();
+        earliest([resumes_at, stands_in.then(|| next_round(now)), waits.then(|| next_slow_round(now))])
     }
 
     /// Returns whether a keeper may be about to say that it has taken over this node's state: after a start, or a long split.

@@ -84,7 +84,10 @@ pub struct Copies {
     incoming: IncomingCopies,
     keeper: Mutex<Keeper>,
     separation: Mutex<Separation>,
-    last_tick: Mutex<Option<Instant>>,
+    /// The last tick, if the node has lacked a whole copy then.
+    single_at: Mutex<Option<Instant>>,
+    /// When a takeover goes on that has run out of time.
+    resumes_at: Mutex<Option<Instant>>,
     questions: OpenQuestions,
     answers: answering::OpenAnswers,
     gaps: gaps::Gaps,
@@ -132,7 +135,8 @@ impl Copies {
             acknowledged: watch::Sender::new((0, 0)),
             incoming: IncomingCopies::default(),
             separation: Mutex::default(),
-            last_tick: Mutex::default(),
+            single_at: Mutex::default(),
+            resumes_at: Mutex::default(),
             questions: OpenQuestions::default(),
             answers: Default::default(),
             gaps: Default::default(),

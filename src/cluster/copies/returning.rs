@@ -8,7 +8,6 @@ use rumormq_gossip::{Incarnation, NodeName, ReplicaId};
 
 use super::questions::Asker;
 use super::{Copies, lost_sessions};
-use crate::cluster::wakeups;
 use crate::cluster::wire::custody::{CustodyMessage, CustodyQuestion};
 use crate::cluster::wire::{AWAITED, LAST_FOUND, RESUMED, RETURNING, origin_of};
 use crate::custody::{
@@ -44,11 +43,19 @@ impl Copies {
             self.poll(|life| life.handle_announcements(are_missing, has_peers, clock::now()));
             context.phase() >= Phase::Serving
         };
-        wakeups::wait_until(is_serving).await;
+        context.custody_news.wait_until(is_serving).await;
         self.review_life(clock::now());
     }
 
-    /// Shows the life what has changed in the cluster. Called periodically.
+    /// Returns whether [`Copies::review_life`] may have work even if the topology stays as it is.
+    pub(in crate::cluster) fn has_life_to_review(&self) -> bool {
+        self.context.phase() < Phase::Serving
+            || self.age.founded().is_none()
+            || self.age.has_to_ask()
+            || self.settlement() == Settlement::Alone && !self.context.reachable().is_empty()
+    }
+
+    /// Shows the life what has changed in the cluster.
     pub(in crate::cluster) fn review_life(&self, now: Instant) {
         let was_emptied = self.life.lock().was_emptied();
         self.age.review(was_emptied, &self.context, &self.transport);
@@ -130,6 +137,7 @@ impl Copies {
     fn advance(&self, change: impl FnOnce(&mut Life) -> Vec<LifeStep>) {
         let _in_order = self.life_steps.lock();
         let steps = change(&mut self.life.lock());
+        self.context.activity.note_if(|| !steps.is_empty());
         steps.into_iter().for_each(|step| self.carry_out(step, clock::now()));
         self.context.show_phase(self.life.lock().phase());
     }
@@ -275,6 +283,8 @@ async fn run(copies: Arc<Copies>) {
         }
         let outlook = copies.outlook(&answers, now);
         copies.advance(|life| life.handle_round(&answers, outlook, now));
+        copies.context.activity.note();
+        copies.context.custody_news.notify();
         tracing::trace!(target: "rumormq::custody", machine = "return", state = copies.life.lock().state());
     }
 }

@@ -60,6 +60,7 @@ pub async fn await_successors(copies: Arc<Copies>) {
                 &new,
                 needed,
             ));
+            context.activity.note();
         }
     }
 }

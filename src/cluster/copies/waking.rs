@@ -14,7 +14,7 @@ use crate::machine::clock;
 
 /// Watches for standstills, until the node stops. It is a task of its own, because the periodic work may wait for a large merge.
 pub(in crate::cluster) async fn watch_pulse(copies: Arc<Copies>) {
-    let mut pulse = Pulse::default();
+    let (mut pulse, mut activity) = (Pulse::default(), copies.context.activity.watch());
     loop {
         let peers = copies.awaited_peers().into_iter().map(|peer| peer.name).collect();
         let last_beat = pulse.last_beat();
@@ -26,7 +26,8 @@ pub(in crate::cluster) async fn watch_pulse(copies: Arc<Copies>) {
         }
         copies.context.trust_input_until(pulse.trusted_until());
         copies.context.host.handle_caught_up();
-        wakeups::sleep(copies.transport.round()).await;
+        // The beats of a busy node may be late, and that must not look like a standstill.
+        activity.pause(wakeups::ROUND, wakeups::SLOW_ROUND).await;
     }
 }
 

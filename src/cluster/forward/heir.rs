@@ -22,11 +22,13 @@ impl Streams {
     /// whether it is stored as an inherited one already.
     pub fn inherit(&self, name: &StreamName, sequence: u64, forward: Option<SavedForward>, is_stored: bool) {
         self.inherited.lock().streams.entry(name.clone()).or_default().insert(sequence, forward, is_stored);
+        self.context.activity.note();
     }
 
     /// Like [`Streams::inherit`], for a run.
     pub fn inherit_run(&self, name: &StreamName, run: Run, is_stored: bool) {
         self.inherited.lock().streams.entry(name.clone()).or_default().insert_run(run, is_stored);
+        self.context.activity.note();
     }
 
     /// Takes over all forwards of a stream at once, so that none is sent before an earlier one is here.
@@ -36,6 +38,7 @@ impl Streams {
             let stream = inherited.streams.entry(name.clone()).or_default();
             loose.into_iter().for_each(|(sequence, forward)| stream.insert(sequence, Some(forward), false));
             runs.into_iter().for_each(|run| stream.insert_run(run, false));
+            self.context.activity.note();
         }
     }
 
@@ -167,6 +170,7 @@ impl Streams {
             .iter_mut()
             .filter(|(name, _)| name.to == *to && origins.contains(&origin_of(&name.origin)));
         streams.for_each(|(_, stream)| stream.remove_through(u64::MAX));
+        self.context.activity.note_if(|| !origins.is_empty());
     }
 
     /// Returns whether a node lacks forwards of this node's earlier starts.
@@ -194,6 +198,11 @@ impl Streams {
         if let Some(stream) = self.inherited.lock().streams.get_mut(name) {
             stream.handle_ack(from, accepted, released, clock::now());
         }
+    }
+
+    /// Returns whether this node has any inherited stream.
+    pub(crate) fn has_inherited(&self) -> bool {
+        !self.inherited.lock().streams.is_empty()
     }
 
     /// Returns the names of all inherited streams.

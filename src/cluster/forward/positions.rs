@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use rumormq_gossip::ReplicaId;
 
 use super::streams::Streams;
+use crate::cluster::membership::Peer;
 use crate::cluster::wire::origin_of;
 use crate::custody::StreamPosition;
 use crate::thin::ThinCollect;
@@ -45,6 +46,16 @@ impl Streams {
                 stream.lock().handle_stored(position.sequence);
             }
         }
+        self.context.activity.note_if(|| self.has_untold_releases());
+    }
+
+    /// Returns whether [`Streams::tell_released`] has work.
+    pub(super) fn has_untold_releases(&self) -> bool {
+        self.inbound.all().iter().any(|(origin, stream)| {
+            let pinned = self.floors().of(origin_of(origin));
+            let has_news = stream.lock().has_news(pinned);
+            has_news && self.context.peers.find(&origin.name).is_some()
+        })
     }
 
     /// Tells other nodes which forwards they may forget, unless an acknowledgement has told them already.
@@ -61,10 +72,8 @@ impl Streams {
     }
 
     /// Waits until this forward of the peer has arrived. It is delivered when all turns that run at that time are over.
-    pub(crate) async fn receive(&self, from: &ReplicaId, sequence: u64) {
+    pub(crate) async fn receive(&self, peer: &Peer, from: &ReplicaId, sequence: u64) {
         let received = self.inbound.stream(from);
-        while received.lock().sequence() < sequence {
-            tokio::time::sleep(std::time::Duration::from_millis(1)).await;
-        }
+        peer.progress.wait_until(|| received.lock().sequence() >= sequence).await;
     }
 }

@@ -27,6 +27,12 @@ enum State {
     Told(ReplicaId, Option<u64>),
 }
 
+impl Sieves {
+    pub fn is_empty(&self) -> bool {
+        self.0.lock().is_empty()
+    }
+}
+
 impl Streams {
     /// Begins to filter the streams to a node whose routes are not known, if it is in another site.
     pub(in crate::cluster) fn close_sieve(&self, name: &NodeName, now: Instant) {

@@ -14,6 +14,7 @@ use crate::cluster::context::ClusterContext;
 use crate::cluster::host::Retained;
 use crate::cluster::membership::{Destinations, Peer};
 use crate::cluster::stream::InboundStreams;
+use crate::cluster::wakeups::{earliest, next_round, next_slow_round};
 use crate::cluster::wire::forward::{Share, Shares};
 use crate::custody::Floors;
 use crate::message::ApplicationMessage;
@@ -81,6 +82,17 @@ impl Streams {
             destinations[at].1.get_or_insert_default().list.push(share);
         }
         destinations
+    }
+
+    /// Returns when the streams need their next round, unless there is activity before.
+    pub(in crate::cluster) fn poll_timeout(&self, now: Instant) -> Option<Instant> {
+        let peers = &self.context.peers;
+        let waits = !self.sieves.is_empty() || peers.find(self.context.name_of_node()).is_some();
+        earliest([
+            peers.all().iter().filter_map(|peer| peer.poll_timeout(now)).min(),
+            self.has_untold_releases().then(|| next_round(now)),
+            waits.then(|| next_slow_round(now)),
+        ])
     }
 
     /// Makes origins keep the forwards that this node has not released yet, because it stores nothing any more.

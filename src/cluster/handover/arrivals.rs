@@ -277,6 +277,7 @@ impl Handovers {
     pub(super) fn expect_further_offer(&self, id: &str, holder: &Holder) {
         // A holder that misses the answer waits for its whole time first.
         let now = clock::now();
+        self.context.activity.note();
         self.stale_sessions.insert_due(
             id,
             now + 2 * self.context.move_timeout_with(Some(&holder.replica)),

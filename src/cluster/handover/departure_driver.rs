@@ -16,7 +16,6 @@ use crate::cluster::host::{Departing, Portion};
 use crate::cluster::membership::Peer;
 use crate::cluster::observe::Move;
 use crate::cluster::sets::Claim;
-use crate::cluster::wakeups::wait_while;
 use crate::cluster::wire::handover::{HandoverMessage, OfferMessage};
 use crate::custody::{Phase, PinId};
 use crate::machine::clock;
@@ -43,7 +42,8 @@ pub(super) async fn run(
     let lacks_link = || {
         handovers.context.phase() == Phase::Restored && handovers.context.peers.all().iter().any(is_relayed)
     };
-    wait_while(clock::now() + LINKS_WITHIN, || {
+    let news = &handovers.context.custody_news;
+    news.wait_while(clock::now() + LINKS_WITHIN, || {
         lacks_link() || handovers.sets.awaits_announcements(clock::now())
     })
     .await;
@@ -51,7 +51,7 @@ pub(super) async fn run(
     if handovers.sets.has_met_lately(clock::now()) {
         handovers.sets.review_heirs();
     }
-    wait_while(clock::now() + JUDGED_WITHIN, || handovers.may_be_obsolete(&id, &is_judged)).await;
+    news.wait_while(clock::now() + JUDGED_WITHIN, || handovers.may_be_obsolete(&id, &is_judged)).await;
     handovers.revive(&id);
     let mut driver = Driver {
         handovers: &handovers,

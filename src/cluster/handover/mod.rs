@@ -62,6 +62,7 @@ use crate::cluster::forward::Streams;
 use crate::cluster::pins::Pins;
 use crate::cluster::readers::Readers;
 use crate::cluster::sets::{Claim, Sets};
+use crate::cluster::wakeups::earliest;
 use crate::cluster::wire::handover::{HandoverMessage, OfferMessage};
 use crate::machine::spawn_in;
 use arrivals::{Arrivals, Beginning};
@@ -274,7 +275,14 @@ impl Handovers {
                 Some(_) = tasks.join_next() => {}
                 Some(_) = merges.join_next() => {}
             }
+            // A move leaves pins, and notes of stale sessions.
+            self.context.activity.note();
         }
+    }
+
+    /// Returns when to call [`Handovers::handle_tick`].
+    pub(super) fn poll_timeout(&self, now: Instant) -> Option<Instant> {
+        earliest([self.pins.poll_timeout(now), self.stale_sessions.poll_timeout(now)])
     }
 
     /// Does the periodic work of sessions that have moved.

@@ -12,6 +12,7 @@ use super::arrival_driver::Offer;
 use super::{Handovers, Holder, STALE_SESSION_PATIENCE};
 use crate::cluster::host::{ClientAwareness, Merged};
 use crate::cluster::observe::Move;
+use crate::cluster::wakeups::{next_round, next_slow_round};
 use crate::cluster::wire::handover::OfferMessage;
 use crate::custody::Phase;
 use crate::expiring_map::{ExpiringMap, WhenFull};
@@ -59,6 +60,15 @@ impl StaleSessions {
         }
     }
 
+    /// Returns when to look for notes that have ended.
+    pub(super) fn poll_timeout(&self, now: Instant) -> Option<Instant> {
+        let table = self.0.lock();
+        match table.together {
+            None => Some(next_slow_round(now)),
+            Some(_) => (table.all_until.is_some() || table.clients.count() > 0).then(|| next_round(now)),
+        }
+    }
+
     fn contains(&self, client: &str) -> bool {
         let table = self.0.lock();
         table.all_until.is_some() || table.clients.peek(client).is_some()
@@ -81,11 +91,13 @@ impl Handovers {
     /// Notes that a stale session of the client may turn up.
     pub fn note_possible_stale_session(&self, client: &str, now: Instant) {
         self.stale_sessions.insert(client, now);
+        self.context.activity.note();
     }
 
     /// Notes that a stale session of any client may turn up.
     pub fn note_possible_stale_sessions(&self, now: Instant) {
         self.stale_sessions.0.lock().all_until = Some(now + PATIENCE);
+        self.context.activity.note();
     }
 
     /// Returns whether a stale session of any client may turn up.

@@ -1,11 +1,13 @@
 //! The interface to the broker, which has the contents of the copies on this node.
 
 use std::collections::BTreeMap;
+use std::sync::Arc;
 use std::time::Duration;
 
 use rumormq_gossip::{ReplicaId, Stamp};
 
 use super::MalformedSession;
+use crate::cluster::activity::Activity;
 use crate::cluster::wire::custody::PublishedWill;
 use crate::custody::{CopyHead, CopyId, KeptCopy, Outdated, StreamPosition};
 
@@ -108,6 +110,9 @@ pub trait CopyHost {
 
     /// Returns the last batch that this node's disk had of each of its earlier starts.
     fn restored_batches(&self) -> Vec<(ReplicaId, u64)>;
+
+    /// Returns the signal that the broker and the cluster share.
+    fn activity(&self) -> Arc<Activity>;
 
     /// Asks for a batch of this node's changes, which also lets it look for a keeper.
     fn want_batch(&self);

@@ -83,6 +83,11 @@ impl Newcomers {
         self.0.lock().as_mut().and_then(|it| it.groups.insert(group.clone()).then_some(it.own.is_some()))
     }
 
+    /// Returns whether [`Newcomers::poll`] would return a member.
+    pub fn has_any(&self) -> bool {
+        self.0.lock().as_ref().is_some_and(|it| !it.unserved.is_empty() || !it.unrouted.is_empty())
+    }
+
     /// Returns the members that have come since the last call, and all newcomers that still get every publish.
     pub fn poll(&self) -> Option<(Vec<NodeName>, Vec<Arc<Peer>>)> {
         self.0.lock().as_mut().map(|it| (std::mem::take(&mut it.unserved), it.unrouted.clone()))

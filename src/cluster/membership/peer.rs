@@ -22,6 +22,7 @@ use rumormq_gossip::{NodeName, ReplicaId};
 use smallvec::SmallVec;
 
 use crate::backlog::{BacklogSize, LossReason, Run};
+use crate::cluster::activity::Activity;
 use crate::cluster::host::{Receipt, confirm_all};
 use crate::cluster::mesh::Gauge;
 use crate::cluster::observe::ForwardCounters;
@@ -29,6 +30,7 @@ use crate::cluster::sites::WaitFor;
 use crate::cluster::stream::{
     Forward, ForwardBudget, ForwardLimits, ForwardStream, Forwarding, Outgoing, Sieve,
 };
+use crate::cluster::wakeups::{Condition, earliest, next_round, next_slow_round};
 use crate::cluster::wire::forward::{
     self, ForwardAck, ForwardSkip, Publication, Shares, StreamPosition, append_small,
 };
@@ -65,6 +67,9 @@ pub struct Peer {
     is_near: AtomicBool,
     /// Whether publishers wait for it even if it is in another site.
     is_awaited_afar: bool,
+    activity: Arc<Activity>,
+    /// Notified when frames of the peer were handled, when its queue was taken, and when it comes or goes.
+    pub(in crate::cluster) progress: Condition,
     state: Mutex<PeerState>,
     /// Judges the links to it. No other lock of the cluster is taken while this is held.
     pub(in crate::cluster) gauge: Mutex<Gauge>,
@@ -96,7 +101,13 @@ struct PeerState {
 
 impl Peer {
     /// Creates a peer without a link.
-    pub fn new(name: NodeName, limits: ForwardLimits, budget: Arc<ForwardBudget>, wait_for: WaitFor) -> Peer {
+    pub fn new(
+        name: NodeName,
+        limits: ForwardLimits,
+        budget: Arc<ForwardBudget>,
+        wait_for: WaitFor,
+        activity: Arc<Activity>,
+    ) -> Peer {
         let (stream, now) = (ForwardStream::new(limits, budget), clock::now());
         let state = PeerState {
             link: None,
@@ -119,6 +130,8 @@ impl Peer {
             is_far: AtomicBool::new(false),
             is_near: AtomicBool::new(false),
             is_awaited_afar: wait_for == WaitFor::Cluster,
+            activity,
+            progress: Condition::default(),
             state: Mutex::new(state),
             gauge: Mutex::default(),
         }
@@ -211,6 +224,7 @@ impl Peer {
         let mut state = self.state.lock();
         let reachable = state.is_reachable();
         state.stream.push(publication, message, shares, receipt, now);
+        self.activity.note();
         if !reachable || !self.is_awaited() {
             state.stream.confirm_last(done);
         }
@@ -265,6 +279,7 @@ impl Peer {
         }
         self.fill(&mut state, now);
         std::mem::swap(&mut state.queue, buffer);
+        self.progress.notify();
         true
     }
 
@@ -349,6 +364,17 @@ impl Peer {
         confirm_all(done, now);
     }
 
+    /// Returns when [`Peer::handle_round`] has work, unless the peer gets or acknowledges a message before.
+    pub fn poll_timeout(&self, now: Instant) -> Option<Instant> {
+        let state = self.state.lock();
+        let keeps_any = state.stream.last_to_send() > 0 || state.letters.waiting_since().is_some();
+        earliest([
+            state.stream.is_busy(state.is_reachable()).then(|| next_round(now)),
+            keeps_any.then(|| next_slow_round(now)),
+            state.next_question().map(|(due, _)| due),
+        ])
+    }
+
     /// Does periodic work. Publishers wait at most `patience` for a silent peer, or for one that is still receiving its
     /// backlog: the messages in the buffer are safe on this node. If the buffer of a live peer is full, they do wait
     /// longer, because this keeps the buffer bounded. Messages for peers that cannot be reached are dropped after
@@ -358,6 +384,11 @@ impl Peer {
         let mut state = self.state.lock();
         let patience = patience + 2 * state.stream.delay().total();
         state.letters.expire(now);
+        if state.routed.is_some() {
+            state.ask_if_silent(now);
+            // The stream may have waited for its convoy.
+            self.fill(&mut state, now);
+        }
         let late = now.saturating_duration_since(state.heard) >= patience || state.stream.is_late();
         let is_blocked = state.stream.is_blocked();
         if (late || is_blocked) && !state.stream.is_full() {
@@ -413,6 +444,7 @@ impl Peer {
     pub fn report(&self, replica: &ReplicaId, copy: u64, outcome: ShareOutcome) {
         let mut state = self.state.lock();
         self.counters.dropped_overflow.inc_by(state.share_reports.push(replica, copy, outcome));
+        self.activity.note();
         state.wake();
     }
 
@@ -426,7 +458,11 @@ impl Peer {
 
     fn note_reached(&self, state: &PeerState) {
         let replica = state.destination().filter(|_| state.is_reachable());
-        self.reached.store(replica.map_or(0, |replica| replica.incarnation.0), Ordering::Release);
+        let reached = replica.map_or(0, |replica| replica.incarnation.0);
+        if self.reached.swap(reached, Ordering::AcqRel) != reached {
+            self.activity.note();
+            self.progress.notify();
+        }
     }
 
     /// Returns whether there is a reliable way to the peer, and the peer counts as alive.

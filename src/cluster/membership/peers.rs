@@ -10,6 +10,7 @@ use rumormq_gossip::{NodeName, ReplicaId};
 
 use super::newcomers::Newcomers;
 use super::peer::{Destinations, Link, Peer};
+use crate::cluster::activity::Activity;
 use crate::cluster::config::ClusterConfig;
 use crate::cluster::sites::{DEFAULT_SITE, SiteName, WaitFor};
 use crate::cluster::stream::{ForwardBudget, ForwardLimits};
@@ -26,6 +27,7 @@ pub struct Peers {
     sites: RwLock<BTreeMap<NodeName, Option<SiteName>>>,
     has_sites: AtomicBool,
     wait_for: WaitFor,
+    activity: Arc<Activity>,
     /// The highest number in the streams to peers that were removed. Such a peer may return, and remember it.
     last_forward: AtomicU64,
     /// It is locked after `names`.
@@ -40,9 +42,10 @@ struct Indexes {
 
 impl Peers {
     /// Creates an empty table, which knows the sites of the members from before the start.
-    pub fn new(config: &ClusterConfig) -> Peers {
+    pub fn new(config: &ClusterConfig, activity: Arc<Activity>) -> Peers {
         let peers = Peers {
             limits: config.forward,
+            activity,
             budget: Arc::new(ForwardBudget::new(config.forward_total_bytes, config.blocks.clone())),
             names: RwLock::default(),
             indexes: RwLock::default(),
@@ -119,7 +122,14 @@ impl Peers {
         }
         let mut names = self.names.write();
         let new = || {
-            let peer = Peer::new(name.clone(), self.limits, self.budget.clone(), self.wait_for);
+            let peer = Peer::new(
+                name.clone(),
+                self.limits,
+                self.budget.clone(),
+                self.wait_for,
+                self.activity.clone(),
+            );
+            self.activity.note();
             self.sites.read().get(name).inspect(|site| peer.set_far(site.is_some()));
             peer.stream().continue_after(self.last_forward.load(Ordering::Relaxed));
             let peer = Arc::new(peer);
@@ -139,6 +149,7 @@ impl Peers {
     /// Removes a peer that has left for good.
     pub fn remove(&self, name: &NodeName) -> Option<Arc<Peer>> {
         let peer = self.names.write().remove(name)?;
+        self.activity.note();
         self.last_forward.fetch_max(peer.last_forward(), Ordering::Relaxed);
         Some(peer)
     }

@@ -144,6 +144,7 @@ impl Readers {
             self.watch(&client);
         }
         self.table.lock().known.extend(new);
+        self.context.activity.note();
     }
 
     /// Like [`Readers::meet_origins`], for all that are present. Called periodically.

@@ -8,8 +8,6 @@ use rumormq_gossip::{Counters, LinkState, MemberStatus, NodeName};
 use super::status::ClusterStatus;
 use crate::cluster::observe::{EventSubject, News};
 
-/// Time between two checks.
-pub const HEALTH_EVERY: Duration = Duration::from_millis(250);
 /// A node that is behind for a shorter time is simply working, which is not reported.
 const LAG_REPORTED_AFTER: Duration = Duration::from_secs(1);
 
@@ -23,6 +21,11 @@ pub struct HealthWatch {
 }
 
 impl HealthWatch {
+    /// Returns whether the node lacked changes of other nodes at the last call.
+    pub fn is_behind(&self) -> bool {
+        self.lag.is_some()
+    }
+
     /// Returns the changes since the last call.
     pub fn poll_news(&mut self, snapshot: &ClusterStatus, now: Instant) -> Vec<News> {
         let mut news = Vec::new();

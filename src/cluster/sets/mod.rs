@@ -36,11 +36,12 @@ use crate::cluster::context::ClusterContext;
 use crate::cluster::forward::Streams;
 use crate::cluster::line::Line;
 use crate::cluster::transport::ClusterTransport;
+use crate::cluster::wakeups::Condition;
 use crate::cluster::wire::head_key;
 use crate::machine::clock;
 pub use access::AccessWatermark;
 pub use claims::{Claim, ClaimValue, Claimed, Wanted};
-pub use health_watch::{HEALTH_EVERY, HealthWatch};
+pub use health_watch::HealthWatch;
 use interest::LOCAL;
 pub use interest::{
     ACCESS, LINKS, LOCAL_RETAINED, RETAINED, ROUTES, SESSIONS, SETS, SITES, crosses_lines, is_shown,
@@ -55,8 +56,6 @@ use unknown_members::Unknown;
 
 /// How long a node waits for the routes that it is asked about. After that it does not answer.
 const ROUTES_PATIENCE: Duration = Duration::from_secs(2);
-/// The time between two checks for the routes.
-const CHECK_EVERY: Duration = Duration::from_millis(2);
 
 /// The replicated sets.
 pub struct Sets {
@@ -69,6 +68,8 @@ pub struct Sets {
     replication: Mutex<Replication>,
     /// Wakes the task for periodic work when work is due earlier than planned.
     due_earlier: Notify,
+    /// Notified when the sets may have changed.
+    changed: Condition,
     /// Whether routes are known to be missing.
     lacks_routes: AtomicBool,
     /// Notified when the sets have begun a new incarnation, which the membership has to take over.
@@ -90,6 +91,7 @@ impl Sets {
         Sets {
             replication: Mutex::new(Replication::new(&context.config, clock::now())),
             due_earlier: Notify::new(),
+            changed: Condition::default(),
             lacks_routes: AtomicBool::new(false),
             restarted: Notify::new(),
             ended: Mutex::new(EndedOrigins::new(clock::now())),
@@ -112,13 +114,9 @@ impl Sets {
     /// time. The routes of a node that is no longer a member do not count.
     pub(in crate::cluster) async fn learns_routes(&self, owner: &ReplicaId, sequence: u64) -> bool {
         let deadline = clock::now() + ROUTES_PATIENCE + 8 * self.context.round_trip_to(owner);
-        while !self.replication.lock().knows_routes(owner, sequence & !LOCAL) {
-            if clock::now() > deadline {
-                return false;
-            }
-            tokio::time::sleep(CHECK_EVERY).await;
-        }
-        true
+        self.changed
+            .wait_while(deadline, || !self.replication.lock().knows_routes(owner, sequence & !LOCAL))
+            .await
     }
 
     /// Locks the sets, the membership and the link graph for reading. Changes go through
@@ -127,10 +125,10 @@ impl Sets {
         MutexGuard::map(self.replication.lock(), |replication| &mut replication.node)
     }
 
-    /// Waits until the sets have work to do, at the latest until `latest`. Returns `true` if the wait was cut short.
-    pub(super) async fn wait_for_work(&self, latest: Instant) -> bool {
+    /// Waits until the sets have work to do, at the latest until `latest`.
+    pub(super) async fn wait_for_work(&self, latest: Instant) {
         let due = self.replication.lock().plan(latest);
-        tokio::time::timeout_at(due.into(), self.due_earlier.notified()).await.is_ok()
+        let _ = tokio::time::timeout_at(due.into(), self.due_earlier.notified()).await;
     }
 
     /// Returns the next urgent message for a line, or the next other one. A line that is replaced gets none: the sets send

@@ -256,6 +256,7 @@ impl Replication {
             // A peer is told that this node has its routes only after they are in the trie.
             while let Some(event) = self.node.poll_event() {
                 self.handle_event(event, context, watcher, &mut effects, now);
+                context.activity.note();
             }
             let Some((to, message)) = self.node.poll_transmit() else { break };
             if let Some(line) = context.has_sites().then(|| context.sites.line_to(&to)).flatten() {
@@ -471,6 +472,7 @@ impl Sets {
             self.context.host.handle_caught_up();
         }
         effects.run(self, now);
+        self.changed.notify();
         result
     }
 

@@ -5,10 +5,11 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Instant;
 
-use rumormq_gossip::{Incarnation, NodeName, ReplicaId, SetId};
+use rumormq_gossip::{Incarnation, MemberState, NodeName, ReplicaId, SetId};
 
 use super::Sets;
 use super::interest::{LOCAL_ROUTES, ROUTES, SESSIONS, filter_of};
+use crate::cluster::wakeups::{earliest, next_round, next_slow_round};
 use crate::cluster::wire::{KNOWS_ALL, identity_of};
 use crate::machine::clock;
 use crate::router::{MemberCount, PeerIndex, PeerMembers};
@@ -218,10 +219,30 @@ impl Sets {
         self.unroute_all_to(self.context.name_of_node());
     }
 
+    /// Returns when to review the members that are unknown, new or away, unless the topology changes before.
+    pub(crate) fn poll_members_timeout(&self, now: Instant) -> Option<Instant> {
+        let (peers, unknown) = (&self.context.peers, self.unknown.lock().nodes.clone());
+        let expects_routes = peers.newcomers.has_any()
+            || unknown.keys().any(|name| peers.find(name).is_some_and(|peer| peer.is_reached()));
+        let is_any_away = !unknown.is_empty()
+            || !self.context.reaches_all()
+            || self
+                .node()
+                .members_in(|state| matches!(state, MemberState::Dead | MemberState::Stopped))
+                .next()
+                .is_some();
+        let knows_all = self.started.checked_add(self.context.forget_after());
+        earliest([
+            expects_routes.then(|| next_round(now)),
+            is_any_away.then(|| next_slow_round(now)),
+            knows_all.filter(|_| !self.transport.has_announced(KNOWS_ALL)),
+        ])
+    }
+
     /// Removes the routes for members that are known by now, have left or are forgotten. Called periodically.
     pub(crate) fn review_unknown_members(&self, now: Instant) {
         let unknown = self.unknown.lock().nodes.clone();
-        let has_run = now.saturating_duration_since(self.started) > self.context.config.gossip.forget_after;
+        let has_run = now.saturating_duration_since(self.started) >= self.context.config.gossip.forget_after;
         if has_run && !self.transport.has_announced(KNOWS_ALL) {
             self.transport.announce(KNOWS_ALL, "yes".to_owned());
         }

@@ -228,6 +228,7 @@ impl SharedCopies {
         }
         self.held_bytes.store(table.held.bytes(), Ordering::Relaxed);
         let count = table.waiting.count();
+        self.context.activity.note_if(|| table.waiting.unsaved() > 0);
         if (self.waiting.swap(count, Ordering::Relaxed) == 0 && count > 0)
             || (!was_due && !table.due.is_empty())
         {

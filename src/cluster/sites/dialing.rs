@@ -37,6 +37,7 @@ pub struct SiteDialer {
     /// Since when there is no line, and the number of attempts since.
     wanted: Option<(Instant, u32)>,
     ended: Option<Instant>,
+    due: Option<Instant>,
     is_running: bool,
     has_had_line: bool,
 }
@@ -44,6 +45,7 @@ pub struct SiteDialer {
 impl SiteDialer {
     /// Returns the address to dial now, if any. Call [`SiteDialer::handle_ended`] when the attempt or its line has ended.
     pub fn poll<'a>(&mut self, target: DialTarget<'a>, now: Instant) -> Option<&'a String> {
+        self.due = None;
         if target.has_line {
             (self.wanted, self.has_had_line) = (None, true);
             return None;
@@ -58,11 +60,18 @@ impl SiteDialer {
             false => (FIRST_REST * (1 << (*attempts).min(8))).min(LONGEST_REST) * (1 + target.rank),
         };
         let begins = *since + TURN * target.rank + if target.is_second { COURTESY } else { Duration::ZERO };
-        if self.is_running || now < begins || self.ended.is_some_and(|ended| now < ended + rest) {
+        let due = self.ended.map_or(begins, |ended| begins.max(ended + rest));
+        if self.is_running || now < due {
+            self.due = (!self.is_running).then_some(due);
             return None;
         }
         (*attempts, self.is_running) = (attempts.wrapping_add(1), true);
         target.addresses.get(at)
+    }
+
+    /// Returns when the next attempt is due, as of the last poll.
+    pub fn poll_timeout(&self) -> Option<Instant> {
+        self.due
     }
 
     /// Handles the end of an attempt.

@@ -43,7 +43,6 @@ pub use handshakes::Handshakes;
 pub use invited::InvitationHandler;
 use life::Life;
 pub use life::NameTaken;
-pub(crate) use life::ROUND;
 use link_demand::Demand;
 pub use locator::Locator;
 use refusal_log::RefusalLog;

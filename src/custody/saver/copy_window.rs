@@ -183,6 +183,10 @@ impl CopyWindow {
             || self.may_fill() && (!self.is_filled || self.is_passing)
     }
 
+    pub(super) fn is_idle(&self) -> bool {
+        self.state == KeeperState::Silent || self.is_whole() && !self.is_busy() && !self.lacks_blocks
+    }
+
     pub(super) fn has_room(&self) -> bool {
         self.parts.len() < if self.state.is_awaited() { PARTS_MAX } else { 1 }
     }

@@ -72,6 +72,13 @@ impl Saver {
         self.collected
     }
 
+    /// Returns whether all batches are stored, and neither the disk nor a keeper that answers needs a further one.
+    pub fn is_idle(&self) -> bool {
+        self.progress.stored == self.collected
+            && self.disk.as_ref().is_none_or(DiskQueue::works)
+            && self.copy.as_ref().is_none_or(CopyWindow::is_idle)
+    }
+
     /// Returns whether a further batch could leave now. Until then, changes share the next one.
     pub fn has_room(&self) -> bool {
         match self.disk.as_ref().filter(|disk| disk.works()) {

@@ -9,6 +9,7 @@ use tokio::sync::{mpsc, oneshot};
 use super::disk::{DiskWriter, Done};
 use super::{CHECK_EVERY, Request};
 use crate::broker::{Broker, FullSync, Saving, Stored, Waiting, write_blocks, write_changes};
+use crate::cluster::activity::{ActivityWatch, report_missed};
 use crate::cluster::copies::{CopyAnswer, CopyScope, CopyTarget, KeeperChoice};
 use crate::cluster::observe::Work;
 use crate::cluster::{Cluster, wakeups};
@@ -21,6 +22,8 @@ use crate::store::Changes;
 const SYNC_EVERY: Duration = Duration::from_millis(50);
 /// The time between two batches without a data directory, unless a client waits for one.
 const COPY_EVERY: Duration = Duration::from_millis(500);
+/// The time between two batches of an idle node. They free space, and notice a step of the wall clock.
+const SWEEP_EVERY: Duration = Duration::from_secs(1);
 /// The largest step of the wall clock that stored times may be off by.
 const STEP_MAX: Duration = Duration::from_secs(30);
 
@@ -41,6 +44,9 @@ pub(super) struct Driver {
     stored: Pending<Stored>,
     flushes: Pending<Vec<oneshot::Sender<()>>>,
     tick_at: Instant,
+    /// Whether the next tick is only a sweep.
+    is_asleep: bool,
+    activity: ActivityWatch,
     /// When the last search for a keeper began.
     searched_at: Option<Instant>,
     /// The clocks at the last batch.
@@ -69,6 +75,8 @@ impl Driver {
             stored: Pending::new(Stored::append),
             flushes: Pending::new(|all, later| all.extend(later)),
             tick_at: clocks.now,
+            is_asleep: false,
+            activity: broker.context.activity.watch(),
             searched_at: None,
             clocks,
             broker,
@@ -118,6 +126,7 @@ impl Driver {
                 Some(done) = async { disk?.finished().await } => self.handle_done(done),
                 () = answered => {}
                 () = self.broker.storage.gate.changed() => {}
+                () = self.activity.active(), if self.is_asleep => {}
                 () = &mut timer => {}
             }
         }
@@ -130,13 +139,19 @@ impl Driver {
         let turns_due = gate.poll_turns(now);
         self.saver.promise = gate.promise();
         let is_tick = now >= self.tick_at;
+        if is_tick {
+            if self.is_asleep && self.broker.storage.unsaved() > 0 && !self.activity.is_active() {
+                report_missed("saver");
+            }
+            self.activity.begin_round();
+        }
         let is_wanted = (is_tick || self.saver.has_room())
             && (gate.take_wants_batch() || self.saver.copy.as_ref().is_some_and(CopyWindow::wants_batch));
         if is_tick || is_wanted {
             self.save().await;
         }
         if is_tick {
-            self.tick_at = self.next_tick(now);
+            (self.tick_at, self.is_asleep) = (wakeups::next(now, SWEEP_EVERY), true);
             let uncopied = self.copy.as_ref().map_or(0, |(_, full_sync)| full_sync.sessions());
             self.cluster.context.work.note(Work::Copy, uncopied, now);
             self.request_sync();
@@ -146,7 +161,17 @@ impl Driver {
             disk.start(job);
         }
         self.release();
+        if self.is_asleep && (self.activity.is_active() || self.has_work()) {
+            (self.tick_at, self.is_asleep) = (self.tick_at.min(self.next_tick(now)), false);
+        }
         [turns_due, copy_due].into_iter().flatten().fold(self.tick_at, Instant::min)
+    }
+
+    /// Returns whether the next tick has work, even without activity.
+    fn has_work(&self) -> bool {
+        !self.saver.is_idle()
+            || self.disk.as_ref().is_some_and(DiskWriter::has_upkeep)
+            || self.broker.storage.unsaved() > 0
     }
 
     fn next_tick(&self, now: Instant) -> Instant {
@@ -206,6 +231,8 @@ impl Driver {
             }
             ForKeeper { bytes, is_filled: full_sync.is_complete(), is_passing: is_passing && has_sessions }
         });
+        // The next batch may have more, such as the rest of a bundle.
+        self.broker.context.activity.note_if(|| !changes.is_empty());
         self.saver.handle_batch(number, !changes.is_empty(), for_keeper, clock::now());
         if let Some(disk) = &mut self.disk {
             disk.add(changes);
@@ -349,6 +376,7 @@ impl Driver {
             self.cluster.copies.note_silent(target, is_silent);
         }
         if keeper != former {
+            self.broker.context.activity.note();
             let state = keeper.map_or("no keeper", KeeperState::name);
             tracing::trace!(target: "rumormq::custody", machine = "saver", state);
             let is_awaited = keeper.is_some_and(KeeperState::is_awaited);

@@ -13,6 +13,7 @@ impl Peer {
         let mut state = self.state.lock();
         if state.destination() == Some(replica) {
             state.letters.push(replica, frame, now);
+            self.activity.note();
             state.send_letters();
         }
     }

@@ -75,6 +75,7 @@ impl Peer {
         now: Instant,
     ) -> bool {
         let (mut state, mut done) = (self.state.lock(), Vec::new());
+        let is_retimed = delay.total() < state.stream.delay().total() && state.next_question().is_some();
         state.stream.set_delay(delay, self.is_far());
         let way = |route: &Route| (route.via.id, route.head.clone(), route.path);
         let is_changed = state.routed.as_ref().map(|routed| way(&routed.route)) != route.as_ref().map(way);
@@ -88,7 +89,7 @@ impl Peer {
             (Some(route), _) => state.begin_route(route, now),
         }
         state.alive = is_alive;
-        state.ask_if_silent(now);
+        self.activity.note_if(|| is_changed || is_retimed);
         self.note_reached(&state);
         if !state.is_reachable() {
             state.stream.confirm_receipts(now, Duration::ZERO, &mut done);
@@ -192,6 +193,7 @@ impl Peer {
         if let Some(Routed { route, queue, at_most_once, .. }) = &mut state.routed {
             let waiting = [queue, at_most_once].into_iter().filter(|frames| !frames.is_empty());
             out.extend(waiting.map(|frames| (route.head.clone(), std::mem::take(frames))));
+            self.progress.notify();
         }
         true
     }
@@ -240,8 +242,17 @@ impl PeerState {
         }
     }
 
-    fn ask_if_silent(&mut self, now: Instant) {
-        let Some(Routed { asked: Some((at, times)), answered_in, route, .. }) = &self.routed else { return };
+    pub(super) fn ask_if_silent(&mut self, now: Instant) {
+        if let Some((_, times)) = self.next_question().filter(|(due, _)| now >= *due) {
+            self.ask((times + 1).min(RETRIES_MAX), now);
+        }
+    }
+
+    /// Returns when the peer is asked again for its position, and how often it was asked in vain.
+    pub(super) fn next_question(&self) -> Option<(Instant, u32)> {
+        let Some(Routed { asked: Some((at, times)), answered_in, route, .. }) = &self.routed else {
+            return None;
+        };
         let (at, times) = (*at, if self.progress > *at { 0 } else { *times });
         let delay = self.stream.delay().total();
         let patience = match (answered_in, &route.convoy) {
@@ -250,9 +261,7 @@ impl PeerState {
             (Some(_), Some(_)) => FAR_WAIT_MAX + 8 * delay,
         };
         let since = if answered_in.is_some() { self.waiting_since() } else { Some(at) };
-        if since.is_some_and(|since| now >= since.max(at) + patience * (1 << times)) {
-            self.ask((times + 1).min(RETRIES_MAX), now);
-        }
+        Some((since?.max(at) + patience * (1 << times), times))
     }
 
     fn ask(&mut self, times: u32, now: Instant) {

@@ -56,6 +56,14 @@ impl ForwardStream {
         self.is_overdue |= oldest.is_some_and(|since| !is_reachable || now >= since + RELEASED_WITHIN);
     }
 
+    /// Returns whether a publisher waits, or a forward is on its way or may soon have to be stored.
+    pub fn is_busy(&self, is_reachable: bool) -> bool {
+        self.receipts > 0
+            || !self.awaiting_storage.is_empty()
+            || is_reachable && !self.is_empty()
+            || self.unsaved_accepted().next().is_some()
+    }
+
     fn unsaved_accepted(&self) -> impl Iterator<Item = &Forward> {
         let unsaved = self.log.loose().range(self.log.index_of(self.saved + 1)..);
         unsaved.take_while(|forward| forward.sequence < self.first).filter(|forward| forward.is_plain())

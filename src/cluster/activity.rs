@@ -1,0 +1,134 @@
+//! Tells the periodic tasks of a node that it is in use. While it is not, they sleep.
+
+use std::sync::Arc;
+use std::sync::atomic::{AtomicU64, Ordering};
+use std::time::{Duration, Instant};
+
+use tokio::sync::Notify;
+use tokio::time::{sleep_until, timeout_at};
+
+use super::wakeups;
+use crate::machine::clock;
+
+/// A signal that periodic tasks may have work: a publish, a frame of a peer, a change that is to be saved.
+#[derive(Debug, Default)]
+pub struct Activity {
+    /// It is odd from a note until any watch has taken that. So a busy node writes it only a few times in a round.
+    epoch: AtomicU64,
+    noted: Notify,
+}
+
+/// One task's view of the [`Activity`].
+#[derive(Debug)]
+pub struct ActivityWatch {
+    activity: Arc<Activity>,
+    seen: u64,
+    lingers: bool,
+}
+
+impl Activity {
+    /// Wakes the tasks that sleep. On a busy node, this is one load.
+    #[inline(always)]
+    pub fn note(&self) {
+        self.note_if(|| true);
+    }
+
+    /// Like [`Activity::note`], if `has_work` returns `true`. A busy node rarely calls it.
+    #[inline(always)]
+    pub fn note_if(&self, has_work: impl FnOnce() -> bool) {
+        // The work itself is behind locks, which order it.
+        if self.epoch.load(Ordering::Relaxed) & 1 == 0 && has_work() {
+            self.wake();
+        }
+    }
+
+    /// Returns the number of rounds that notes have caused. It stands still while the node is idle.
+    pub fn rounds(&self) -> u64 {
+        self.epoch.load(Ordering::Relaxed).div_ceil(2)
+    }
+
+    /// Returns a watch whose first round is due.
+    pub fn watch(self: &Arc<Self>) -> ActivityWatch {
+        ActivityWatch { activity: self.clone(), seen: 0, lingers: true }
+    }
+
+    #[cold]
+    fn wake(&self) {
+        self.epoch.fetch_or(1, Ordering::SeqCst);
+        self.noted.notify_waiters();
+    }
+}
+
+impl ActivityWatch {
+    /// Returns whether the task has to make a round. A note counts for two rounds, so it may come just before its change.
+    pub fn is_active(&self) -> bool {
+        self.lingers || self.activity.epoch.load(Ordering::SeqCst) != self.seen
+    }
+
+    /// Begins a round. Returns whether activity has caused it.
+    pub fn begin_round(&mut self) -> bool {
+        let even = |epoch: u64| epoch.next_multiple_of(2);
+        let (Ok(epoch) | Err(epoch)) =
+            self.activity.epoch.fetch_update(Ordering::SeqCst, Ordering::SeqCst, |it| Some(even(it)));
+        let is_new = std::mem::replace(&mut self.seen, even(epoch)) != self.seen;
+        std::mem::replace(&mut self.lingers, is_new) || is_new
+    }
+
+    /// Waits until the task has to make a round.
+    pub async fn active(&self) {
+        let noted = self.activity.noted.notified();
+        if !self.is_active() {
+            noted.await;
+        }
+    }
+
+    /// Waits for the next round and begins it. Rounds are `busy` apart on an active node, and `idle` apart otherwise.
+    /// Returns when the round should have begun.
+    pub async fn pause(&mut self, busy: Duration, idle: Duration) -> Instant {
+        let mut due = wakeups::next(clock::now(), idle);
+        if timeout_at(due.into(), self.active()).await.is_ok() {
+            due = due.min(wakeups::next(clock::now(), busy));
+            sleep_until(due.into()).await;
+        }
+        self.begin_round();
+        due
+    }
+}
+
+/// Reports that a sweep has found work of which no signal had told. The work is only late, but a simulation fails.
+pub fn report_missed(part: &'static str) {
+    tracing::trace!(target: "rumormq::custody", machine = "sweep", state = part);
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn each_watch_makes_two_rounds_for_a_note() {
+        let activity = Arc::<Activity>::default();
+        let mut watches = [activity.watch(), activity.watch()];
+        let rounds = |watch: &mut ActivityWatch| (0..5).filter(|_| watch.begin_round()).count();
+        assert_eq!(watches.each_mut().map(rounds), [1, 1]);
+        activity.note();
+        activity.note();
+        assert_eq!(watches.each_mut().map(rounds), [2, 2]);
+        activity.note_if(|| false);
+        assert_eq!(watches.each_mut().map(rounds), [0, 0]);
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn a_note_ends_a_long_pause() {
+        let (busy, idle) = (Duration::from_millis(100), Duration::from_millis(500));
+        let activity = Arc::<Activity>::default();
+        let mut watch = activity.watch();
+        watch.begin_round();
+        let first = watch.pause(busy, idle).await;
+        assert_eq!(watch.pause(busy, idle).await, first + idle);
+        let note = async {
+            tokio::time::sleep(busy / 2).await;
+            activity.note();
+        };
+        assert_eq!(tokio::join!(watch.pause(busy, idle), note).0, first + idle + busy);
+    }
+}
