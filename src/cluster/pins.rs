@@ -25,12 +25,16 @@ use crate::topic::{SubscriptionFilter, TopicFilter};
 /// How often owners are asked whether their sessions still need pins, and about how many each time. They also tell by
 /// themselves.
 const ASK_EVERY: (Duration, usize) = (Duration::from_secs(1), 10 * PINS_MAX);
+/// The pause grows to this while the same number of pins is in doubt.
+const PAUSE_MAX: Duration = Duration::from_secs(30);
 
 #[derive(Debug, Default)]
 struct Table {
     /// The restored routes, while they also lead into the stream of this node to itself.
     own_routes: Vec<TopicFilter>,
     asked: Option<Instant>,
+    /// The number of pins in the last questions, since when it has been the same, and when they were last sent.
+    repeated: Option<(usize, Instant, Instant)>,
 }
 
 /// The pins of the sessions that have left this node, and the routes that stay for them.
@@ -83,11 +87,26 @@ impl Pins {
         }
         self.release_pins(&not_needed);
         self.answer_needs(me.name.as_str(), questions.remove(&me).unwrap_or_default(), is_known);
+        questions.retain(|owner, _| self.context.has_way_to(owner));
+        if !self.may_ask(questions.values().map(Vec::len).sum(), now) {
+            return;
+        }
         for (owner, pins) in questions {
             for pins in pins.chunks(PINS_MAX) {
                 self.context.send(&owner, &HandoverMessage::AskNeeded { pins: pins.to_vec() });
             }
         }
+    }
+
+    /// Returns whether other nodes are asked about this many pins now. The pause is an eighth of the time without news.
+    fn may_ask(&self, pins: usize, now: Instant) -> bool {
+        let (round_trip, mut table) = (self.context.round_trip(), self.table.lock());
+        let same = table.repeated.filter(|(former, ..)| *former == pins && pins < ASK_EVERY.1);
+        if same.is_some_and(|(_, since, at)| now < at + ((at - since) / 8).min(PAUSE_MAX) + 2 * round_trip) {
+            return false;
+        }
+        table.repeated = Some((pins, same.map_or(now, |(_, since, _)| since), now));
+        true
     }
 
     /// Takes a snapshot of a session that moves to `owner`, and pins the positions that it has reached. Publishes that

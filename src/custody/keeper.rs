@@ -18,7 +18,7 @@ use super::{CopyId, CopyStage, FoundState, KeptCopy, Outdated};
 const STREAMS_AFTER: Duration = Duration::from_secs(2);
 /// The connections of a node that is away for this time count as lost.
 const WILLS_AFTER: Duration = Duration::from_secs(10);
-/// The time between two messages about one copy.
+/// The time between two messages about one copy, beside two round trips.
 const TELL_EVERY: Duration = Duration::from_millis(300);
 
 /// A node as the keeper of others.
@@ -44,6 +44,8 @@ pub struct Sighting {
     pub has_left: bool,
     /// The number of its last whole copy.
     pub whole: Option<u64>,
+    /// The round trip to the node.
+    pub round_trip: Duration,
 }
 
 /// A node's duty for a copy that it has.
@@ -102,6 +104,7 @@ struct Watch {
     /// Like `away_since`, without the time in which this node assumed that it is itself cut off.
     lost_since: Option<Instant>,
     told_at: Option<Instant>,
+    refused_at: Option<Instant>,
     has_streams: bool,
     /// The time after [`WILLS_AFTER`] at which the next will is due.
     next_will: Duration,
@@ -213,10 +216,16 @@ impl Watch {
 
     /// Adds the messages for the present start of the copy's node.
     fn talk(&mut self, copy: &KeptCopy, seen: &Sighting, steps: &mut Vec<KeeperStep>, now: Instant) {
-        let is_due = self.told_at.is_none_or(|at| now >= at + TELL_EVERY);
-        let Some(present) = seen.present.clone().filter(|_| is_due) else { return };
+        let is_due =
+            |last: Option<Instant>| last.is_none_or(|at| now >= at + TELL_EVERY + 2 * seen.round_trip);
+        let Some(present) = seen.present.clone().filter(|_| is_due(self.told_at)) else { return };
         let is_same = present == copy.head.of;
-        if is_same && copy.head.stage > CopyStage::Intact && copy.head.parent.is_none() {
+        if is_same
+            && copy.head.stage > CopyStage::Intact
+            && copy.head.parent.is_none()
+            && is_due(self.refused_at)
+        {
+            self.refused_at = Some(now);
             steps.push(KeeperStep::Refuse);
         }
         let outdates = self.outdates.filter(|(start, _)| *start == present.incarnation).map(|(_, it)| it);

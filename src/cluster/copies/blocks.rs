@@ -145,7 +145,8 @@ pub(in crate::cluster) async fn collect_blocks(copies: Arc<Copies>) {
         let (mut shared, own): (Vec<UnusedBlock>, Vec<_>) =
             blocks.unused().into_iter().partition(|it| it.is_shared);
         blocks.delete(own.iter().map(|block| block.name));
-        if shared.is_empty() || copies.context.has_sites() && clock::since(asked_at) < ASK_SITES_EVERY {
+        let least = if copies.context.has_sites() { ASK_SITES_EVERY } else { Duration::ZERO };
+        if shared.is_empty() || clock::since(asked_at) < least.max(8 * copies.context.round_trip()) {
             continue;
         }
         asked_at = clock::now();
@@ -202,7 +203,7 @@ impl Copies {
             // A link that is replaced loses the request or its answer. A slow line must not carry the block many times.
             if clock::since(began) >= due {
                 self.context.tell(node, &CustodyMessage::WantBlock(name));
-                due = (4 * due).max(ASK_AGAIN * slowness);
+                due = (4 * due).max(ASK_AGAIN * slowness + 4 * self.context.round_trip_to(node));
             }
             if let Ok(answer) = timeout(CHECK_EVERY, &mut answer).await {
                 return answer.is_ok();

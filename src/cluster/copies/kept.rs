@@ -147,6 +147,7 @@ impl Copies {
             answers: context.answers(of),
             has_left,
             whole: context.members.published_by(of).copied,
+            round_trip: context.round_trip_to(of),
         }
     }
 

@@ -128,6 +128,12 @@ impl Copies {
             answers: self.context.answers(keeper),
             has_room: self.context.has_room(keeper),
             line: self.context.is_far(&keeper.name).then(|| self.context.round_trip_to(keeper)),
+            round_trip: self.context.round_trip_to(keeper),
+            link: self
+                .context
+                .peer(&keeper.name)
+                .filter(|peer| peer.first_hop().is_none())
+                .and_then(|peer| Some(peer.link()?.id)),
         }
     }
 

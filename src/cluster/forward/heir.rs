@@ -1,7 +1,7 @@
 //! The [inherited streams](super::inherited) of this node.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::time::Instant;
+use std::time::{Duration, Instant};
 
 use rumormq_gossip::{NodeName, ReplicaId};
 
@@ -16,6 +16,9 @@ use crate::cluster::wire::{HEIR_OF, origin_of, write_origins};
 use crate::machine::clock;
 use crate::message::PortableMessage;
 use crate::thin::ThinCollect;
+
+/// A way with this round trip may be thin, so it carries no batch twice unless the first one is lost.
+const SLOW_FROM: Duration = Duration::from_millis(20);
 
 impl Streams {
     /// Takes over a stored forward of an origin. Without a forward, its stored entry is deleted. `is_stored` says
@@ -237,7 +240,8 @@ impl Streams {
         {
             load(run);
         }
-        let line = self.context.is_far(&to.name).then(|| self.context.round_trip_to(to));
+        let line = Some(self.context.round_trip_to(to))
+            .filter(|it| *it >= SLOW_FROM || self.context.is_far(&to.name));
         let batch = self.inherited.lock().streams.get_mut(name).and_then(|stream| {
             stream.line = line;
             stream.poll_send(to, now)

@@ -47,7 +47,9 @@ pub struct InheritedStream {
     /// The last forward that an incarnation of the destination has accepted.
     accepted: Option<(ReplicaId, u64)>,
     asked_at: Option<Instant>,
-    /// The round trip, if the destination is in another site.
+    /// How often the destination was asked since its position last moved. Every fourth time doubles the pause.
+    repeats: u32,
+    /// The round trip, if the destination is in another site or the way to it is slow.
     pub line: Option<Duration>,
     /// How often the batch was doubled for that, and the time that the last one has taken.
     pace: (u32, Duration),
@@ -94,14 +96,15 @@ impl InheritedStream {
     pub fn poll_send(&mut self, to: &ReplicaId, now: Instant) -> Option<Vec<(u64, SavedForward)>> {
         let from = self.next(Some(to));
         let is_loading = !self.is_accepted(Some(to)) && self.log.loaded_from(from).next().is_none();
-        let patience =
-            ASK_AGAIN + self.line.map_or(Duration::ZERO, |round_trip| 2 * (round_trip + self.pace.1));
+        let patience = ASK_AGAIN * (1 << (self.repeats / 4).min(3))
+            + self.line.map_or(Duration::ZERO, |round_trip| 2 * (round_trip + self.pace.1));
         if self.log.is_empty()
             || is_loading
             || self.asked_at.is_some_and(|asked_at| now < asked_at + patience)
         {
             return None;
         }
+        self.repeats = self.repeats.saturating_add(1);
         // A slow line must not carry a batch twice. So after a silence an empty one follows, and asks what has arrived.
         self.is_probing = self.asked_at.replace(now).is_some() && self.line.is_some();
         if self.is_probing {
@@ -126,6 +129,9 @@ impl InheritedStream {
     pub fn handle_ack(&mut self, from: &ReplicaId, sequence: u64, released: u64, now: Instant) {
         let former = self.accepted.replace((from.clone(), sequence));
         let (has_moved, was_probing) = (former != self.accepted, std::mem::take(&mut self.is_probing));
+        if has_moved {
+            self.repeats = 0;
+        }
         if (has_moved || was_probing)
             && !self.is_accepted(Some(from))
             && let Some((asked_at, round_trip)) = self.asked_at.take().zip(self.line)

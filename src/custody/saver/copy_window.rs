@@ -12,8 +12,12 @@ const PIECE_MAX: usize = 256 << 10;
 const PARTS_MAX: usize = 4;
 /// The most bytes of changes that wait for a silent keeper. Beyond that, its copy begins anew.
 const UNSENT_MAX: usize = 64 << 20;
-/// Pieces that are not acknowledged are sent again after this time.
+/// Pieces that are not acknowledged are sent again after this time and two round trips.
 const RETRY: Duration = Duration::from_millis(500);
+/// How often that time doubles while the keeper takes no piece.
+const DOUBLINGS_MAX: u32 = 4;
+/// The most time that is allowed for a part to pass a thin link within the site.
+const TRANSFER_MAX: Duration = Duration::from_secs(8);
 /// A keeper that does not answer for this time is silent. Clients wait for their acknowledgements meanwhile.
 const SILENCE_MAX: Duration = Duration::from_millis(1500);
 
@@ -32,6 +36,10 @@ pub struct CopyWindow {
     /// When the keeper last took a piece, or began to owe an answer.
     heard_at: Instant,
     sent_at: Instant,
+    /// How often pieces were sent again since the keeper last took one.
+    repeats: u32,
+    /// The link that the last pieces have taken.
+    link: Option<u64>,
     /// The last batch with older state that the keeper lacked.
     last_fill: u64,
     /// Whether the batches so far have all of the node's own state.
@@ -79,6 +87,10 @@ pub struct KeeperWay {
     pub has_room: bool,
     /// The round trip, if the keeper is in another site.
     pub line: Option<Duration>,
+    /// The round trip, with the time that lost packets take.
+    pub round_trip: Duration,
+    /// The number of the link, if the way is direct. A link loses pieces only when it is replaced.
+    pub link: Option<u64>,
 }
 
 /// A piece to send.
@@ -134,6 +146,8 @@ impl CopyWindow {
             made: 0,
             heard_at: now,
             sent_at: now,
+            repeats: 0,
+            link: None,
             last_fill: 0,
             is_filled: false,
             is_passing: false,
@@ -215,7 +229,7 @@ impl CopyWindow {
             return;
         }
         (self.acknowledged, self.sent) = (pieces, self.sent.max(pieces));
-        (self.heard_at, self.lacks_blocks) = (now, lacks_blocks);
+        (self.heard_at, self.lacks_blocks, self.repeats) = (now, lacks_blocks, 0);
         let done = self.parts.partition_point(|part| part.pieces.end <= pieces);
         if done == 0 {
             return;
@@ -247,12 +261,21 @@ impl CopyWindow {
         // No client waits for a keeper in another site, and a thin line must not carry a part twice.
         let transfer = Duration::from_millis(oldest.bytes.len() as u64 / 4);
         let crossing = way.line.map(|round_trip| 10 * RETRY + 8 * round_trip + transfer);
-        let patience = SILENCE_MAX + crossing.filter(|_| way.answers).unwrap_or_default();
+        let transfer = way.link.map_or(Duration::ZERO, |_| transfer.min(TRANSFER_MAX));
+        // The next keeper would need all of the state, on a network that is already slow.
+        let slack = 2 * way.round_trip + if self.state.is_awaited() { Duration::ZERO } else { transfer };
+        let patience = SILENCE_MAX + if way.answers { crossing.unwrap_or(slack) } else { Duration::ZERO };
         if !way.is_reachable || now >= self.heard_at + patience {
             self.state = KeeperState::Silent;
         }
-        if !way.is_reachable || now >= self.heard_at.max(self.sent_at) + crossing.unwrap_or(RETRY) {
-            self.sent = self.acknowledged;
+        let retry = crossing.unwrap_or((RETRY + 2 * way.round_trip + transfer) * (1 << self.repeats));
+        if std::mem::replace(&mut self.link, way.link) != way.link || !way.is_reachable {
+            (self.sent, self.repeats) = (self.acknowledged, 0);
+        } else if self.sent > self.acknowledged && now >= self.heard_at.max(self.sent_at) + retry {
+            // A route may lose the first repeat, too, and clients wait until the keeper counts as silent.
+            let backs_off = way.link.is_some() || self.state == KeeperState::Silent;
+            (self.sent, self.repeats) =
+                (self.acknowledged, DOUBLINGS_MAX.min(self.repeats + u32::from(backs_off)));
         }
     }
 

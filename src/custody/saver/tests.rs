@@ -4,7 +4,14 @@ use proptest::prelude::*;
 
 use super::*;
 
-const OPEN: KeeperWay = KeeperWay { is_reachable: true, answers: true, has_room: true, line: None };
+const OPEN: KeeperWay = KeeperWay {
+    is_reachable: true,
+    answers: true,
+    has_room: true,
+    line: None,
+    round_trip: Duration::ZERO,
+    link: None,
+};
 
 /// A saver with a clock.
 struct Stand {
@@ -222,4 +229,20 @@ fn pending_values_leave_with_their_batches_and_are_bounded() {
     assert_eq!((pending.take_through(0), pending.take_through(2)), (None, Some(vec![1, 2])));
     assert_eq!(pending.take_through(99), Some((3..64).collect()));
     assert_eq!(pending.take_through(100), Some((64..=100).collect()));
+}
+
+#[test]
+fn repeats_on_a_link_back_off_until_it_is_replaced() {
+    let start = Stand::new(false).now;
+    let mut window = CopyWindow::new(0, start);
+    window.handle_batch(1, ForKeeper { bytes: Vec::new(), is_filled: true, is_passing: false }, start);
+    let sends = |second: &u64| {
+        let now = start + Duration::from_secs(*second);
+        window.handle_way(
+            KeeperWay { round_trip: Duration::from_millis(250), link: Some(second / 20), ..OPEN },
+            now,
+        );
+        window.poll_piece(now).is_some()
+    };
+    assert_eq!(Vec::from_iter((0..22).filter(sends)), [0, 1, 3, 7, 15, 20, 21]);
 }

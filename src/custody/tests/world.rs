@@ -412,6 +412,7 @@ impl World {
             let (of, owner) = (&copy.head.of, self.index(&copy.head.of.name));
             let present = self.hears(at, owner).then(|| self.nodes[owner].me.clone());
             let seen = Sighting {
+                round_trip: Default::default(),
                 duty: if self.nodes[at].life.phase() == Phase::Stopping {
                     Duty::Stores
                 } else {

@@ -11,6 +11,7 @@ use rumormq_gossip::ReplicaId;
 
 use super::{HistoryReading, Question, Reply, decode, encode};
 use crate::broker::Histories;
+use crate::cluster::wakeups;
 use crate::history::LEAD_MAX;
 use crate::machine::clock;
 use crate::thin::ThinSort;
@@ -38,7 +39,9 @@ impl HistoryReading {
         loop {
             self.broker.histories.any_declared().await;
             let is_due = |peer: &ReplicaId| {
-                let every = if context.is_far(&peer.name) { ASK_EVERY.1 } else { ASK_EVERY.0 };
+                // A slow way is often thin, too.
+                let near = (200 * context.round_trip_to(peer)).clamp(ASK_EVERY.0, ASK_EVERY.1);
+                let every = if context.is_far(&peer.name) { ASK_EVERY.1 } else { near };
                 samples.get(peer).is_none_or(|sample| clock::since(sample.at) >= every)
             };
             let mut due: Vec<_> = context.reachable().into_iter().filter(is_due).collect();
@@ -53,7 +56,7 @@ impl HistoryReading {
                     .histories
                     .set_lead(samples.values().flat_map(|it| it.leads).max().unwrap_or_default());
             }
-            tokio::time::sleep(LOOK_EVERY).await;
+            wakeups::sleep(LOOK_EVERY).await;
         }
     }
 
