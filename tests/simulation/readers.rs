@@ -187,3 +187,23 @@ fn an_heir_that_overtakes_its_origin_costs_a_group_no_message() {
         gets(script, &worker, &payloads(0..3), 60_000);
     });
 }
+
+#[test]
+#[ignore = "slow"]
+fn an_origin_that_restarts_in_a_partition_keeps_its_stream_to_a_node_that_has_left() {
+    isolated(|seed| {
+        let script = &mut two_sites(seed, 3, |_| {});
+        outage(script);
+        drain(script, 1);
+        heal_thinly(script);
+        script.nodes.world.run(15_000);
+        script.separate(&CLOUD, &[SHOP], true);
+        script.nodes.terminate(SHOP);
+        script.awaits("it stops", 60_000, |script| !script.nodes.world.is_running(SHOP));
+        script.start(SHOP);
+        script.nodes.world.run(20_000);
+        heal_thinly(script);
+        let device = script.connect(3, lasting("device"));
+        gets(script, &device, &payloads(0..300), 90_000);
+    });
+}

@@ -29,7 +29,8 @@ pub async fn await_successors(copies: Arc<Copies>) {
         (
             streams.leftovers(|to| sets.has_left(to)),
             streams.inbound().new_origins(),
-            context.reaches_all(),
+            // A node that has just started has no peer yet for the members that it remembers.
+            context.reaches_all() && copies.possible_heirs(None).is_some(),
             sets.doubts(),
         )
     };
