@@ -38,6 +38,7 @@
 //
 //   fuzz         everything that reads the bytes of others, for tests and the fuzzer
 //   cli          the command: runs nodes, and sends them requests
+//   emulation    slow and lossy networks, for `rumormq dev` and the simulator
 //   node         a whole node: starts and stops the modules below, and shows its state to `admin`
 //   config       the settings of a node               admin    HTTP API, metrics and console, over a view of a node
 //   bridge       a client of this node and of another broker        bench    clients that measure a broker
@@ -103,6 +104,8 @@ pub mod config;
 pub mod custody;
 #[doc(hidden)]
 pub mod edge;
+#[doc(hidden)]
+pub mod emulation;
 #[doc(hidden)]
 pub mod expiring_map;
 #[cfg(any(test, fuzzing))]

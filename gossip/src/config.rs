@@ -20,20 +20,23 @@ pub struct Config {
     pub max_in_flight: u32,
     /// Time between two periodic messages to a linked peer, which say what was applied and which peers answer. It
     /// limits how late a lost message is noticed and, together with [`evidence_window`](Config::evidence_window), how
-    /// long a crashed node stays suspect.
+    /// long a crashed node stays suspect. A quiet link gets such a message only after a change, and less often on a slow
+    /// network.
     pub digest_interval: Duration,
-    /// One in so many periodic messages names all lanes, not only the changed ones.
+    /// One in so many periodic messages names all lanes, not only the changed ones. Quiet links compare
+    /// [summaries](crate::Node::summary) instead.
     pub full_digest_every: u64,
     /// How long the peers of an owner wait for its push before they request a change.
     pub push_grace: Duration,
     /// How long a delta waits for the missing one before it, until that is requested.
     pub gap_wait: Duration,
     /// How long a request may stay unanswered before it is repeated, to another node if possible. A value below the
-    /// round trip time asks twice.
+    /// round trip time asks twice. On a quiet link the time grows with the repetitions.
     pub pull_timeout: Duration,
     /// Most unanswered requests to one peer. More load the peer; fewer make a joining node slow.
     pub max_pulls_per_peer: usize,
-    /// How long the answer to a ping proves that a peer can be reached.
+    /// How long the answer to a ping proves that a peer can be reached. On a quiet link it counts until
+    /// [`Node::handle_silence`](crate::Node::handle_silence).
     pub evidence_window: Duration,
     /// How long a change waits for the acknowledgement of a peer that answers pings. RumorMQ's setting for it is
     /// `suback_timeout`.

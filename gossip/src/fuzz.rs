@@ -4,7 +4,10 @@
 pub type Target = (&'static str, fn(&[u8]));
 
 /// All functions.
-pub const TARGETS: &[Target] = &[("gossip_datagram", crate::chitchat::codec::fuzz)];
+pub const TARGETS: &[Target] = &[
+    ("gossip_datagram", crate::chitchat::codec::fuzz),
+    ("gossip_probe", crate::chitchat::codec::fuzz_probes),
+];
 
 #[cfg(test)]
 mod tests {

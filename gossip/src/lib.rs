@@ -19,10 +19,10 @@
 //!    not matter, because the interval says exactly what is live there. A repeated or old interval makes no step and is
 //!    ignored. An interval that begins too late waits. A large interval arrives in pieces and takes effect with the
 //!    last one.
-//! 4. **A node finds out that it is behind.** Heads (`seq:count:hash`) travel with membership gossip, and [`Digest`]s
-//!    travel over every link. A node that sees a higher number than its own asks the owner, or any node that has more,
-//!    and repeats the request until it has caught up. So a lost message costs time, never state. It is enough that some
-//!    path leads from node to node, through whichever nodes.
+//! 4. **A node finds out that it is behind.** [`Digest`]s carry heads (`seq:count:hash`) over every link: periodically,
+//!    or on a [quiet link](#quiet-links) after a change and while the two ends differ. A node that sees a higher number
+//!    than its own asks the owner, or any node that has more, and repeats the request until it has caught up. So a lost
+//!    message costs time, never state. It is enough that some path leads from node to node, through whichever nodes.
 //! 5. **Faults show.** Each interval carries a hash of the state it leads to. If the result has another hash, the
 //!    interval is not applied, an alarm is raised, and a snapshot repairs the copy.
 //!
@@ -48,6 +48,21 @@
 //!    because the replica is dead. If it returns, a node that has forgotten it says so ([`Digest::forgotten`]). The
 //!    replica then goes on with a new lane ([`Event::RestartLane`]), which replaces the old one also on nodes that had
 //!    not forgotten it.
+//!
+//! # Probes
+//!
+//! The [membership](chitchat) decides which replicas are alive, after SWIM. Each node probes one neighbour about once a
+//! second, and less often on a slow network, so its load does not grow with the cluster. If an answer is missing, the node
+//! repeats the probe, asks others to try, and spreads a suspicion, which the member can refute. A node takes a member for
+//! dead only after its own probes have failed. The members' keys travel when they change.
+//!
+//! # Quiet links
+//!
+//! A link that keeps the order and loses nothing needs no periodic messages ([`Node::handle_quiet_link_up`]). Its ends say
+//! once what they have, and then only what changes. The application reports a peer that stops answering
+//! ([`Node::handle_silence`]). It also compares the [summary](Node::summary) with a neighbour's, for example in the answers
+//! to probes, and calls [`Node::compare_with`] if a difference lasts. An idle node with only such links can sleep
+//! ([`Node::poll_needed_timeout`]). One node may have links of both kinds.
 //!
 //! # Large clusters
 //!
@@ -112,9 +127,13 @@
 //! | [`mesh`] | which nodes link to each other |
 //! | `membership`, `link_graph`, `message`, `event`, `config`, `counters` | the vocabulary of a node |
 //! | `node` | [`Node`]: decides which message to send to which peer and when, without a socket or a clock |
+//! | `probe` | the failure detector: decides which members are alive, without a socket or a clock |
+//! | [`seal`] | encrypts datagrams, and refuses replayed ones |
+//! | [`chitchat`] | the membership's task: runs the detector on a socket, and spreads members and their keys |
 //!
-//! Tests: `lane/tests.rs` (intervals), `registers/tests.rs` (winners), and in `tests/gossip`: `laws.rs` and `orswot.rs`
-//! (the CRDT), `node` (scripts of single situations), `simulation` (whole clusters with faults, thousands of runs).
+//! Tests: `lane/tests.rs` (intervals), `registers/tests.rs` (winners), `probe/tests.rs` (verdicts), `chitchat/tests.rs`
+//! (membership), and in `tests/gossip`: `laws.rs` and `orswot.rs` (the CRDT), `node` (scripts of single situations),
+//! `simulation` (whole clusters with faults, thousands of runs), `scale` (the cost of large clusters).
 
 pub mod chitchat;
 mod config;
@@ -136,6 +155,8 @@ mod membership;
 pub mod mesh;
 mod message;
 mod node;
+#[doc(hidden)]
+pub mod probe;
 mod registers;
 mod replica;
 pub mod seal;

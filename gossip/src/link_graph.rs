@@ -1,6 +1,6 @@
 //! The nodes that can reach each other. A link counts if an answer came over it lately: an open socket is no evidence.
 
-use std::collections::{BTreeMap, HashMap};
+use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::hash::BuildHasherDefault;
 use std::time::{Duration, Instant};
 
@@ -18,6 +18,8 @@ pub struct LinkGraph {
     report_window: Duration,
     /// The time of each linked peer's last answer.
     pongs: BTreeMap<ReplicaId, Instant>,
+    /// The peers whose answers and reports count until they fall silent.
+    quiet: BTreeSet<ReplicaId>,
     reports: BTreeMap<ReplicaId, Report>,
     /// The peers that name a replica in their report, old reports included. A large cluster has many reports, and for
     /// most replicas the only question is whether any peer names it at all.
@@ -68,6 +70,7 @@ impl LinkGraph {
             evidence_window,
             report_window,
             pongs: BTreeMap::new(),
+            quiet: BTreeSet::new(),
             reports: BTreeMap::new(),
             named_by: HashMap::default(),
         }
@@ -76,6 +79,16 @@ impl LinkGraph {
     /// Handles an answer of a linked peer.
     pub fn handle_pong(&mut self, peer: &ReplicaId, now: Instant) {
         self.pongs.insert(peer.clone(), now);
+    }
+
+    /// Handles a new link without periodic answers and reports.
+    pub(crate) fn handle_quiet_link(&mut self, peer: &ReplicaId) {
+        self.quiet.insert(peer.clone());
+    }
+
+    /// Handles that the peer of such a link has stopped answering. Returns whether that is news.
+    pub(crate) fn handle_silence(&mut self, peer: &ReplicaId) -> bool {
+        self.quiet.contains(peer) && self.pongs.remove(peer).is_some()
     }
 
     /// Handles the full list of links that a linked peer reports.
@@ -94,6 +107,11 @@ impl LinkGraph {
     /// Handles the changes of a linked peer's report. Returns false if they do not follow on the report that is known
     /// here.
     pub fn handle_beat(&mut self, peer: &ReplicaId, beat: &Beat, now: Instant) -> bool {
+        // The first beat of a quiet link has all links.
+        if beat.before == ReportHash::default() && self.quiet.contains(peer) {
+            self.handle_report(peer, &beat.changed, now);
+            return true;
+        }
         let Some(report) = self.reports.get_mut(peer).filter(|report| report.hash == beat.before) else {
             return false;
         };
@@ -152,6 +170,7 @@ impl LinkGraph {
     /// Handles the end of the link to a peer.
     pub fn handle_link_down(&mut self, peer: &ReplicaId) {
         self.pongs.remove(peer);
+        self.quiet.remove(peer);
         self.replace_report(peer, None);
     }
 
@@ -168,7 +187,9 @@ impl LinkGraph {
 
     /// Returns whether the linked peer answered lately.
     pub fn answers(&self, peer: &ReplicaId, now: Instant) -> bool {
-        self.pongs.get(peer).is_some_and(|at| now.saturating_duration_since(*at) <= self.evidence_window)
+        self.pongs.get(peer).is_some_and(|at| {
+            now.saturating_duration_since(*at) <= self.evidence_window || self.quiet.contains(peer)
+        })
     }
 
     /// Returns the linked peers that reported lately that the replica answers them.
@@ -247,7 +268,11 @@ impl LinkGraph {
 
     fn fresh(&self, peer: &ReplicaId, now: Instant) -> Option<&Report> {
         let report = self.reports.get(peer)?;
-        (now.saturating_duration_since(report.at) <= self.report_window).then_some(report)
+        let is_fresh = match self.quiet.contains(peer) {
+            true => self.pongs.contains_key(peer),
+            false => now.saturating_duration_since(report.at) <= self.report_window,
+        };
+        is_fresh.then_some(report)
     }
 
     fn report_of(&self, peer: &ReplicaId, now: Instant) -> Option<&BTreeMap<ReplicaId, bool>> {

@@ -1,5 +1,6 @@
-//! The vocabulary of membership. Heartbeats by gossip, which travel any path, show which replicas are alive; the
-//! results arrive as [`Observation`]s. Only the state *suspect* is decided in this crate's node, which knows the links.
+//! The vocabulary of membership. A failure detector decides which replicas are alive, and its results arrive as
+//! [`Observation`]s. A detector that has tried all ways also decides the state *suspect*
+//! ([`Node::handle_verdict`](crate::Node::handle_verdict)). Otherwise the node decides that from its links.
 
 use serde::{Deserialize, Serialize};
 
@@ -10,11 +11,11 @@ use crate::replica::ReplicaId;
 /// The state of a replica, as far as this node knows.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum MemberState {
-    /// Its heartbeats arrive. It may still be out of reach.
+    /// The failure detector takes it for alive. It may still be out of reach.
     Alive,
-    /// Its heartbeats do not arrive, but it answered a live node within the last second.
+    /// The failure detector suspects it, or takes it for dead while it still answers on a link.
     Suspect,
-    /// Neither heartbeats nor answers arrive. Its lanes are kept.
+    /// It answers neither the failure detector nor on a link. Its lanes are kept.
     Dead,
     /// It announced that it stops. It may come back as another incarnation.
     Stopped,
@@ -46,11 +47,12 @@ pub enum Status {
 pub struct Observation {
     /// The replica.
     pub replica: ReplicaId,
-    /// Whether its heartbeats arrive. The heartbeats of an earlier incarnation do not count until it is certain that
-    /// they are not late ones.
+    /// Whether the failure detector takes it for alive. An earlier incarnation does not count until it is certain that
+    /// it still runs.
     pub alive: bool,
     /// The state that the replica itself announced.
     pub status: Status,
-    /// The heads of its lanes that the replica itself announced. A lane that is still empty is included.
+    /// The heads of its lanes that the replica itself announced. A lane that is still empty is included. With quiet
+    /// links the list may be empty, because their greetings have the heads.
     pub heads: Vec<(SetId, Head)>,
 }

@@ -10,7 +10,8 @@
 //!
 //! Changes spread in three ways. The owner of a lane pushes them to linked peers (`push`). A node that is behind
 //! requests what is missing (`repair`). Periodic digests show which nodes are behind (`digest`, and `beat` in large
-//! clusters). Only `repair` repeats anything, so a lost message costs time and nothing else. `merge` handles what
+//! clusters); links that lose nothing do without them (`quiet`).
+//! Only `repair` repeats anything, so a lost message costs time and nothing else. `merge` handles what
 //! arrives.
 //!
 //! The other files: `members`, `departed` and `status` know the replicas; `settlement` and `pending_acks` follow a
@@ -29,6 +30,7 @@ mod neighbours;
 mod paths;
 mod pending_acks;
 mod push;
+mod quiet;
 mod registers;
 mod repair;
 mod settlement;
@@ -124,6 +126,13 @@ pub struct Node {
     next_digest: Instant,
     next_review: Instant,
     digest_round: u64,
+    /// Whether any link is not quiet.
+    has_periodic_links: bool,
+    /// The time of the last change.
+    stirred: Instant,
+    /// See [`Node::handle_network`].
+    round_trip: Duration,
+    pause: Duration,
 }
 
 /// A replicated set, as declared at construction. It must be the same on all nodes.
@@ -171,6 +180,8 @@ struct Link {
     exchange: beat::Exchange,
     /// Whether the link is needed.
     need: neighbours::Need,
+    /// Set if the link is quiet.
+    told: Option<quiet::Told>,
 }
 
 /// A message that is made from the state at the time when the link takes it.
@@ -237,6 +248,10 @@ impl Node {
             next_digest: now + config.digest_interval,
             next_review: now + config.digest_interval / 2,
             digest_round: 0,
+            has_periodic_links: false,
+            stirred: now,
+            round_trip: Duration::ZERO,
+            pause: Duration::ZERO,
             config,
             me,
             started: now,
@@ -276,7 +291,7 @@ impl Node {
     }
 
     fn wrote(&mut self, set: SetId, seq: u64, now: Instant) {
-        if !self.links.is_empty() {
+        if !self.links.is_empty() && self.paths.is_awaited(set) {
             self.settlement[usize::from(set.0)].sample(seq, now);
         }
         self.offer_own(set, now);
@@ -330,6 +345,7 @@ impl Node {
         self.revoked.remove_name(&old.name);
         self.restart_asked = false;
         self.started = now;
+        self.stir(now);
         self.graph = Node::new_graph(&self.config, &self.me);
         self.beat_state = BeatState::default();
         self.outbox.clear();
@@ -352,6 +368,10 @@ impl Node {
     /// admitted, because its greeting is too large or there are [`Config::max_members`] members already. Then nothing
     /// is kept of the peer, and the caller must close the link.
     pub fn handle_link_up(&mut self, peer: ReplicaId, hello: Hello, now: Instant) -> bool {
+        self.open_link(peer, hello, None, now)
+    }
+
+    fn open_link(&mut self, peer: ReplicaId, hello: Hello, told: Option<quiet::Told>, now: Instant) -> bool {
         if self.check_digest(&hello).is_err() {
             self.handle_link_down(&peer, now);
             self.counters.messages_invalid += 1;
@@ -359,7 +379,16 @@ impl Node {
         }
         // One link replaces another here, so no member becomes unreachable in between.
         self.cut_link(&peer, now);
+        self.stir(now);
+        match told {
+            Some(_) => self.graph.handle_quiet_link(&peer),
+            None => {
+                self.has_periodic_links = true;
+                self.next_digest = self.next_digest.min(now + self.round());
+            }
+        }
         let link = Link {
+            told,
             applied: Versions::new(self.sets.len(), &self.slots),
             pushes: BTreeMap::new(),
             asked: BTreeMap::new(),
@@ -376,9 +405,13 @@ impl Node {
             return false;
         }
         self.review_member(&peer, now);
+        self.graph.handle_report(&peer, &hello.links, now);
         self.merge_digest(&peer, &hello, now);
         self.begin_pushes(&peer, &hello, now);
-        self.greet(&peer, now);
+        match self.is_quiet(&peer) {
+            true => self.greet_quietly(&peer, now),
+            false => self.greet(&peer, now),
+        }
         self.complete_greeting(&peer, &hello);
         true
     }
@@ -398,6 +431,8 @@ impl Node {
         }
         self.outbox.retain(|(to, _)| to != peer);
         self.graph.handle_link_down(peer);
+        self.has_periodic_links = self.links.values().any(|link| link.told.is_none());
+        self.stir(now);
         if let Some(member) = self.members.get_mut(peer) {
             member.unlinked_at = Some(now);
         }
@@ -414,6 +449,7 @@ impl Node {
         message: Message,
         now: Instant,
     ) -> Result<(), MessageError> {
+        self.stir(now);
         let handled = match message {
             _ if !self.links.contains_key(from) => Err(MessageError::NotLinked(from.clone())),
             Message::Delta(delta) => self.handle_delta(from, delta, now),
@@ -438,7 +474,11 @@ impl Node {
         if !self.links.contains_key(peer) {
             return;
         }
+        if !self.graph.answers(peer, now) {
+            self.stir(now);
+        }
         self.graph.handle_pong(peer, now);
+        self.note_silent(peer, false);
         if let Some(member) = self.members.get_mut(peer) {
             member.rtt = Some(rtt);
         }
@@ -453,7 +493,7 @@ impl Node {
             self.flush(now);
         }
         if self.next_review <= now {
-            self.next_review = now + self.config.digest_interval / 2;
+            self.next_review = now + self.round() / 2;
             self.review(now);
             self.review_links(now);
             self.review_lines();
@@ -461,7 +501,7 @@ impl Node {
             self.review_paths(now);
         }
         if self.next_digest <= now {
-            self.next_digest = now + self.config.digest_interval;
+            self.next_digest = now + self.round();
             self.send_digests(now);
         }
         self.upkeep(now);
@@ -518,6 +558,7 @@ impl Node {
                 Outgoing::Message(message) => Some(message),
             };
             if let Some(message) = message {
+                self.note_told(&peer, &message);
                 self.counters.delta_sent += u64::from(matches!(message, Message::Delta(_)));
                 return Some((peer, message));
             }

@@ -151,9 +151,9 @@ pub struct HeadView {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "lowercase")]
 pub enum MemberState {
-    /// Its heartbeats arrive.
+    /// It answers probes, directly or through other nodes.
     Alive,
-    /// Its heartbeats do not arrive, but another node can still reach it.
+    /// It does not answer probes, and is about to be taken for dead.
     Suspect,
     /// No node can reach it.
     Dead,

@@ -7,22 +7,23 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use parking_lot::Mutex;
+use rumormq_gossip::probe::{Conditions, Way, WayKind};
 use rumormq_gossip::{MemberState, Node, ReplicaId};
 
 use super::context::ClusterContext;
 use super::membership::{Link, Peer, Route};
-use super::mesh::{Graph, LinkEntry, Links, Path, Reading};
+use super::mesh::{Delay, FAST, Graph, LinkEntry, Links, Path, Reading};
 use super::sets::{LINKS, Replication, Sets};
 use super::transport::ClusterTransport;
 use super::wire::origin_of;
 use super::wire::relay::RoutedHead;
 use crate::thin::ThinCollect;
 
-/// Within this time after an answer on a link, it does not matter whether datagrams arrive as well.
-const ANSWERED_LATELY: Duration = Duration::from_secs(1);
+/// The longest time for which a slow network holds the publication of a link back.
+const HOLD_MAX: Duration = Duration::from_secs(5);
 
-/// A link that has carried data for this long since its last answer is full. There is a ping at least every 550 ms.
-const LATE_AFTER: Duration = Duration::from_millis(600);
+/// With this many unconfirmed messages, a link gains more from QUIC than the handshake costs on a slow network.
+const BUSY_FROM: usize = 12;
 
 /// The paths to the members of this site.
 pub struct Paths {
@@ -31,13 +32,19 @@ pub struct Paths {
     sets: Arc<Sets>,
     /// The locks of the replicated sets and of peers are taken under this one.
     state: Mutex<State>,
+    /// Only the pings of links are locked while this is held.
+    ways: Mutex<Vec<(ReplicaId, Way)>>,
 }
 
 #[derive(Default)]
 struct State {
     graph: Graph,
-    /// The links of this node, as they are in the set.
+    /// The links of this node as they are, and as they are in the set.
     own: Links,
+    published: Links,
+    published_at: Option<Instant>,
+    /// Whether the paths are those for a slow network, and for a thin one.
+    kind: (bool, bool),
     paths: BTreeMap<u64, Path>,
     /// The members that the replicated sets know to have a sound path.
     reached: BTreeSet<ReplicaId>,
@@ -52,30 +59,85 @@ impl Paths {
         transport: Arc<ClusterTransport>,
         sets: Arc<Sets>,
     ) -> Paths {
-        Paths { context, transport, sets, state: Mutex::default() }
+        Paths { context, transport, sets, state: Mutex::default(), ways: Mutex::default() }
     }
 
-    /// Brings the set of links and all ways up to date. Called in every round, and when a link begins or ends.
-    pub(super) fn review(&self, now: Instant) {
-        let state = &mut *self.state.lock();
+    /// Brings the set of links and all ways up to date. Returns when to publish changes of links that are held back.
+    pub(super) fn review(&self, now: Instant) -> Option<Instant> {
+        let (state, network) = (&mut *self.state.lock(), self.transport.conditions());
         let (mut own, mut links) = (Links::new(), BTreeMap::new());
-        for (link, entry) in self.context.peers.all().iter().filter_map(|peer| self.judge(peer, now)) {
+        for (link, entry) in self.context.peers.all().iter().filter_map(|peer| self.judge(peer, network, now))
+        {
             own.insert(link.origin, entry);
             links.insert(link.origin, link);
         }
-        let full: Vec<_> =
-            links.values().filter(|link| link.worked() > link.answered() + LATE_AFTER).collect();
-        let (me, is_changed) = self.sets.with_replication(now, |it| {
-            full.iter().for_each(|link| it.node.handle_full_link(&link.replica, now));
-            (it.node.me().clone(), state.exchange(it, own, now))
+        let (me, is_changed, next) = self.sets.with_replication(now, |it| {
+            it.node.handle_network(network.delay, network.pause());
+            for link in links.values().filter(|link| link.is_quiet()) {
+                match (link.is_silent(), it.node.link_graph().answers(&link.replica, now)) {
+                    (true, true) => it.node.handle_silence(&link.replica, now),
+                    (false, false) => it.node.handle_pong(&link.replica, link.round_trip(), now),
+                    _ => {}
+                }
+            }
+            (it.node.me().clone(), state.read(it, own), state.publish(&mut it.node, network, now))
         });
-        if is_changed {
+        let kind = (is_slow(network), network.is_thin);
+        if std::mem::replace(&mut state.kind, kind) != kind || is_changed {
             state.paths = state.graph.paths(origin_of(&me), &state.own);
+            // On a shared channel, two hops take twice the airtime of one.
+            state.paths.extend(
+                state
+                    .graph
+                    .direct_paths(origin_of(&me), &state.own, network.is_thin)
+                    .filter(|_| is_slow(network)),
+            );
         }
         let members = self.sets.with_replication(now, |it| state.members(&mut it.node, now));
-        self.take_ways(&me, &members, &links, now);
+        self.take_ways(&me, &members, &links, network, now);
         if is_changed {
             self.context.changes.note();
+        }
+        next
+    }
+
+    /// Returns the working ways, for the membership.
+    pub(super) fn ways(&self) -> Vec<(ReplicaId, Way)> {
+        self.ways.lock().clone()
+    }
+
+    /// Gives the membership the present ways. `paths` has those that were chosen.
+    fn share_ways(
+        &self,
+        paths: &[(&ReplicaId, &Path)],
+        links: &BTreeMap<u64, Arc<Link>>,
+        is_sparse: bool,
+        now: Instant,
+    ) {
+        let routed = || paths.iter().filter(|(_, path)| !path.through.is_empty());
+        let relays =
+            routed().filter(|(_, path)| is_sparse && path.is_sound).map(|(_, path)| path.first).collect_set();
+        let direct =
+            links.values().filter(|link| !link.is_silent() && routed().all(|(to, _)| **to != link.replica));
+        let direct = direct.map(|link| {
+            let is_relay = relays.contains(&link.origin);
+            (
+                link.replica.clone(),
+                Way { id: link.id, kind: WayKind::Link, is_relay, round_trip: Duration::ZERO },
+            )
+        });
+        let further = routed().filter(|(_, path)| path.is_sound).map(|(to, path)| {
+            let kind = if links.contains_key(&origin_of(to)) { WayKind::Detour } else { WayKind::Path };
+            ((*to).clone(), Way { id: path.id, kind, is_relay: false, round_trip: path.delay.total() })
+        });
+        let (ways, mut shared) = (Vec::from_iter(direct.chain(further)), self.ways.lock());
+        if *shared != ways {
+            // The other end of a link may have found it silent.
+            let detoured = ways.iter().filter(|way| way.1.kind == WayKind::Detour && !shared.contains(way));
+            detoured.filter_map(|(to, _)| links.get(&origin_of(to))).for_each(|link| link.test(now));
+            *shared = ways;
+            drop(shared);
+            self.transport.handle_ways();
         }
     }
 
@@ -93,30 +155,56 @@ impl Paths {
     }
 
     /// Returns the link to a peer and what to publish of it, if there is one.
-    fn judge(&self, peer: &Peer, now: Instant) -> Option<(Arc<Link>, LinkEntry)> {
+    pub(super) fn judge(
+        &self,
+        peer: &Peer,
+        network: Conditions,
+        now: Instant,
+    ) -> Option<(Arc<Link>, LinkEntry)> {
         let Some(link) = peer.link() else {
             peer.gauge.lock().handle_reading(None, now);
             return None;
         };
-        let worked = link.worked();
+        let silent_since = link.pings.lock().silent_since();
         let proof = *link.proof.lock();
         let moved = self.transport.locator.book().changed(&link.replica.name);
+        if peer.gauge.lock().has_moved(moved) {
+            link.test(now);
+        }
+        let is_busy = || {
+            link.carried
+                .peers()
+                .iter()
+                .map(|it| &**it)
+                .chain([peer])
+                .any(|it| it.backlog(now).messages >= BUSY_FROM)
+        };
         let reading = Reading {
+            is_busy: is_slow(network) && is_busy(),
             id: link.id,
             end: link.origin,
             moved,
             transport: link.transport,
             proof,
-            worked,
+            silent_since,
+            network,
             packets: &|| link.packets.read(),
-            is_heard: now < worked + ANSWERED_LATELY || self.transport.hears(&link.replica, now),
+            is_heard: silent_since.is_none() || self.transport.hears(&link.replica, now),
         };
         let entry = peer.gauge.lock().handle_reading(Some(reading), now)?;
         Some((link, entry))
     }
 
     /// Gives each peer the path to its newest incarnation that has one.
-    fn take_ways(&self, me: &ReplicaId, members: &[Member], links: &BTreeMap<u64, Arc<Link>>, now: Instant) {
+    fn take_ways(
+        &self,
+        me: &ReplicaId,
+        members: &[Member],
+        links: &BTreeMap<u64, Arc<Link>>,
+        network: Conditions,
+        now: Instant,
+    ) {
+        let queueing = if network.is_strained() { network.queueing } else { Duration::ZERO };
         let (context, mut longest, mut has_direct, mut has_routed) =
             (&self.context, Duration::ZERO, Vec::new(), false);
         let mut ways = BTreeMap::new();
@@ -131,6 +219,7 @@ impl Paths {
                 ways.insert(&replica.name, (replica, is_alive, path));
             }
         }
+        let chosen = Vec::from_iter(ways.values().map(|(replica, _, path)| (*replica, *path)));
         ways.keys().for_each(|name| drop(context.peers.find_or_insert(name)));
         for peer in context.peers.all().into_iter().filter(|peer| !peer.is_far()) {
             let Some((replica, is_alive, path)) = ways.remove(peer.name()) else {
@@ -145,13 +234,14 @@ impl Paths {
                 is_sound: path.is_sound,
                 convoy: None,
             });
-            if peer.review_route(route, path.delay, is_alive, now) {
+            let delay = Delay { queue: queueing, is_thin: network.is_thin, ..path.delay };
+            if peer.review_route(route, delay, is_alive, now) {
                 context.counters.path_changes.inc();
                 context.changes.note();
                 log_way(replica, path);
             }
             if path.is_sound && is_alive {
-                longest = longest.max(path.delay.total());
+                longest = longest.max(delay.total());
                 has_routed |= !path.through.is_empty();
                 has_direct.extend(path.through.is_empty().then_some(replica));
             }
@@ -161,26 +251,53 @@ impl Paths {
         let is_sparse =
             has_routed && (self.sets.node().is_full_mesh() || has_direct.len() < members.len().isqrt());
         self.transport.gossip_with(if is_sparse { &has_direct } else { &[] });
+        self.share_ways(&chosen, links, is_sparse, now);
     }
 }
 
 impl State {
-    /// Writes this node's links to the set, and reads those of other nodes that have changed. Returns whether any has.
-    fn exchange(&mut self, replication: &mut Replication, own: Links, now: Instant) -> bool {
+    /// Takes this node's present links, and reads those of other nodes that have changed. Returns whether any has.
+    fn read(&mut self, replication: &mut Replication, own: Links) -> bool {
         let (changed, node) = (std::mem::take(&mut replication.changed_links), &mut replication.node);
         for replica in &changed {
             let links =
                 node.elements_of(LINKS, replica).filter_map(|it| LinkEntry::read(it.key(), it.value()));
             self.graph.set(origin_of(replica), replica.name.clone(), links.collect());
         }
-        let former = std::mem::replace(&mut self.own, own);
+        std::mem::replace(&mut self.own, own) != self.own || !changed.is_empty()
+    }
+
+    /// Writes this node's links to the set, if a path may depend on their changes. Each change goes to all nodes, so a slow network
+    /// gets several together. Returns the time until which changes are held back.
+    fn publish(&mut self, node: &mut Node, network: Conditions, now: Instant) -> Option<Instant> {
+        let (own, published) = (&self.own, &self.published);
+        if own == published
+            || own.keys().eq(published.keys()) && self.graph.is_flat(own, published, is_slow(network))
+        {
+            return None;
+        }
+        let is_urgent = published
+            .iter()
+            .any(|(end, link)| link.is_sound() != own.get(end).is_some_and(LinkEntry::is_sound));
+        let is_all_direct =
+            || own.keys().eq(published.keys()) && self.paths.values().all(|path| path.through.is_empty());
+        let hold = match is_urgent {
+            true => network.delay,
+            false if network.is_thin && is_all_direct() => 6 * HOLD_MAX,
+            false => (2 * network.pause() * own.len() as u32).min(HOLD_MAX),
+        };
+        if let Some(due) = self.published_at.map(|at| at + hold).filter(|due| now < *due) {
+            return Some(due);
+        }
+        self.published_at = Some(now);
+        let former = std::mem::replace(&mut self.published, self.own.clone());
         for (end, entry) in self.own.iter().filter(|(end, entry)| former.get(end) != Some(entry)) {
             node.insert(LINKS, &LinkEntry::key(*end), &entry.value(), now);
         }
         for end in former.keys().filter(|end| !self.own.contains_key(end)) {
             node.remove(LINKS, &LinkEntry::key(*end), now);
         }
-        !changed.is_empty() || former != self.own
+        None
     }
 
     /// Returns the members of the site, by name and incarnation. Tells the replicated sets which of them are reached.
@@ -198,6 +315,10 @@ impl State {
             .map(|(replica, path)| (replica.clone(), node.member_state(&replica), path))
             .collect()
     }
+}
+
+fn is_slow(network: Conditions) -> bool {
+    network.is_thin || network.shortest() > FAST
 }
 
 fn is_sound(path: &Option<Path>) -> bool {

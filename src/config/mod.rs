@@ -320,12 +320,12 @@ pub struct Config {
     /// The certificate revocation lists (CRL) for node certificates, as PEM or DER. The file is read at the start, on a
     /// change and on SIGHUP. Links to nodes with revoked certificates end. None: no certificate is revoked.
     pub cluster_tls_crl_file: Option<PathBuf>,
-    /// Time between two rounds of gossip. With 150 ms, a crash is noticed within 3 s. A lower value costs packets and
-    /// processor time on every node; a higher one notices crashes later. It must be the same on all nodes.
+    /// The time unit of failure detection. A node probes a neighbour twice in `phi` intervals. With 150 ms, a crash is
+    /// noticed within 3 s. A lower value costs packets; a higher one notices crashes later. A slow network needs no other
+    /// value, because nodes measure its delay. It must be the same on all nodes.
     pub gossip_interval: Duration,
-    /// The silence after which a node counts as dead, as a multiple of the mean time between its heartbeats. 12 causes
-    /// no false alarms at 30 % packet loss. A lower value notices crashes sooner, but may take a slow node for a dead
-    /// one.
+    /// The silence after which a node on a fast network usually counts as dead, in gossip intervals. 12 causes no false
+    /// alarms at 30 % packet loss. A lower value notices crashes sooner, but may take a slow node for a dead one.
     pub phi: f64,
     /// The largest cluster in which every node has a link to every other node. In a larger cluster, a node has links to the
     /// nodes that it sends publishes to, and to enough others that every node is at most two links away. A lower value saves

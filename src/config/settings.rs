@@ -403,16 +403,12 @@ pub const SETTINGS: &[Setting] = &[
         "The revocation lists (CRL) for certificates of nodes",
         |c| &mut c.cluster_tls_crl_file,
     ),
-    number(Cluster, "gossip_interval", Millis, 20..=10 * SECOND, "Time between rounds of gossip", |c| {
+    number(Cluster, "gossip_interval", Millis, 20..=10 * SECOND, "Time unit of failure detection", |c| {
         &mut c.gossip_interval
     }),
-    text(
-        Cluster,
-        "phi",
-        "N",
-        "Silence after which a node counts as dead, as a multiple of its heartbeat interval",
-        |c| &mut c.phi,
-    ),
+    text(Cluster, "phi", "N", "Silence after which a node counts as dead, in gossip intervals", |c| {
+        &mut c.phi
+    }),
     number(
         Cluster,
         "full_mesh_up_to",

@@ -2,6 +2,7 @@
 //!
 //! A message that its subscribers acknowledge in time is never encoded. The publisher waits meanwhile, so the wait is
 //! worth only a few times what the save would cost. A few messages are saved after milliseconds, and many get longer.
+//! A distant keeper adds its round trip.
 
 use std::time::{Duration, Instant};
 
@@ -37,10 +38,15 @@ impl<T> OpenTurns<T> {
     }
 
     /// Forgets the turns that are settled. Returns when the others have to be saved, by the oldest of them.
-    pub fn poll_due(&mut self, is_settled: impl Fn(&T) -> bool) -> Option<Instant> {
+    pub fn poll_due(
+        &mut self,
+        keeper_round_trip: Duration,
+        is_settled: impl Fn(&T) -> bool,
+    ) -> Option<Instant> {
         self.0.retain(|open| !is_settled(&open.turn));
         let deliveries = self.0.iter().map(|open| open.deliveries).fold(0, u32::saturating_add);
-        let patience = (PATIENCE_MIN + PATIENCE_A_DELIVERY * deliveries).min(PATIENCE_MAX);
+        let patience =
+            (PATIENCE_MIN + PATIENCE_A_DELIVERY * deliveries + keeper_round_trip).min(PATIENCE_MAX);
         Some(self.0.first()?.since + patience)
     }
 
@@ -59,13 +65,17 @@ mod tests {
         let (mut turns, began) = (OpenTurns::default(), Instant::now());
         let after = |ms| began + Duration::from_millis(ms);
         assert!(turns.handle_turn('a', 100, began));
-        assert_eq!(turns.poll_due(|_| false), Some(after(3)));
+        assert_eq!(turns.poll_due(Duration::ZERO, |_| false), Some(after(3)));
         assert!(!turns.handle_turn('b', 1000, after(1)));
-        assert_eq!(turns.poll_due(|_| false), Some(after(13)));
-        assert_eq!(turns.poll_due(|turn| *turn == 'a'), Some(after(13)), "the second began later");
+        assert_eq!(turns.poll_due(Duration::ZERO, |_| false), Some(after(13)));
+        assert_eq!(
+            turns.poll_due(Duration::ZERO, |turn| *turn == 'a'),
+            Some(after(13)),
+            "the second began later"
+        );
         turns.handle_turn('c', u32::MAX, after(2));
-        assert_eq!(turns.poll_due(|_| false), Some(after(1) + PATIENCE_MAX));
+        assert_eq!(turns.poll_due(Duration::ZERO, |_| false), Some(after(1) + PATIENCE_MAX));
         assert_eq!(turns.take().collect::<String>(), "bc");
-        assert_eq!(turns.poll_due(|_| false), None);
+        assert_eq!(turns.poll_due(Duration::ZERO, |_| false), None);
     }
 }

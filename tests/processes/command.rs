@@ -175,7 +175,7 @@ fn exit_codes_distinguish_usage_errors_from_failures() {
 
 #[test]
 fn the_version_names_formats_and_link_protocols_in_one_line() {
-    let rest = "(formats: identity 1, state 2, backup 2 to 3; link protocols: 7 to 7)";
+    let rest = "(formats: identity 1, state 2, backup 2 to 3; link protocols: 7 to 8)";
     assert_eq!(output(&["--version"]).1, format!("rumormq {} {rest}\n", env!("CARGO_PKG_VERSION")));
 }
 
@@ -362,11 +362,25 @@ fn dev_lays_a_chain_that_loses_packets_and_keeps_its_shape() {
     let nodes = || output(&["nodes", "--http", &format!("127.0.0.1:{}", base + 16_200)]).1;
     wait_until("the second passes on between the ends", || nodes().contains("via node2@127.0.0.1"));
     dev.types("lose 20");
-    dev.line_with("the cables lose 20 %");
+    dev.line_with("the cables lose 20 % of the packets");
     dev.types("cut 2 3");
     wait_until("the third is gone", || nodes().contains("dead"));
     dev.types("heal");
     wait_until("the chain is back", || nodes().contains("via node2@127.0.0.1"));
+}
+
+#[test]
+#[ignore = "slow"]
+fn dev_emulates_a_named_network() {
+    let base = free_base(2);
+    let mut dev = Running::start(&["dev", "--network=wifi", "--nodes=2", &format!("--base-port={base}")]);
+    dev.line_with("network  1000 kbit/s for all nodes together, round trip 20 ms, 10 % loss");
+    let status = || output(&["status", "--http", &format!("127.0.0.1:{}", base + 16_200)]).1;
+    wait_until("both are alive", || status().contains("2 alive"));
+    dev.types("lose 100");
+    wait_until("the second is gone", || status().contains("dead"));
+    dev.types("heal");
+    wait_until("the second is back", || status().contains("2 alive"));
 }
 
 #[test]

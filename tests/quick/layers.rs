@@ -5,7 +5,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 /// The modules, lowest first. Each may use those before it.
-const LAYERS: [&str; 36] = [
+const LAYERS: [&str; 37] = [
     "thin",
     "machine",
     "expiring_map",
@@ -40,6 +40,7 @@ const LAYERS: [&str; 36] = [
     "config",
     "admin",
     "node",
+    "emulation",
     "cli",
     "fuzz",
 ];

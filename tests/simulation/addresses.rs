@@ -75,7 +75,7 @@ impl Lan {
     }
 }
 
-/// Returns whether each node has heartbeats of all others, and a working direct link to each.
+/// Returns whether each node takes all others for alive, and has a working direct link to each.
 fn are_linked(script: &mut Script) -> bool {
     let members = script.nodes.members();
     members.iter().all(|node| {

@@ -32,6 +32,8 @@ const UNFINISHED_MAX: usize = 10;
 const TASK: Millis = 2_500;
 /// The most bulky messages of a history.
 const BULKY_MAX: usize = 250;
+/// The bits a second from which a named network gets the whole load. On a thinner one, devices publish that much less.
+const FULL_LOAD_RATE: u64 = 400_000;
 
 /// The group of the sleeping devices, and that of the worker with a clean session.
 pub const WORKERS: &str = "$share/workers/jobs";
@@ -359,6 +361,7 @@ impl Device {
                 Stage::Working if now() >= leaves => {
                     return Ok(*self.random.one_of(&[End::Goodbye, End::Vanished]));
                 }
+                Stage::Working if self.spares_network() => {}
                 Stage::Working if self.habit == Habit::Boxed => {
                     self.publish(connection, Kind::Up, QoS::AtLeastOnce).await?
                 }
@@ -371,6 +374,12 @@ impl Device {
                 _ => {}
             }
         }
+    }
+
+    /// Returns whether to leave out a publish, so that a thin network can carry the load.
+    fn spares_network(&mut self) -> bool {
+        let rate = Feature::network(&self.plant.lock().history.features).and_then(|it| it.bits_per_second);
+        rate.is_some_and(|rate| self.random.number() % FULL_LOAD_RATE >= rate)
     }
 
     async fn act(&mut self, connection: &mut Connection) -> io::Result<()> {

@@ -1,6 +1,7 @@
 //! The settings, clients and kinds of messages that only some scenarios have.
 
 use rumormq::config::{Config, RuleConfig, TopicFilter};
+use rumormq::emulation::NetworkProfile;
 use support::random::Random;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -33,6 +34,8 @@ pub enum Feature {
     FlawedWorkers,
     /// A `[[history]]` records most publishes, and has a [reader](crate::device::Reader) of each kind.
     Histories,
+    /// The nodes are on the network with this name, and devices publish only as much as it can carry.
+    Network(&'static str),
 }
 
 impl Feature {
@@ -61,13 +64,24 @@ impl Feature {
         Feature::SHARES.into_iter().filter(|(_, share)| random.share() < *share).map(|it| it.0).collect()
     }
 
-    /// Returns the features in a list such as `Sink,Delayed`.
+    /// Returns the features in a list such as `Sink,Delayed,radio`.
     pub fn parse(list: &str) -> Vec<Feature> {
         let find = |name: &str| {
             let mut all = Feature::SHARES.into_iter().map(|it| it.0);
-            all.find(|it| format!("{it:?}") == name).unwrap_or_else(|| panic!("{name} is no feature"))
+            let network = NetworkProfile::names().find(|it| *it == name).map(Feature::Network);
+            all.find(|it| format!("{it:?}") == name)
+                .or(network)
+                .unwrap_or_else(|| panic!("{name} is no feature"))
         };
         list.split_terminator(',').map(find).collect()
+    }
+
+    /// Returns the named network among these features.
+    pub fn network(features: &[Feature]) -> Option<NetworkProfile> {
+        features.iter().find_map(|feature| match feature {
+            Feature::Network(name) => NetworkProfile::named(name),
+            _ => None,
+        })
     }
 
     pub fn needs_sites(self) -> bool {

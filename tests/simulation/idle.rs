@@ -15,7 +15,8 @@ fn nodes_with_silent_clients_sleep_until_a_publish() {
         let (subscriber, publisher) =
             (script.subscriber(1, "subscriber", "a"), script.client(2, "publisher"));
         script.publish(&publisher, "a", "first", true);
-        script.nodes.world.run(10_000);
+        // The links get their grades in this time.
+        script.nodes.world.run(30_000);
         let before = [1, 2, 3].map(|node| rounds(script, node));
         script.nodes.world.run(10_000);
         assert_eq!([1, 2, 3].map(|node| rounds(script, node)), before);

@@ -15,8 +15,9 @@
 //! | [`check`] | judges a history |
 //! | [`custody`] | has schedules that must have no finding |
 //! | [`search`] | tries random schedules |
-//! | [`script`] | lets a test say each step, as those in [`addresses`], [`alarms`], [`backlogs`], [`bridges`], [`edges`], [`endings`], [`histories`], [`idle`], [`interruptions`], [`kills`], [`laws`], [`mesh`], [`queues`], [`rules`], [`sinks`], [`sites`], [`timers`] and [`traps`] do |
+//! | [`script`] | lets a test say each step, as those in [`addresses`], [`alarms`], [`backlogs`], [`bridges`], [`edges`], [`endings`], [`histories`], [`idle`], [`interruptions`], [`kills`], [`laws`], [`mesh`], [`networks`], [`queues`], [`rules`], [`sinks`], [`sites`], [`timers`] and [`traps`] do |
 //! | [`worker`] | takes jobs in such tests |
+//! | [`readings`] | are a steady load for such tests |
 //! | [`isolation`] | runs each history in a process of its own, so that a seed repeats it |
 //!
 //! CONTRIBUTING.md says how to search for findings and how to look at one.
@@ -45,11 +46,13 @@ mod laws;
 mod layout;
 mod mesh;
 mod mqtt;
+mod networks;
 mod newcomers;
 mod nodes;
 mod operator;
 mod queues;
 mod readers;
+mod readings;
 mod rules;
 mod scenario;
 mod script;

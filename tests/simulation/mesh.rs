@@ -200,7 +200,14 @@ fn a_node_that_wants_only_tcp_keeps_it_and_a_cut_is_no_loss() {
         script.nodes.configure = |config| config.cluster_transport = TransportChoice::Tcp;
         script.start(3);
         set_lines(&mut script, &[(1, 2), (1, 3), (2, 3)], Line { loss: 0.1, ..Line::LAN });
-        script.nodes.world.run(30_000);
+        let (publisher, _subscribers) = (
+            script.client(1, "p"),
+            [(2, "s2"), (3, "s3")].map(|(node, id)| script.subscriber(node, id, "a")),
+        );
+        for _ in 0..40 {
+            publish_numbers(&mut script, &publisher, 5);
+            script.nodes.world.run(100);
+        }
         assert_eq!([1, 2, 3].map(|node| quic_links(&mut script, node)), [1.0, 1.0, 0.0]);
     });
 }

@@ -79,6 +79,7 @@ impl Nodes {
         self.features.iter().for_each(|feature| feature.configure(&mut config, self.layout.is_some()));
         let process = Arc::new(Process::default());
         self.members.insert(node, process.clone());
+        self.world.network().nodes.insert(node);
         self.world.start(node, run(config, process));
     }
 

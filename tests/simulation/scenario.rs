@@ -96,7 +96,10 @@ impl Scenario {
     pub fn with_features(mut self, mut features: Vec<Feature>) -> Scenario {
         let has_sites = self.layout.is_some();
         features.retain(|feature| has_sites || !feature.needs_sites());
-        features.retain(|feature| !has_sites || *feature != Feature::Mesh);
+        // Sites, a named network and a mesh each decide the ways between the nodes.
+        features.retain(|feature| !has_sites || !matches!(feature, Feature::Network(_)));
+        let is_named = Feature::network(&features).is_some();
+        features.retain(|feature| !(has_sites || is_named) || *feature != Feature::Mesh);
         // A hub without disks forgets its edges when all its nodes end.
         features.retain(|feature| self.have_disks || *feature != Feature::Edges);
         // The checker knows which nodes a reader's node reaches only if all are linked directly.
@@ -152,6 +155,8 @@ impl Scenario {
         let plant = Arc::new(Mutex::new(Plant { history, ..Plant::default() }));
         let mut nodes = Nodes::new(self.seed, self.have_disks);
         (nodes.layout, nodes.features) = (self.layout, self.features.clone());
+        let network = Feature::network(&self.features);
+        network.iter().for_each(|network| nodes.world.network().emulate(*network));
         nodes.configure = match self.room {
             Room::Default => |_| {},
             // The windows of bulky messages have to fit.
@@ -165,7 +170,8 @@ impl Scenario {
             devices.into_iter().for_each(|device| drop(tokio::spawn(device.live())));
             std::future::pending().await
         });
-        operator.wait(if is_thin || self.features.contains(&Feature::Edges) { 20_000 } else { 3_000 });
+        let is_slow = is_thin || network.is_some() || self.features.contains(&Feature::Edges);
+        operator.wait(if is_slow { 20_000 } else { 3_000 });
         operator.boxes.is_troubled = true;
         plant.lock().stage = Stage::Working;
         operator.wait(15_000);

@@ -10,6 +10,7 @@ use rumormq::admin::view::{ClusterView, MemberState};
 use rumormq::codec::Packet;
 use rumormq::codec::packet::{PacketId, Properties, ProtocolVersion, Publish, QoS, Unsubscribe};
 use rumormq::config::Config;
+use rumormq::emulation::NetworkProfile;
 use tokio::sync::mpsc;
 
 use crate::layout::Layout;
@@ -92,6 +93,16 @@ impl Script {
             script.start(node);
         }
         script.await_converged(SOON);
+        script
+    }
+
+    /// Starts this many nodes at once on a named network, with default settings. Waits until they have converged, for at most `limit`.
+    pub fn on_network(seed: u64, count: usize, network: NetworkProfile, limit: Millis) -> Script {
+        let mut script = Script { nodes: Nodes::new(seed, true), connect_within: 2 * SOON, last_client: 100 };
+        script.nodes.world.network().emulate(network);
+        (1..=count).for_each(|node| script.nodes.start(node));
+        script.awaits("all are ready", limit, |script| (1..=count).all(|node| script.nodes.is_ready(node)));
+        script.await_converged(limit.saturating_sub(script.nodes.world.now()));
         script
     }
 

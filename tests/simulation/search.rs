@@ -6,7 +6,7 @@ use std::time::{Duration, Instant};
 
 use parking_lot::Mutex;
 
-use support::random;
+use support::random::{self, Random};
 
 use crate::check;
 use crate::features::Feature;
@@ -17,6 +17,8 @@ use crate::scenario::Scenario;
 
 /// As many seeds as take about two minutes without optimisation.
 const FIXED_SEEDS: u64 = 8;
+/// The networks that a search draws from.
+const NETWORKS: [&str; 4] = ["lan", "wifi", "radio", "narrow"];
 
 /// Runs a scenario, and prints what has happened. The process fails if there is a finding.
 pub fn judge(scenario: &Scenario) {
@@ -133,11 +135,17 @@ pub fn run_fresh_seeds() {
     }
 }
 
+/// Returns the features of a seed in a search. Half of the seeds have a named network; the others can have a mesh and poor lines.
+fn drawn_features(seed: u64) -> Vec<Feature> {
+    let network = NETWORKS.get(Random::of(seed, 20).below(2 * NETWORKS.len()));
+    Feature::random(seed).into_iter().chain(network.copied().map(Feature::Network)).collect()
+}
+
 /// With `SITES=1`, the cluster has sites.
 #[test]
 #[ignore = "long"]
 fn long_random_operators() {
-    if !run_if_isolated(|seed| judge_random(seed, 10, setting("SITES").is_some(), Feature::random(seed))) {
+    if !run_if_isolated(|seed| judge_random(seed, 10, setting("SITES").is_some(), drawn_features(seed))) {
         run_fresh_seeds();
     }
 }
@@ -173,6 +181,27 @@ fn fixed_seeds_with_edges_have_no_finding() {
 fn fixed_seeds_on_random_graphs_have_no_finding() {
     if !run_if_isolated(|seed| judge_random(seed, 2, false, vec![Feature::Mesh])) {
         run_seeds(1..=2);
+    }
+}
+
+#[test]
+#[ignore = "slow"]
+fn fixed_seeds_on_lan_wifi_and_radio_have_no_finding() {
+    run_on_named_networks(1..=3);
+}
+
+/// This test fails: sessions that move fill the channel, and clients that give up waiting for them cause further moves.
+#[test]
+#[ignore = "long"]
+fn long_a_fixed_seed_on_narrow_has_no_finding() {
+    run_on_named_networks(4..=4);
+}
+
+fn run_on_named_networks(seeds: std::ops::RangeInclusive<u64>) {
+    if !run_if_isolated(|seed| {
+        judge_random(seed, 2, false, vec![Feature::Network(NETWORKS[seed as usize - 1])])
+    }) {
+        run_seeds(seeds);
     }
 }
 

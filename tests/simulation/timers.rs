@@ -13,7 +13,7 @@ use crate::nodes::name_of;
 use crate::script::{Client, SOON, Script};
 use crate::world::{HostId, Millis};
 
-/// The `forget_after` of these tests. An hour of heartbeats would take minutes.
+/// The `forget_after` of these tests. A simulated hour would take minutes.
 const FORGET_AFTER: Millis = 30_000;
 
 fn forgetful(config: &mut Config) {

@@ -73,6 +73,7 @@ fn a_stale_session_reads_a_start_of_which_only_its_new_owner_has_heard() {
         script.separate(&CLOUD, &[SHOP], true);
         script.start(5);
         publish_in(script, 5, 0..30);
+        script.nodes.world.run(SOON);
         visit(script, 1);
         CLOUD.into_iter().for_each(|node| script.nodes.world.kill(node));
         script.start(1);

@@ -6,12 +6,14 @@
 #![cfg_attr(not(test), warn(clippy::expect_used, clippy::indexing_slicing, clippy::unwrap_used))]
 
 use std::borrow::Cow;
-use std::collections::{HashMap, HashSet};
+use std::collections::{HashMap, HashSet, VecDeque};
+use std::net::SocketAddr;
 use std::sync::Arc;
 
 use ::chitchat::{ChitchatId, Deserializable, Serializable};
 
 use super::generation;
+use crate::probe::MemberId;
 use crate::seal::Rejection;
 
 /// Most members of a cluster. Each member knows all others, and membership gossip grows with their number.
@@ -28,6 +30,9 @@ const MEMBER_STATE_LEN: usize = 2 << 10;
 /// Most blocks of a delta. Together they unpack to at most 4 MiB.
 const MAX_DELTA_BLOCKS: usize = (MAX_MEMBERS * MEMBER_STATE_LEN).div_ceil(DELTA_BLOCK_LEN);
 
+/// Most excluded members that are remembered.
+const MAX_EXCLUDED: usize = 2 * MAX_MEMBERS;
+
 const HEAD_LEN: usize = 4;
 const SYN: u8 = 0;
 const SYN_ACK: u8 = 1;
@@ -39,6 +44,8 @@ pub(super) struct Admission {
     known: HashSet<ChitchatId>,
     names: HashMap<Arc<str>, usize>,
     digest_len: usize,
+    /// The members that were dead for long, the oldest first. Other nodes may still tell of them.
+    excluded: VecDeque<MemberId>,
 }
 
 /// A checked message.
@@ -51,7 +58,31 @@ pub(super) struct Admitted<'a> {
 
 impl Admission {
     pub(super) fn new(cluster: String) -> Admission {
-        Admission { cluster, known: HashSet::new(), names: HashMap::new(), digest_len: 0 }
+        Admission {
+            cluster,
+            known: HashSet::new(),
+            names: HashMap::new(),
+            digest_len: 0,
+            excluded: VecDeque::new(),
+        }
+    }
+
+    /// Leaves a member out of all digests from now on.
+    pub(super) fn exclude(&mut self, member: MemberId) {
+        if self.excluded.len() >= MAX_EXCLUDED {
+            self.excluded.pop_front();
+        }
+        self.excluded.push_back(member);
+    }
+
+    /// Reverses [`Admission::exclude`], because the member may be running.
+    pub(super) fn readmit(&mut self, member: MemberId) {
+        self.excluded.retain(|other| *other != member);
+    }
+
+    fn is_excluded(&self, id: &ChitchatId) -> bool {
+        !self.known.contains(id)
+            && generation::replica(id).is_some_and(|it| self.excluded.contains(&MemberId::of(&it)))
     }
 
     /// Forgets the ids that chitchat has forgotten.
@@ -66,13 +97,17 @@ impl Admission {
     }
 
     /// Checks a message, and removes ids that are not admitted.
-    pub(super) fn vet<'a>(&mut self, message: &'a [u8]) -> Result<Admitted<'a>, Rejection> {
+    pub(super) fn vet<'a>(
+        &mut self,
+        message: &'a [u8],
+        from: Option<SocketAddr>,
+    ) -> Result<Admitted<'a>, Rejection> {
         let (head, body) = message.split_at_checked(HEAD_LEN).ok_or(Rejection::Malformed)?;
         match head {
             [.., kind @ (SYN | SYN_ACK)] => {
                 let (entries, rest) = digest(body)?;
                 self.vet_rest(*kind, rest)?;
-                Ok(self.vet_digest(message, &entries, rest))
+                Ok(self.vet_digest(message, &entries, rest, from))
             }
             [.., ACK] => {
                 self.vet_rest(ACK, body)?;
@@ -90,10 +125,23 @@ impl Admission {
         if cluster == self.cluster { Ok(()) } else { Err(Rejection::OtherCluster) }
     }
 
-    fn vet_digest<'a>(&mut self, message: &'a [u8], entries: &[Entry<'a>], rest: &[u8]) -> Admitted<'a> {
-        let kept: Vec<&Entry> = entries.iter().filter(|entry| self.lets_in(&entry.id)).collect();
-        let refused = entries.len() - kept.len();
-        if refused == 0 {
+    fn vet_digest<'a>(
+        &mut self,
+        message: &'a [u8],
+        entries: &[Entry<'a>],
+        rest: &[u8],
+        from: Option<SocketAddr>,
+    ) -> Admitted<'a> {
+        // A member that is the newest start at the sender's address is the sender.
+        let at_sender = entries.iter().filter(|it| Some(it.id.gossip_advertise_addr) == from);
+        let sender =
+            at_sender.max_by_key(|it| it.id.generation_id).and_then(|it| generation::replica(&it.id));
+        sender.into_iter().for_each(|sender| self.readmit(MemberId::of(&sender)));
+        let mut kept: Vec<&Entry> = entries.iter().filter(|entry| !self.is_excluded(&entry.id)).collect();
+        let wanted = kept.len();
+        kept.retain(|entry| self.lets_in(&entry.id));
+        let refused = wanted - kept.len();
+        if kept.len() == entries.len() {
             return Admitted { message: Cow::Borrowed(message), refused };
         }
         let mut rewritten = message.get(..HEAD_LEN).unwrap_or_default().to_vec();
@@ -104,7 +152,8 @@ impl Admission {
         Admitted { message: Cow::Owned(rewritten), refused }
     }
 
-    fn lets_in(&mut self, id: &ChitchatId) -> bool {
+    /// Returns whether chitchat may have this id, and counts it if so.
+    pub(super) fn lets_in(&mut self, id: &ChitchatId) -> bool {
         if self.known.contains(id) {
             return true;
         }
@@ -212,16 +261,16 @@ mod tests {
     #[test]
     fn members_beyond_the_limit_are_refused_and_known_ones_stay() {
         let mut admission = admission();
-        assert_eq!(admission.vet(&syn("c", &members(0..MAX_MEMBERS))).unwrap().refused, 0);
+        assert_eq!(admission.vet(&syn("c", &members(0..MAX_MEMBERS)), None).unwrap().refused, 0);
         let message = syn("c", &members(MAX_MEMBERS - 1..MAX_MEMBERS + 2));
-        let admitted = admission.vet(&message).unwrap();
+        let admitted = admission.vet(&message, None).unwrap();
         assert_eq!(admitted.refused, 2);
         assert_eq!(admitted.message, syn("c", &members(MAX_MEMBERS - 1..MAX_MEMBERS)));
         // A restarted member is no additional one.
-        assert_eq!(admission.vet(&syn("c", &[id("n0@h", 2)])).unwrap().refused, 0);
+        assert_eq!(admission.vet(&syn("c", &[id("n0@h", 2)]), None).unwrap().refused, 0);
         let left = members(1..MAX_MEMBERS);
         admission.retain_known(left.iter());
-        assert_eq!(admission.vet(&syn("c", &members(600..601))).unwrap().refused, 0);
+        assert_eq!(admission.vet(&syn("c", &members(600..601)), None).unwrap().refused, 0);
     }
 
     #[test]
@@ -229,16 +278,16 @@ mod tests {
         let mut admission = admission();
         let long: Vec<ChitchatId> = (0..300).map(|n| id(&format!("{n}@{}", "h".repeat(240)), 1)).collect();
         let message = syn("c", &long[..200]);
-        assert!(admission.vet(&message).unwrap().refused > 0);
+        assert!(admission.vet(&message, None).unwrap().refused > 0);
         assert!(admission.digest_len <= MAX_DIGEST_LEN);
     }
 
     #[test]
     fn invalid_names_and_other_clusters_are_refused() {
         let mut admission = admission();
-        assert_eq!(admission.vet(&syn("c", &[id("nobody", 1)])).unwrap().refused, 1);
-        assert_eq!(admission.vet(&syn("d", &[])).err(), Some(Rejection::OtherCluster));
-        assert_eq!(admission.vet(&[0x53, 0xb0, 0, 3]).err(), Some(Rejection::Malformed), "BadCluster");
+        assert_eq!(admission.vet(&syn("c", &[id("nobody", 1)]), None).unwrap().refused, 1);
+        assert_eq!(admission.vet(&syn("d", &[]), None).err(), Some(Rejection::OtherCluster));
+        assert_eq!(admission.vet(&[0x53, 0xb0, 0, 3], None).err(), Some(Rejection::Malformed), "BadCluster");
     }
 
     #[test]
@@ -249,17 +298,20 @@ mod tests {
             message.push(0);
             message
         };
-        assert!(admission().vet(&ack(MAX_DELTA_BLOCKS)).is_ok());
-        assert_eq!(admission().vet(&ack(MAX_DELTA_BLOCKS + 1)).err(), Some(Rejection::TooLarge));
-        assert_eq!(admission().vet(&[0x53, 0xb0, 0, ACK, 2, 9, 0, 1]).err(), Some(Rejection::Malformed));
+        assert!(admission().vet(&ack(MAX_DELTA_BLOCKS), None).is_ok());
+        assert_eq!(admission().vet(&ack(MAX_DELTA_BLOCKS + 1), None).err(), Some(Rejection::TooLarge));
+        assert_eq!(
+            admission().vet(&[0x53, 0xb0, 0, ACK, 2, 9, 0, 1], None).err(),
+            Some(Rejection::Malformed)
+        );
     }
 
     proptest! {
         #[test]
         fn arbitrary_bytes_do_no_harm(kind in 0_u8..5, bytes in vec(any::<u8>(), 0..200)) {
             let message = [&[0x53, 0xb0, 0, kind], &bytes[..]].concat();
-            let _ = admission().vet(&message);
-            let _ = admission().vet(&bytes);
+            let _ = admission().vet(&message, None);
+            let _ = admission().vet(&bytes, None);
         }
     }
 }

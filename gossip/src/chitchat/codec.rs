@@ -1,16 +1,18 @@
-//! Converts chitchat's messages to datagrams and back. There is one codec for each socket. It outlives restarts of
+//! Converts messages to datagrams and back. There is one codec for each socket. It outlives restarts of
 //! chitchat, so that its memory of replays is kept.
 
+use std::fmt::Display;
 use std::net::SocketAddr;
 use std::sync::Arc;
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use ::chitchat::{ChitchatMessage, Deserializable, Serializable};
-use tokio::time::Instant;
 
 use super::admission::{Admission, MAX_MEMBERS, is_empty_ack};
 use super::counters::GossipCounters;
 use super::fragment::{Fragmenter, Reassembly};
+use super::message::{EXCHANGE_MARK, Message, Notice};
+use crate::ReplicaId;
 use crate::seal::{ClusterKeys, ClusterTag, Opener, Rejection, Sealer};
 
 /// Least time between two log messages about refused members, or about datagrams that are refused for one reason.
@@ -66,12 +68,33 @@ impl Codec {
         }
     }
 
-    /// Encodes a message, and gives its datagrams to `send`.
-    pub(super) fn encode(&mut self, message: &ChitchatMessage, mut send: impl FnMut(&[u8])) {
+    /// Writes a message to the buffer. Returns whether it needs to be sent.
+    fn serialize(&mut self, message: &Message) -> bool {
         self.message.clear();
-        message.serialize(&mut self.message);
-        // Most exchanges end like this. The peer does not wait for the message, and would wake for nothing.
-        if is_empty_ack(&self.message) {
+        match message {
+            Message::Notice(notice) => postcard::to_io(notice, &mut self.message).is_ok(),
+            Message::Exchange(message) => {
+                message.serialize(&mut self.message);
+                // Most exchanges end like this. The peer does not wait for the message, and would wake for nothing.
+                !is_empty_ack(&self.message)
+            }
+        }
+    }
+
+    /// Encodes a message for a link, which protects it. Returns `None` if it need not be sent.
+    pub(super) fn pack(&mut self, message: &Message) -> Option<&[u8]> {
+        self.serialize(message).then(|| self.fragmenter.pack(&self.message))
+    }
+
+    /// Reverses [`Codec::pack`]. A refused message is counted.
+    pub(super) fn unpack(&mut self, from: &ReplicaId, packed: &[u8], now: Instant) -> Option<Message> {
+        let read = self.reassembly.unpack(packed).and_then(|message| self.read(&message, from, None, now));
+        read.inspect_err(|rejection| self.reject(*rejection, from, now)).ok()?
+    }
+
+    /// Encodes a message, and gives its datagrams to `send`.
+    pub(super) fn encode(&mut self, message: &Message, mut send: impl FnMut(&[u8])) {
+        if !self.serialize(message) {
             return;
         }
         let cut = self.fragmenter.cut(&self.message, |piece| {
@@ -88,27 +111,25 @@ impl Codec {
     }
 
     /// Returns the message that a datagram completes, if any. Refused datagrams are counted.
-    pub(super) fn decode(
-        &mut self,
-        from: SocketAddr,
-        datagram: &[u8],
-        now: Instant,
-    ) -> Option<ChitchatMessage> {
+    pub(super) fn decode(&mut self, from: SocketAddr, datagram: &[u8], now: Instant) -> Option<Message> {
         self.counters.received(datagram.len());
-        self.try_decode(from, datagram, now).unwrap_or_else(|rejection| {
-            self.counters.rejected().count(rejection);
-            let reason = rejection.reason();
-            if may_log(&mut self.rejections_logged[rejection as usize], now) {
-                tracing::info!(
-                    address = %from,
-                    reason,
-                    "gossip datagram refused: {rejection}; if this continues, check the sender, or keep it from the cluster port"
-                );
-            } else {
-                tracing::debug!(%from, reason, "refused a gossip datagram");
-            }
-            None
-        })
+        self.try_decode(from, datagram, now)
+            .inspect_err(|rejection| self.reject(*rejection, &from, now))
+            .ok()?
+    }
+
+    fn reject(&mut self, rejection: Rejection, from: &dyn Display, now: Instant) {
+        self.counters.rejected().count(rejection);
+        let reason = rejection.reason();
+        if may_log(&mut self.rejections_logged[rejection as usize], now) {
+            tracing::info!(
+                address = %from,
+                reason,
+                "gossip datagram refused: {rejection}; if this continues, check the sender, or keep it from the cluster port"
+            );
+        } else {
+            tracing::debug!(%from, reason, "refused a gossip datagram");
+        }
     }
 
     fn try_decode(
@@ -116,20 +137,41 @@ impl Codec {
         from: SocketAddr,
         datagram: &[u8],
         now: Instant,
-    ) -> Result<Option<ChitchatMessage>, Rejection> {
+    ) -> Result<Option<Message>, Rejection> {
         let piece = self.opener.open(datagram)?;
         let Some(message) = self.reassembly.accept(from, &piece, now)? else { return Ok(None) };
-        let admitted = self.admission.vet(&message)?;
+        self.read(&message, &from, Some(from), now)
+    }
+
+    /// Reads a whole message. Returns `None` for the keys of a member that is not admitted.
+    fn read(
+        &mut self,
+        message: &[u8],
+        from: &dyn Display,
+        address: Option<SocketAddr>,
+        now: Instant,
+    ) -> Result<Option<Message>, Rejection> {
+        if message.first() != Some(&EXCHANGE_MARK) {
+            let Ok((notice, [])) = postcard::take_from_bytes(message) else {
+                return Err(Rejection::Malformed);
+            };
+            if matches!(&notice, Notice::Keys(push) if !self.admission.lets_in(&push.id())) {
+                self.complain(from, 1, now);
+                return Ok(None);
+            }
+            return Ok(Some(Message::Notice(notice)));
+        }
+        let admitted = self.admission.vet(message, address)?;
         let message =
             ChitchatMessage::deserialize(&mut &*admitted.message).map_err(|_| Rejection::Malformed)?;
         let refused = admitted.refused;
         if refused > 0 {
             self.complain(from, refused, now);
         }
-        Ok(Some(message))
+        Ok(Some(Message::Exchange(message)))
     }
 
-    fn complain(&mut self, from: SocketAddr, refused: usize, now: Instant) {
+    fn complain(&mut self, from: &dyn Display, refused: usize, now: Instant) {
         self.counters.refused(refused as u64);
         if may_log(&mut self.complained, now) {
             tracing::error!(
@@ -162,5 +204,35 @@ pub(crate) fn fuzz(data: &[u8]) {
         let mut datagram = Vec::new();
         codec.sealer.seal(piece, &mut datagram);
         let _ = codec.decode(from, &datagram, Instant::now());
+    }
+}
+
+/// Gives notices to a detector with the members 1 to 5. Each has two bytes before it: the time since the last one, and its length.
+#[cfg(any(test, fuzzing))]
+pub(crate) fn fuzz_probes(mut data: &[u8]) {
+    use crate::probe::{Detector, MemberId, Summary, Way, WayKind};
+
+    let (mut codec, mut now) = (Codec::new("fuzz", None, [0; 16], Arc::default()), Instant::now());
+    let mut detector = Detector::new(MemberId::default(), Duration::from_millis(1800), now);
+    for (id, kind) in (1..).zip([None, None, Some(WayKind::Link), Some(WayKind::Detour), Some(WayKind::Path)])
+    {
+        let way = kind.map(|kind| Way { id, kind, is_relay: false, round_trip: Duration::ZERO });
+        detector.handle_member(MemberId::from_number(id), now);
+        detector.handle_way(MemberId::from_number(id), way, now);
+    }
+    while let [wait, len, rest @ ..] = data
+        && let Some((notice, rest)) = rest.split_at_checked(usize::from(*len))
+    {
+        let (until, mut timeouts) = (now + Duration::from_millis(4) * u32::from(*wait), 0);
+        while let Some(due) = detector.poll_timeout().filter(|due| *due <= until) {
+            (now, timeouts) = (now.max(due), timeouts + 1);
+            assert!(timeouts < 1000, "the detector is in a busy loop");
+            detector.handle_timeout(now);
+        }
+        (now, data) = (until, rest);
+        if let Ok(Some(Message::Notice(Notice::Probe(packet)))) = codec.read(notice, &"fuzz", None, now) {
+            detector.handle_packet(packet, wait % 2 == 0, &Summary::default, now);
+        }
+        while detector.poll_transmit().is_some() || detector.poll_event().is_some() {}
     }
 }

@@ -20,14 +20,14 @@ pub struct MembershipConfig {
     /// while one of them cannot be resolved. If the sides of a split have forgotten each other, seeds also bring them
     /// together again.
     pub seeds: Vec<String>,
-    /// How often a node gossips with three others. A shorter interval costs CPU and bandwidth; a longer one delays
-    /// everything here in proportion. Keep `initial_interval` equal to this.
+    /// The unit of all times here. On a fast network, a node probes a neighbour twice in `phi` intervals, and waits for two thirds
+    /// of that time before a verdict. A shorter interval costs CPU and bandwidth; a longer one delays verdicts in proportion.
     pub gossip_interval: Duration,
-    /// How many times the usual interval between two heartbeats a member may be silent before it counts as dead. At 8
-    /// and below, packet loss makes live members count as dead; at 20, a crash is noticed after five seconds.
+    /// The intervals after which a silent member is usually taken for dead. The measured delay of the network is added. With a low
+    /// value, a process that stands still for a moment counts as dead.
     pub phi: f64,
-    /// The interval between heartbeats that is assumed for a member that is new or has returned. If it is too short,
-    /// members count as dead while they join; if it is too long, a crash shortly after a join is noticed late.
+    /// The interval between heartbeats that is assumed at first for a member of release 0.1.2, which answers no probes. Keep it
+    /// equal to `gossip_interval`.
     pub initial_interval: Duration,
     /// How long a dead member is remembered. Newcomers are told of it for half of that time.
     pub forget_after: Duration,
@@ -40,9 +40,7 @@ pub struct MembershipConfig {
 }
 
 impl MembershipConfig {
-    /// Creates a configuration with the default timing, which was measured with 3 to 50 nodes. At 30 % and 50 % loss no
-    /// live member was declared dead in ten minutes. All nodes saw a crash within 1.0 to 1.9 s without loss, and within
-    /// 1.6 to 2.8 s at 30 %. With twice the intervals all of these times double.
+    /// Creates a configuration with the default timing. On a fast network, all nodes see a crash within 3 s, and within 5 s at 30 % loss.
     pub fn new(
         cluster: impl Into<String>,
         me: ReplicaId,

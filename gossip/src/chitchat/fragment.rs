@@ -7,9 +7,8 @@
 
 use std::collections::HashMap;
 use std::net::SocketAddr;
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
-use tokio::time::Instant;
 use zstd::bulk::{Compressor, Decompressor};
 
 use crate::seal::{MAX_DATAGRAM_LEN, Rejection, SEALED_OVERHEAD};
@@ -34,6 +33,9 @@ const MAX_PARTIALS: usize = 64;
 /// How long the remaining pieces of a message may take. They are sent together.
 const PATIENCE: Duration = Duration::from_secs(1);
 
+/// Shorter messages, such as probes, gain nothing from compression.
+const COMPRESSED_FROM: usize = 96;
+
 const RAW: u8 = 0;
 const ZSTD: u8 = 1;
 
@@ -57,7 +59,7 @@ struct Partial {
 
 impl Fragmenter {
     pub(super) fn new(first_id: u32) -> Fragmenter {
-        // Level 1 is enough for a few KiB, five times a second for each peer.
+        // Level 1 is enough for a few KiB.
         let compressor = Compressor::new(1).expect("level 1 exists");
         Fragmenter { compressor, next_id: first_id, packed: Vec::new() }
     }
@@ -83,10 +85,11 @@ impl Fragmenter {
         Ok(())
     }
 
-    fn pack(&mut self, message: &[u8]) {
+    /// Returns a message in one piece, without a head.
+    pub(super) fn pack(&mut self, message: &[u8]) -> &[u8] {
         self.packed.clear();
-        match self.compressor.compress(message) {
-            Ok(compressed) if compressed.len() < message.len() => {
+        match (message.len() >= COMPRESSED_FROM).then(|| self.compressor.compress(message)) {
+            Some(Ok(compressed)) if compressed.len() < message.len() => {
                 self.packed.push(ZSTD);
                 self.packed.extend_from_slice(&compressed);
             }
@@ -95,6 +98,7 @@ impl Fragmenter {
                 self.packed.extend_from_slice(message);
             }
         }
+        &self.packed
     }
 }
 
@@ -148,7 +152,8 @@ impl Reassembly {
         }
     }
 
-    fn unpack(&mut self, packed: &[u8]) -> Result<Vec<u8>, Rejection> {
+    /// Reverses [`Fragmenter::pack`].
+    pub(super) fn unpack(&mut self, packed: &[u8]) -> Result<Vec<u8>, Rejection> {
         match packed.split_first() {
             Some((&RAW, message)) if message.len() <= MAX_MESSAGE_LEN => Ok(message.to_vec()),
             Some((&ZSTD, compressed)) => {

@@ -1,24 +1,30 @@
 //! Converts this crate's incarnations to chitchat's ids and back.
 //!
 //! chitchat tells the starts of a node apart by a generation. It needs a new one also when only chitchat itself is
-//! restarted. So the generation has the incarnation in its upper 44 bits, and counts those restarts in the lower 20. A
-//! higher incarnation is always a higher generation, and a member's incarnation is known from its first heartbeat.
+//! restarted. So the generation has the incarnation in its upper 44 bits, and counts those restarts in the lower 19. A
+//! higher incarnation is always a higher generation, and a member's incarnation is known from its id.
 
 use ::chitchat::ChitchatId;
 
 use crate::{Incarnation, NodeName, ReplicaId};
 
 const RESTART_BITS: u32 = 20;
+/// Marks a node that answers probes. One of release 0.1.2 does not.
+const PROBES: u32 = 1 << (RESTART_BITS - 1);
 
 /// The highest incarnation that fits into a generation.
 pub(super) const MAX_INCARNATION: u64 = Incarnation::MAX.0;
 const _: () = assert!(MAX_INCARNATION == u64::MAX >> RESTART_BITS);
 
-/// Returns the generation of a restart. All restarts beyond a million share one generation; with the pauses between
-/// them that takes months.
+/// Returns the generation of a restart. All restarts beyond half a million share one generation.
 pub(super) fn generation(incarnation: Incarnation, restart: u32) -> u64 {
-    let restart = restart.min((1 << RESTART_BITS) - 1);
+    let restart = restart.min(PROBES - 1) | PROBES;
     incarnation.0.min(MAX_INCARNATION) << RESTART_BITS | u64::from(restart)
+}
+
+/// Returns whether the member with this generation answers probes.
+pub(super) fn answers_probes(generation: u64) -> bool {
+    generation & u64::from(PROBES) != 0
 }
 
 /// Returns the replica of an id, or `None` if its name is not a valid node name.

@@ -11,7 +11,7 @@ use tokio::time::Instant;
 const MAX_ADDRESSES: usize = 1024;
 /// If there is no room, addresses that were silent for this long are forgotten.
 const OLD: Duration = Duration::from_secs(10);
-/// A pause of this length ends a spell. Several datagrams are sent each second, so packet loss alone rarely causes one.
+/// A pause of this length ends a spell.
 const PAUSE: Duration = Duration::from_secs(1);
 
 /// A period in which datagrams came from an address without a long pause.

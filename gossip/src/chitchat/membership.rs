@@ -1,47 +1,43 @@
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::io;
 use std::net::SocketAddr;
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
-use tokio::sync::{mpsc, watch};
-use tokio::time::{Instant, MissedTickBehavior};
+use tokio::sync::{Notify, mpsc, watch};
 
 use super::codec::Codec;
 use super::config::MembershipConfig;
 use super::counters::GossipCounters;
+use super::driver::{Driver, Inputs, now};
+use super::fragment::MAX_MESSAGE_LEN;
 use super::generation::MAX_INCARNATION;
 use super::heard::{Heard, Spell};
-use super::observer::{Observation, Observer};
+use super::links::{Links, NoLinks};
+use super::network::Datagrams;
+use super::observer::Observation;
 use super::seeds::{self, Seeds};
-use super::session::{Died, PAUSE, SealedTransport, Session};
-use crate::seal::ClusterKeys;
+use crate::ReplicaId;
+use crate::probe::{Conditions, Detector, Health, MemberId};
+use crate::seal::{ClusterKeys, Rejection};
 
 /// Most observations that wait for the application. Above it, changes stay in the observer and are merged with later
 /// ones.
 const OBSERVATIONS_WAITING: usize = 64;
 /// Most keys that one node publishes.
-const MAX_KEYS: usize = 64;
+pub(super) const MAX_KEYS: usize = 64;
 /// Longest key and value together, in bytes.
-const MAX_ENTRY_LEN: usize = 1024;
-/// Most members that are told the last keys when a node stops.
-const TOLD_AT_STOP: usize = 16;
-/// The ticks that these members have to request the news.
-const TICKS_AT_STOP: u32 = 2;
-/// With two, heartbeats pass each link of a chain in every round.
-const NEIGHBOURS_A_ROUND: usize = 2;
-/// Pauses before chitchat is restarted: the first one, which doubles each time, and the longest one.
-const FIRST_PAUSE: Duration = Duration::from_millis(100);
-const LONGEST_PAUSE: Duration = Duration::from_secs(5);
-/// If chitchat ran for this long, the next pause is the first one again.
-const STABLE_AFTER: Duration = Duration::from_secs(60);
+pub(super) const MAX_ENTRY_LEN: usize = 1024;
+/// Most messages from links that wait for the driver. Further ones are lost, and the comparison of summaries makes up for them.
+const MESSAGES_WAITING: usize = 2048;
 
 /// A node's part in the membership. It runs until [`Membership::stop`], or until all clones are dropped; then it ends
 /// like a crash. Cheap to clone.
 #[derive(Clone)]
 pub struct Membership {
     shared: Arc<Shared>,
-    codec: Arc<Mutex<Codec>>,
+    messages: mpsc::Sender<(ReplicaId, Vec<u8>)>,
     voice: Arc<watch::Sender<Voice>>,
     stop: Arc<watch::Sender<bool>>,
     stopped: watch::Receiver<bool>,
@@ -81,30 +77,37 @@ enum Voice {
     Speaks,
 }
 
-/// Data that the handle passes to the driver.
-struct Shared {
-    counters: Arc<GossipCounters>,
-    heard: Arc<Heard>,
+/// The state that the handle and the driver have in common. No lock is held across an await.
+pub(super) struct Shared {
+    pub counters: Arc<GossipCounters>,
+    pub heard: Heard,
     seeds: watch::Sender<Vec<String>>,
     /// See [`Membership::set_neighbours`].
-    neighbours: watch::Sender<Vec<SocketAddr>>,
-    pending: Mutex<PendingKeys>,
-}
-
-#[derive(Default)]
-struct PendingKeys {
-    /// All keys, with the values that they have from the next tick on. They are kept, because chitchat may have to be
-    /// restarted.
-    keys: BTreeMap<String, String>,
-    keys_changed: bool,
+    pub neighbours: watch::Sender<Vec<SocketAddr>>,
+    /// All keys. They are kept, because chitchat may have to be restarted.
+    keys: Mutex<BTreeMap<String, String>>,
+    codec: Mutex<Codec>,
+    detector: Mutex<Detector>,
+    pub keys_changed: AtomicBool,
+    pub ways_changed: AtomicBool,
+    /// Wakes the driver.
+    pub wake: Notify,
 }
 
 impl Membership {
-    /// Joins the cluster. The channel delivers observations of the other members. Changes of a member within one tick
-    /// are merged into one observation. A receiver that is slow gets fewer and later observations, and always the last
-    /// one.
+    /// Joins the cluster. The channel delivers observations of the other members. A receiver that is slow gets fewer and later
+    /// observations, and always the last one.
     pub async fn start(
         config: MembershipConfig,
+    ) -> Result<(Membership, mpsc::Receiver<Observation>), StartError> {
+        Membership::start_with_links(config, Arc::new(NoLinks)).await
+    }
+
+    /// Like [`Membership::start`], for an application that has its own connections between nodes.
+    #[doc(hidden)]
+    pub async fn start_with_links(
+        config: MembershipConfig,
+        links: Arc<dyn Links>,
     ) -> Result<(Membership, mpsc::Receiver<Observation>), StartError> {
         if config.me.incarnation.0 > MAX_INCARNATION {
             return Err(StartError::Incarnation(config.me.incarnation.0));
@@ -114,21 +117,19 @@ impl Membership {
         getrandom::fill(&mut boot).map_err(|_| StartError::Randomness)?;
         let counters = Arc::new(GossipCounters::default());
         let codec = Codec::new(&config.cluster, config.keys.as_ref(), boot, counters.clone());
-        let transport = SealedTransport {
-            socket: config.socket.clone(),
-            codec: Arc::new(Mutex::new(codec)),
-            counters: counters.clone(),
-            heard: Arc::default(),
-        };
-        let heard = transport.heard.clone();
+        let horizon = config.gossip_interval.mul_f64(config.phi);
         let (seeds, given) = watch::channel(config.seeds.clone());
-        let codec = transport.codec.clone();
         let shared = Arc::new(Shared {
             counters,
-            heard,
+            heard: Heard::default(),
             seeds,
             neighbours: Default::default(),
-            pending: Mutex::default(),
+            keys: Mutex::default(),
+            codec: Mutex::new(codec),
+            detector: Mutex::new(Detector::new(MemberId::of(&config.me), horizon, now())),
+            keys_changed: AtomicBool::new(true),
+            ways_changed: AtomicBool::new(true),
+            wake: Notify::new(),
         });
         let first = if config.silent { Voice::Silent } else { Voice::Speaks };
         let (voice, present_voice) = watch::channel(first);
@@ -137,21 +138,18 @@ impl Membership {
         let (observations, observed) = mpsc::channel(OBSERVATIONS_WAITING);
         let (resolved_sender, resolved) = watch::channel(Vec::new());
         tokio::spawn(seeds::resolve(given, resolved_sender));
-        let driver = Driver {
-            observer: Observer::new(config.me.clone(), config.forget_after, Instant::now()),
-            observed: Instant::now(),
-            rounds: 0,
-            seeds: Seeds::new(config.advertise, resolved),
-            config,
-            transport,
-            shared: shared.clone(),
-            voice: present_voice,
-            stopping,
-            observations,
-        };
-        tokio::spawn(driver.run(stopped_sender));
+        let (messages, received) = mpsc::channel(MESSAGES_WAITING);
+        let (socket, seeds) =
+            (config.socket.clone(), Seeds::new(config.advertise, config.gossip_interval, resolved));
+        let driver = Driver::new(config, shared.clone(), links, seeds, observations);
+        tokio::spawn(async move {
+            if may_speak(&*socket, present_voice, stopping.clone()).await {
+                driver.run(Inputs { messages: received, stopping }).await;
+            }
+            stopped_sender.send_replace(true);
+        });
         let (voice, stop) = (Arc::new(voice), Arc::new(stop));
-        Ok((Membership { shared, codec, voice, stop, stopped }, observed))
+        Ok((Membership { shared, messages, voice, stop, stopped }, observed))
     }
 
     /// Begins to send and receive, if the configuration is [silent](MembershipConfig::silent).
@@ -171,23 +169,26 @@ impl Membership {
         });
     }
 
-    /// Publishes the value of a key from the next tick on. Of several values within a tick, the last one counts.
+    /// Publishes the value of a key at once. Of several values in quick succession, members may see only the last one.
     pub fn publish(&self, key: &str, value: String) -> Result<(), PublishError> {
         let len = key.len() + value.len();
         if len > MAX_ENTRY_LEN {
             return Err(PublishError::TooLong(len));
         }
-        let mut pending = self.shared.pending();
-        if pending.keys.len() >= MAX_KEYS && !pending.keys.contains_key(key) {
+        let mut keys = self.shared.keys();
+        if keys.len() >= MAX_KEYS && !keys.contains_key(key) {
             return Err(PublishError::TooMany);
         }
-        let previous = pending.keys.insert(key.to_owned(), value);
-        pending.keys_changed |= previous.as_ref() != pending.keys.get(key);
+        if keys.get(key) != Some(&value) {
+            keys.insert(key.to_owned(), value);
+            self.shared.keys_changed.store(true, Ordering::Release);
+            self.shared.wake.notify_one();
+        }
         Ok(())
     }
 
-    /// Names the members that this node reaches directly, if there are others that it does not reach. Gossip chooses its
-    /// partners among all members, so most of its datagrams are then lost. Each round also goes to two of these, in turn.
+    /// Names the members that this node reaches directly, if there are others that it does not reach. The heartbeats for members
+    /// of release 0.1.2 then also go to these. Probes find the neighbours by themselves.
     pub fn set_neighbours(&self, neighbours: Vec<SocketAddr>) {
         self.shared.neighbours.send_replace(neighbours);
     }
@@ -204,8 +205,7 @@ impl Membership {
     /// Seals with the first of these keys from now on, and accepts these keys and no others. They must belong to the
     /// same cluster. A membership without keys gets keys only by a restart.
     pub fn replace_keys(&self, keys: &ClusterKeys) {
-        // The buffers are cleared before each use, so a panic leaves nothing half done.
-        self.codec.lock().unwrap_or_else(PoisonError::into_inner).replace_keys(keys);
+        self.shared.codec().replace_keys(keys);
     }
 
     /// Returns the counters.
@@ -219,7 +219,7 @@ impl Membership {
         self.shared.heard.spell(from)
     }
 
-    /// Tells some members the last published keys, for two ticks, and ends. Other members learn of them from these.
+    /// Tells the members the last published keys, for two gossip intervals, and ends.
     pub async fn stop(mut self) {
         self.stop.send_replace(true);
         // An error means that the driver has ended already.
@@ -227,168 +227,84 @@ impl Membership {
     }
 }
 
+/// For applications with [`Links`].
+#[doc(hidden)]
+impl Membership {
+    /// Handles a change of [`Links::ways`].
+    pub fn handle_ways(&self) {
+        self.shared.ways_changed.store(true, Ordering::Release);
+        self.shared.wake.notify_one();
+    }
+
+    /// Handles a message that a member has given to [`Links::send`].
+    pub fn handle_message(&self, from: &ReplicaId, message: &[u8]) {
+        match message.len() > MAX_MESSAGE_LEN + 1 {
+            true => self.shared.counters.rejected().count(Rejection::TooLarge),
+            false => _ = self.messages.try_send((from.clone(), message.to_vec())),
+        }
+    }
+
+    /// Handles a round trip on a link.
+    pub fn handle_round_trip(&self, took: Duration) {
+        self.shared.detector().handle_round_trip(took, now());
+    }
+
+    /// Probes a member at once, because an answer on its link is late.
+    pub fn doubt(&self, member: &ReplicaId) {
+        self.shared.detector().handle_doubt(MemberId::of(member), now());
+        self.shared.wake.notify_one();
+    }
+
+    /// Returns the verdict of the probes, or `None` if the member gets none. Each change causes an observation.
+    pub fn health(&self, member: &ReplicaId) -> Option<Health> {
+        self.shared.detector().health(MemberId::of(member))
+    }
+
+    /// Returns the time since which a member answers datagrams, unless the last ones were unanswered.
+    pub fn answers_since(&self, member: &ReplicaId) -> Option<Instant> {
+        self.shared.detector().answers_since(MemberId::of(member))
+    }
+
+    /// Returns the measured state of the network.
+    pub fn conditions(&self) -> Conditions {
+        self.shared.detector().conditions()
+    }
+}
+
 impl Shared {
-    fn pending(&self) -> MutexGuard<'_, PendingKeys> {
-        self.pending.lock().unwrap_or_else(PoisonError::into_inner)
+    pub fn keys(&self) -> MutexGuard<'_, BTreeMap<String, String>> {
+        self.keys.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    fn all_keys(&self) -> Vec<(String, String)> {
-        let mut pending = self.pending();
-        pending.keys_changed = false;
-        pending.keys.clone().into_iter().collect()
+    pub fn codec(&self) -> MutexGuard<'_, Codec> {
+        // The buffers are cleared before each use, so a panic leaves nothing half done.
+        self.codec.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    fn changed_keys(&self) -> Vec<(String, String)> {
-        // Each unchanged key would cost chitchat a comparison.
-        if self.pending().keys_changed { self.all_keys() } else { Vec::new() }
+    pub fn detector(&self) -> MutexGuard<'_, Detector> {
+        self.detector.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
 
-/// The task behind a [`Membership`]: starts chitchat, ticks it, and restarts it when it fails.
-struct Driver {
-    config: MembershipConfig,
-    transport: SealedTransport,
-    shared: Arc<Shared>,
-    observer: Observer,
-    /// The time at which chitchat's state was last read.
-    observed: Instant,
-    /// The number of rounds so far.
-    rounds: usize,
-    seeds: Seeds,
-    voice: watch::Receiver<Voice>,
-    stopping: watch::Receiver<bool>,
-    observations: mpsc::Sender<Observation>,
-}
-
-impl Driver {
-    async fn run(mut self, stopped: watch::Sender<bool>) {
-        let socket = self.config.socket.clone();
-        let mut datagram = [0; 1];
-        let speaks = async {
-            if *self.voice.wait_for(|voice| *voice != Voice::Silent).await? == Voice::Listens {
-                tokio::select! {
-                    asked = self.voice.wait_for(|voice| *voice == Voice::Speaks) => drop(asked?),
-                    // The sender repeats what it has said.
-                    _ = socket.recv_from(&mut datagram) => {}
-                }
-            }
-            Ok::<(), watch::error::RecvError>(())
-        };
-        let may_speak = tokio::select! {
-            speaks = speaks => speaks.is_ok(),
-            _ = self.stopping.wait_for(|stopping| *stopping) => false,
-        };
-        if may_speak {
-            self.observed = Instant::now();
-            self.run_chitchat_until_stopped().await;
-        }
-        stopped.send_replace(true);
-    }
-
-    /// Runs chitchat, and restarts it whenever it fails, until the node stops.
-    async fn run_chitchat_until_stopped(&mut self) {
-        let mut pause = FIRST_PAUSE;
-        for restart in 0.. {
-            let start = Instant::now();
-            if self.run_chitchat(restart).await.is_ok() {
-                break;
-            }
-            self.shared.counters.restarted();
-            tracing::error!(
-                restart,
-                "the membership protocol failed on a message from a peer and is started again: upgrade the oldest \
-                 nodes, and please report this"
-            );
-            if start.elapsed() >= STABLE_AFTER {
-                pause = FIRST_PAUSE;
-            }
+/// Waits until the node is to take part. Returns `false` if it stops before.
+async fn may_speak(
+    socket: &dyn Datagrams,
+    mut voice: watch::Receiver<Voice>,
+    mut stopping: watch::Receiver<bool>,
+) -> bool {
+    let mut datagram = [0; 1];
+    let speaks = async {
+        if *voice.wait_for(|voice| *voice != Voice::Silent).await? == Voice::Listens {
             tokio::select! {
-                () = tokio::time::sleep(pause) => {}
-                _ = self.stopping.wait_for(|stopping| *stopping) => break,
+                asked = voice.wait_for(|voice| *voice == Voice::Speaks) => drop(asked?),
+                // The sender repeats what it has said.
+                _ = socket.recv_from(&mut datagram) => {}
             }
-            pause = (pause * 2).min(LONGEST_PAUSE);
-            self.observer.handle_deafness(Instant::now());
         }
-    }
-
-    /// Runs chitchat once. Returns `Ok` only when the node stops.
-    async fn run_chitchat(&mut self, restart: u32) -> Result<(), Died> {
-        let session =
-            Session::start(&self.config, restart, self.shared.all_keys(), self.transport.clone()).await?;
-        let ended = session.ended();
-        tokio::pin!(ended);
-        let mut live_members = session.live_members().await;
-        let mut stopping = self.stopping.clone();
-        let mut ticks = tokio::time::interval(self.config.gossip_interval);
-        ticks.set_missed_tick_behavior(MissedTickBehavior::Delay);
-        let result = loop {
-            tokio::select! {
-                _ = ticks.tick() => {
-                    if self.tick(&session).await.is_err() {
-                        break Err(Died);
-                    }
-                }
-                // A death is reported when it is noticed, not a tick later.
-                () = Session::changed(&mut live_members) => {
-                    if self.observe(&session, &[]).await.is_err() {
-                        break Err(Died);
-                    }
-                }
-                () = &mut ended => break Err(Died),
-                // This also ends when all handles were dropped.
-                asked = async { stopping.wait_for(|stopping| *stopping).await.is_ok() } => break Ok(asked),
-            }
-        };
-        let result = match result {
-            Ok(true) => self.say_goodbye(&session).await,
-            Ok(false) => Ok(()),
-            Err(died) => Err(died),
-        };
-        session.end();
-        result
-    }
-
-    async fn tick(&mut self, session: &Session) -> Result<(), Died> {
-        let live = self.observe(session, &self.shared.changed_keys()).await?;
-        if live.is_empty() {
-            // After a restart of chitchat, these are the members that it knew.
-            self.observer.live_addresses().for_each(|address| self.seeds.add(address));
-        }
-        self.seeds.poll_targets(&live).into_iter().for_each(|address| session.gossip(address));
-        self.rounds += 1;
-        let neighbours = self.shared.neighbours.borrow();
-        let first = (NEIGHBOURS_A_ROUND * self.rounds).checked_rem(neighbours.len()).unwrap_or(0);
-        let next = neighbours.iter().cycle().skip(first).take(NEIGHBOURS_A_ROUND.min(neighbours.len()));
-        next.for_each(|address| session.gossip(*address));
-        Ok(())
-    }
-
-    /// Publishes keys, reports changes, and returns the addresses of the live members.
-    async fn observe(
-        &mut self,
-        session: &Session,
-        keys: &[(String, String)],
-    ) -> Result<BTreeSet<SocketAddr>, Died> {
-        let now = Instant::now();
-        if now.duration_since(std::mem::replace(&mut self.observed, now)) >= PAUSE {
-            tracing::warn!(
-                "this node was paused, so it does not take silent members for dead yet: check the machine's load, \
-                 memory and pauses"
-            );
-            self.observer.handle_deafness(now);
-        }
-        let live = session.exchange(keys, &mut self.observer).await?;
-        while let Ok(permit) = self.observations.try_reserve() {
-            let Some(observation) = self.observer.poll_observation() else { break };
-            permit.send(observation);
-        }
-        Ok(live)
-    }
-
-    async fn say_goodbye(&mut self, session: &Session) -> Result<(), Died> {
-        let live = self.observe(session, &self.shared.changed_keys()).await?;
-        live.into_iter().take(TOLD_AT_STOP).for_each(|address| session.gossip(address));
-        tokio::time::sleep(self.config.gossip_interval * TICKS_AT_STOP).await;
-        Ok(())
+        Ok::<(), watch::error::RecvError>(())
+    };
+    tokio::select! {
+        speaks = speaks => speaks.is_ok(),
+        _ = stopping.wait_for(|stopping| *stopping) => false,
     }
 }

@@ -1,27 +1,26 @@
 //! Turns chitchat's state into observations. It is pure: `now` is an argument.
 //!
 //! It adds what chitchat's state does not tell. An incarnation has ended when a newer one is seen. If it has not ended,
-//! two nodes have the same name. Members are still there while a restarted chitchat knows none of them.
+//! two nodes have the same name. A dead member is remembered for longer than chitchat has it.
 
 use std::collections::BTreeMap;
 use std::net::SocketAddr;
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use ::chitchat::NodeState;
-use tokio::time::Instant;
 
+use crate::probe::Health;
 use crate::{Incarnation, NodeName, ReplicaId};
 
 /// Most keys that are read from one member. Further ones are left out.
 const MAX_KEYS: usize = 64;
 /// Longest value of a key that is read, in bytes.
 const MAX_VALUE_LEN: usize = 1024;
-/// How long live members stay so after a restart of chitchat, or after this node was paused. Within this time a live
-/// member is heard of many times.
+/// A dead member that is heard of again stays in chitchat for at least this time, in which it can prove to be alive.
 const GRACE: Duration = Duration::from_secs(5);
-/// How long a new member that is not known to be alive is not reported. chitchat needs two heartbeats to tell.
+/// How long a new member that is not known to be alive is not reported. A later start of its node is then known first.
 const NEWCOMER_DELAY: Duration = Duration::from_secs(3);
-/// If the heartbeats of an incarnation still arrive this long after a newer one appeared, it did not end: two nodes
+/// If an incarnation still answers this long after a newer one appeared, it did not end: two nodes
 /// have the same name.
 const CONFLICT_AFTER: Duration = Duration::from_secs(10);
 
@@ -30,7 +29,7 @@ const CONFLICT_AFTER: Duration = Duration::from_secs(10);
 pub struct Observation {
     /// The member.
     pub replica: ReplicaId,
-    /// Whether its heartbeats arrive, on any path.
+    /// Whether it answers, on any path.
     pub liveness: Liveness,
     /// Whether another live incarnation of the same node exists: then two nodes have the same name.
     pub conflict: bool,
@@ -40,12 +39,12 @@ pub struct Observation {
     pub keys: BTreeMap<String, String>,
 }
 
-/// Whether a member is alive, as far as heartbeats tell.
+/// Whether a member is alive, as far as probes tell.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Liveness {
-    /// Its heartbeats arrive.
+    /// It answers.
     Alive,
-    /// Its heartbeats have stopped, or a newer incarnation of the node was seen.
+    /// It has stopped answering, or a newer incarnation of the node was seen.
     Dead,
     /// It was dead for `forget_after`. This is the last observation of it.
     Forgotten,
@@ -55,7 +54,7 @@ pub enum Liveness {
 pub(super) struct Sighting<'a> {
     pub replica: ReplicaId,
     pub generation: u64,
-    pub live: bool,
+    pub health: Health,
     pub cluster_addr: SocketAddr,
     pub version: u64,
     pub keys: &'a dyn Keys,
@@ -73,8 +72,8 @@ pub(super) struct Observer {
     members: BTreeMap<ReplicaId, Member>,
     /// The time of the last state.
     now: Instant,
-    /// The time until which this node was not listening. For a while after it, silence of the others does not count.
-    listening_since: Option<Instant>,
+    /// The next time at which time alone changes something.
+    due: Option<Instant>,
 }
 
 struct Member {
@@ -83,11 +82,12 @@ struct Member {
     keys: BTreeMap<String, String>,
     cluster_addr: SocketAddr,
     first_seen: Instant,
-    last_seen: Instant,
+    /// The time since which chitchat has it, unless it was removed there.
+    stored_since: Option<Instant>,
     superseded_since: Option<Instant>,
     /// The time at which it was first found dead, after it was last alive.
     dead_since: Option<Instant>,
-    live: bool,
+    health: Health,
     conflict: bool,
     /// Whether there are changes that were not reported.
     changed: bool,
@@ -97,34 +97,40 @@ struct Member {
 
 impl Observer {
     pub(super) fn new(me: ReplicaId, forget_after: Duration, now: Instant) -> Observer {
-        Observer { me, forget_after, members: BTreeMap::new(), now, listening_since: None }
+        Observer { me, forget_after, members: BTreeMap::new(), now, due: None }
     }
 
-    /// Notes that this node was not listening until now. Either chitchat has restarted, and its next states know no
-    /// member at first; or the process was paused, and chitchat takes its own pause for the silence of all others.
-    pub(super) fn handle_deafness(&mut self, now: Instant) {
-        self.listening_since = Some(now);
-    }
-
-    /// Reads the state of a tick.
+    /// Reads the present state.
     pub(super) fn handle_state<'a>(&mut self, now: Instant, sightings: impl Iterator<Item = Sighting<'a>>) {
         self.now = now;
-        // A replica that restarted chitchat has several generations. The highest one has its keys; any of them can show
-        // that it is alive.
+        // A replica that restarted chitchat has several generations. The highest one has its keys.
         let mut speaking: BTreeMap<ReplicaId, Sighting<'a>> = BTreeMap::new();
         for mut sighting in sightings.filter(|sighting| sighting.replica != self.me) {
             if let Some(other) = speaking.get_mut(&sighting.replica) {
-                let live = sighting.live || other.live;
                 if (sighting.version > 0, sighting.generation) > (other.version > 0, other.generation) {
                     std::mem::swap(other, &mut sighting);
                 }
-                other.live = live;
             } else {
                 speaking.insert(sighting.replica.clone(), sighting);
             }
         }
+        let removed = self.members.iter_mut().filter(|(replica, _)| !speaking.contains_key(replica));
+        removed.for_each(|(_, member)| member.stored_since = None);
         speaking.into_values().for_each(|sighting| self.see(sighting));
         self.judge();
+        let times = self.members.values().flat_map(|member| member.deadlines(self.forget_after));
+        self.due = times.flatten().filter(|at| *at > now).min();
+    }
+
+    /// Returns when to call [`Observer::handle_state`] even if the state is the same.
+    pub(super) fn poll_timeout(&self) -> Option<Instant> {
+        self.due
+    }
+
+    /// Returns the members that chitchat still has after they have been dead for half of `forget_after`.
+    pub(super) fn long_dead(&self, now: Instant) -> impl Iterator<Item = &ReplicaId> {
+        let is_due = move |member: &Member| member.removal(self.forget_after).is_some_and(|at| at <= now);
+        self.members.iter().filter(move |(_, member)| is_due(member)).map(|(replica, _)| replica)
     }
 
     /// Returns the next observation that was not reported yet.
@@ -151,11 +157,6 @@ impl Observer {
         Some(observation)
     }
 
-    /// Returns the addresses of the members that were alive when last heard of.
-    pub(super) fn live_addresses(&self) -> impl Iterator<Item = SocketAddr> + '_ {
-        self.members.values().filter(|member| member.dead_since.is_none()).map(|member| member.cluster_addr)
-    }
-
     fn see(&mut self, sighting: Sighting) {
         let now = self.now;
         let seen = (sighting.generation, sighting.version);
@@ -164,16 +165,17 @@ impl Observer {
             keys: BTreeMap::new(),
             cluster_addr: sighting.cluster_addr,
             first_seen: now,
-            last_seen: now,
+            stored_since: None,
             superseded_since: None,
             dead_since: Some(now),
-            live: false,
+            health: Health::Unknown,
             conflict: false,
             changed: true,
             emitted: false,
         });
-        member.last_seen = now;
-        member.live = sighting.live;
+        member.stored_since.get_or_insert(now);
+        let former = std::mem::replace(&mut member.health, sighting.health);
+        member.changed |= (former == Health::Suspect) != (member.health == Health::Suspect);
         // A restarted chitchat may at first hear of an older generation than the known one, which is no news.
         if seen > member.seen {
             let keys = sighting.keys.collect();
@@ -185,7 +187,6 @@ impl Observer {
     /// Decides which members are alive, and which names are in use twice.
     fn judge(&mut self) {
         let now = self.now;
-        let was_deaf = self.listening_since.is_some_and(|at| now.duration_since(at) < GRACE);
         let mut newest: BTreeMap<NodeName, Incarnation> = BTreeMap::new();
         newest.insert(self.me.name.clone(), self.me.incarnation);
         for replica in self.members.keys() {
@@ -195,7 +196,7 @@ impl Observer {
         let mut live: BTreeMap<NodeName, usize> = BTreeMap::from([(self.me.name.clone(), 1)]);
         for (replica, member) in &mut self.members {
             let was_alive = member.dead_since.is_none();
-            let heard = (member.live && member.last_seen == now) || (was_alive && was_deaf);
+            let heard = member.health.is_live() && member.stored_since.is_some();
             let superseded = newest.get(&replica.name).is_some_and(|newest| *newest > replica.incarnation);
             let superseded_since = superseded.then(|| *member.superseded_since.get_or_insert(now));
             let alive =
@@ -220,13 +221,28 @@ impl Observer {
 
 impl Member {
     fn may_be_reported(&self, now: Instant) -> bool {
-        self.emitted || self.dead_since.is_none() || now.duration_since(self.first_seen) >= NEWCOMER_DELAY
+        let is_judged = self.health != Health::Unknown || self.stored_since.is_none();
+        self.emitted || self.dead_since.is_none() || is_judged && now >= self.first_seen + NEWCOMER_DELAY
     }
 
-    /// Returns whether the member has been dead for `forget_after`. chitchat forgets dead members at the same age, but
-    /// may have been restarted meanwhile.
+    /// Returns when chitchat is to lose the member.
+    fn removal(&self, forget_after: Duration) -> Option<Instant> {
+        Some(self.dead_since?.checked_add(forget_after / 2)?.max(self.stored_since? + GRACE))
+    }
+
+    fn deadlines(&self, forget_after: Duration) -> [Option<Instant>; 4] {
+        [
+            (!self.emitted).then(|| self.first_seen + NEWCOMER_DELAY),
+            self.superseded_since.map(|since| since + CONFLICT_AFTER),
+            self.removal(forget_after),
+            self.dead_since.and_then(|since| since.checked_add(forget_after)),
+        ]
+    }
+
+    /// Returns whether the member has been dead for `forget_after`.
     fn is_forgotten(&self, now: Instant, forget_after: Duration) -> bool {
-        self.last_seen < now && self.dead_since.is_some_and(|since| now.duration_since(since) >= forget_after)
+        self.stored_since.is_none()
+            && self.dead_since.is_some_and(|since| now.duration_since(since) >= forget_after)
     }
 }
 
@@ -283,7 +299,7 @@ mod tests {
                     Sighting {
                         replica: replica(name, *incarnation),
                         generation: incarnation << 20 | restart,
-                        live: *live,
+                        health: if *live { Health::Alive } else { Health::Dead },
                         cluster_addr: ([127, 0, 0, 1], 7883).into(),
                         version: *version,
                         keys,
@@ -380,26 +396,10 @@ mod tests {
     }
 
     #[test]
-    fn live_members_stay_alive_when_chitchat_restarts_here() {
-        let mut script = Script::new();
-        let all = [("a@h", 1, 0, true, 3, "x"), ("b@h", 1, 0, true, 3, "x")];
-        assert_eq!(script.after(0, &all).len(), 2);
-        script.observer.handle_deafness(script.now);
-        assert_eq!(script.observer.live_addresses().count(), 2);
-        assert_eq!(script.after(1, &[]), []);
-        assert_eq!(script.after(1, &[("a@h", 1, 0, false, 0, "")]), [], "keys and liveness are kept");
-        assert_eq!(script.after(1, &[("a@h", 1, 0, true, 3, "x")]), []);
-        let told = script.short(3, &[("a@h", 1, 0, true, 3, "x")]);
-        assert_eq!(told, [short("b@h", 1, Dead, false)], "it died meanwhile");
-        let told = script.short(60, &[("a@h", 1, 0, true, 3, "x")]);
-        assert_eq!(told, [short("b@h", 1, Forgotten, false)]);
-    }
-
-    #[test]
     fn a_restart_of_chitchat_elsewhere_is_the_same_replica() {
         let mut script = Script::new();
         script.after(0, &[("a@h", 1, 0, true, 9, "x")]);
-        let both = [("a@h", 1, 0, true, 9, "x"), ("a@h", 1, 1, false, 0, "")];
+        let both = [("a@h", 1, 0, true, 9, "x"), ("a@h", 1, 1, true, 0, "")];
         assert_eq!(script.after(1, &both), [], "the new generation says nothing yet");
         let both = [("a@h", 1, 0, false, 9, "x"), ("a@h", 1, 1, true, 2, "y")];
         let told = script.after(1, &both);

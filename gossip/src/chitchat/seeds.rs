@@ -1,63 +1,97 @@
-//! Addresses to gossip with besides the members: those given by the operator, and those of former members.
+//! Addresses to contact besides those of the members. A seed may lead to a cluster, or to the other side of a long partition.
 
-use std::collections::{BTreeSet, VecDeque};
+use std::collections::BTreeSet;
 use std::net::SocketAddr;
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use tokio::net::lookup_host;
 use tokio::sync::watch;
 
-/// Most addresses of former members. New ones replace the oldest.
-const MAX_ADDED: usize = 64;
+use super::heard::Heard;
+
 /// Most addresses that seeds may resolve to.
 const MAX_RESOLVED: usize = 1024;
-/// Number of seeds that a node without live members contacts in one tick.
+/// Number of seeds that a node without live members contacts at once.
 const AT_ONCE_ALONE: usize = 3;
-/// Ticks between two contacts with a seed while there are live members. The seed may be on the other side of a split.
-const TICKS_BETWEEN: u64 = 10;
-
+/// The gossip intervals between two contacts while there are live members. Each contact adds one, up to the second number. A node
+/// that is alone begins with one, and ends with the first number.
+const INTERVALS: (u32, u32) = (10, 64);
+/// A seed that has answered is another address of a member, and is left alone for this time.
+const ANSWER_LASTS: Duration = Duration::from_secs(120);
 const RESOLVE_EVERY: Duration = Duration::from_secs(60);
 const RESOLVE_EVERY_WHILE_FAILING: Duration = Duration::from_secs(5);
 
 pub(super) struct Seeds {
     me: SocketAddr,
+    interval: Duration,
     resolved: watch::Receiver<Vec<SocketAddr>>,
-    added: VecDeque<SocketAddr>,
+    /// The seeds at which no member is contacted anyway.
+    strangers: Vec<SocketAddr>,
+    is_alone: bool,
     next: usize,
-    ticks: u64,
+    /// The contacts since the strangers have changed, and the time of the last one.
+    contacts: u32,
+    contacted: Option<Instant>,
 }
 
 impl Seeds {
-    pub(super) fn new(me: SocketAddr, resolved: watch::Receiver<Vec<SocketAddr>>) -> Seeds {
-        Seeds { me, resolved, added: VecDeque::new(), next: 0, ticks: 0 }
-    }
-
-    /// Adds the address of a member that was reached there.
-    pub(super) fn add(&mut self, address: SocketAddr) {
-        if !self.added.contains(&address) {
-            if self.added.len() >= MAX_ADDED {
-                self.added.pop_front();
-            }
-            self.added.push_back(address);
+    pub(super) fn new(
+        me: SocketAddr,
+        interval: Duration,
+        resolved: watch::Receiver<Vec<SocketAddr>>,
+    ) -> Seeds {
+        Seeds {
+            me,
+            interval,
+            resolved,
+            strangers: Vec::new(),
+            is_alone: true,
+            next: 0,
+            contacts: 0,
+            contacted: None,
         }
     }
 
-    /// Returns the addresses to contact in this tick, in turn. `live` are the members that chitchat contacts anyway.
-    pub(super) fn poll_targets(&mut self, live: &BTreeSet<SocketAddr>) -> Vec<SocketAddr> {
-        self.ticks += 1;
-        let at_once = match (live.is_empty(), self.ticks.is_multiple_of(TICKS_BETWEEN)) {
-            (true, _) => AT_ONCE_ALONE,
-            (false, true) => 1,
-            (false, false) => return Vec::new(),
+    /// Waits until the seeds have been resolved again. Then call [`Seeds::handle_members`].
+    pub(super) async fn changed(&mut self) {
+        if self.resolved.changed().await.is_err() {
+            std::future::pending().await
+        }
+    }
+
+    /// Handles the addresses of the members, and whether all of them are dead.
+    pub(super) fn handle_members(&mut self, members: &BTreeSet<SocketAddr>, is_alone: bool, now: Instant) {
+        let mut strangers = self.resolved.borrow().clone();
+        strangers.retain(|seed| *seed != self.me && !members.contains(seed));
+        if (&strangers, is_alone) != (&self.strangers, self.is_alone) {
+            (self.strangers, self.is_alone, self.contacts) = (strangers, is_alone, 0);
+            self.contacted = self.contacted.or((!is_alone).then_some(now));
+        }
+    }
+
+    /// Returns the time of the next contact. `pause` is that of the network.
+    pub(super) fn poll_timeout(&self, pause: Duration, now: Instant) -> Option<Instant> {
+        let intervals = match self.is_alone {
+            true => (1 + self.contacts).min(INTERVALS.0),
+            false => (INTERVALS.0 + self.contacts).min(INTERVALS.1),
         };
-        let all: BTreeSet<SocketAddr> = self.resolved.borrow().iter().chain(&self.added).copied().collect();
-        let strangers: Vec<SocketAddr> =
-            all.into_iter().filter(|seed| *seed != self.me && !live.contains(seed)).collect();
-        let start = self.next;
-        self.next = self.next.wrapping_add(at_once);
-        (0..at_once.min(strangers.len()))
-            .map(|offset| strangers[start.wrapping_add(offset) % strangers.len()])
-            .collect()
+        let due = self.contacted.map_or(now, |at| at + (self.interval + pause / 2) * intervals);
+        (!self.strangers.is_empty()).then_some(due)
+    }
+
+    /// Returns the addresses to contact now, in turn.
+    pub(super) fn poll_targets(&mut self, heard: &Heard, pause: Duration, now: Instant) -> Vec<SocketAddr> {
+        if self.poll_timeout(pause, now).is_none_or(|at| now < at) {
+            return Vec::new();
+        }
+        (self.contacts, self.contacted) = ((self.contacts + 1).min(INTERVALS.1), Some(now));
+        let is_silent = |seed: SocketAddr| heard.spell(seed).is_none_or(|it| now >= it.last + ANSWER_LASTS);
+        let is_urgent = self.is_alone || self.contacts <= INTERVALS.0;
+        let due = Vec::from_iter(self.strangers.iter().copied().filter(|seed| is_urgent || is_silent(*seed)));
+        let at_once = if self.is_alone { AT_ONCE_ALONE } else { 1 }.min(due.len());
+        let first = self.next.checked_rem(due.len()).unwrap_or(0);
+        self.next = first + at_once;
+        due.into_iter().cycle().skip(first).take(at_once).collect()
     }
 }
 
@@ -114,25 +148,25 @@ mod tests {
         ([127, 0, 0, 1], port).into()
     }
 
+    /// Returns the ports that a node at port 1, with a member at port 2, contacts within so many gossip intervals.
+    fn contacted(seeds: u16, is_alone: bool, intervals: u32) -> Vec<u16> {
+        let (start, interval) = (Instant::now(), Duration::from_millis(150));
+        let mut seeds =
+            Seeds::new(address(1), interval, watch::channel((1..=seeds).map(address).collect()).1);
+        seeds.handle_members(&[address(2)].into(), is_alone, start);
+        let at = |count| seeds.poll_targets(&Heard::default(), Duration::ZERO, start + interval * count);
+        (0..intervals).flat_map(at).map(|seed| seed.port()).collect()
+    }
+
     #[test]
     fn a_lonely_node_tries_all_its_seeds_in_turn_but_not_itself() {
-        let (_sender, resolved) = watch::channel((1..=4).map(address).collect());
-        let mut seeds = Seeds::new(address(1), resolved);
-        seeds.add(address(5));
-        let alone = BTreeSet::new();
-        let ticks: Vec<Vec<SocketAddr>> = (0..4).map(|_| seeds.poll_targets(&alone)).collect();
-        assert!(ticks.iter().all(|targets| targets.len() == 3));
-        let reached: BTreeSet<SocketAddr> = ticks.into_iter().flatten().collect();
-        assert_eq!(reached, (2..=5).map(address).collect());
+        assert_eq!(contacted(6, true, 3), [3, 4, 5, 6, 3, 4]);
     }
 
     #[test]
     fn a_node_with_live_members_tries_only_other_seeds_and_rarely() {
-        let (_sender, resolved) = watch::channel((1..=3).map(address).collect());
-        let mut seeds = Seeds::new(address(1), resolved);
-        let live = BTreeSet::from([address(2)]);
-        let reached: Vec<SocketAddr> = (0..30).flat_map(|_| seeds.poll_targets(&live)).collect();
-        assert_eq!(reached, [address(3); 3]);
+        assert_eq!(contacted(3, false, 30), [3; 2]);
+        assert_eq!(contacted(2, false, 30), [0; 0]);
     }
 
     #[tokio::test]
@@ -146,14 +180,5 @@ mod tests {
         resolved.wait_for(|found| *found == [address(2), address(3)]).await.unwrap();
         drop(seeds);
         task.await.unwrap();
-    }
-
-    #[test]
-    fn remembered_addresses_are_limited() {
-        let (_sender, resolved) = watch::channel(Vec::new());
-        let mut seeds = Seeds::new(address(1), resolved);
-        (2..200).for_each(|port| seeds.add(address(port)));
-        assert_eq!(seeds.added.len(), MAX_ADDED);
-        assert!(seeds.added.contains(&address(199)));
     }
 }

@@ -1,235 +1,196 @@
-//! One run of chitchat, from its start until it fails or is ended.
+//! One run of chitchat, from its start until it fails or is ended. chitchat stores the members and their keys, and compares
+//! them with another node's when it is told to. It has no socket and no rounds of its own.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::net::SocketAddr;
 use std::panic::{AssertUnwindSafe, catch_unwind};
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::{Mutex, PoisonError};
 use std::time::Duration;
 
 use ::chitchat::transport::{Socket, Transport};
 use ::chitchat::{
-    Chitchat, ChitchatConfig, ChitchatHandle, ChitchatId, ChitchatMessage, FailureDetectorConfig, NodeState,
-    spawn_chitchat,
+    Chitchat, ChitchatConfig, ChitchatHandle, ChitchatId, ChitchatMessage, DeletionStatus,
+    FailureDetectorConfig, NodeState, VersionedValue, spawn_chitchat,
 };
 use async_trait::async_trait;
-use tokio::sync::watch;
-use tokio::time::Instant;
+use tokio::sync::{mpsc, watch};
 
-use super::codec::Codec;
-use super::config::MembershipConfig;
-use super::counters::GossipCounters;
-use super::fragment::MAX_SENT_DATAGRAM_LEN;
-use super::generation::{self, generation};
-use super::heard::Heard;
-use super::network::Datagrams;
-use super::observer::{Observer, Sighting};
-use crate::seal::MAX_DATAGRAM_LEN;
+use super::membership::{MAX_ENTRY_LEN, MAX_KEYS};
+use super::message::KeyPush;
 
-/// Pause after the socket failed to receive, so that a lasting failure does not cause a busy loop.
-const RECEIVE_PAUSE: Duration = Duration::from_millis(50);
+/// The interval of chitchat's own rounds, and the time for which its own detector keeps a member.
+const NEVER: Duration = Duration::from_secs(20 * 365 * 24 * 3600);
+/// The most messages that wait for chitchat. Further ones are lost, as on any network.
+const WAITING_MAX: usize = 256;
 
-/// A node whose process or machine was paused for this long has not listened. It draws no conclusions from the silence
-/// of others. The datagrams in its socket are outdated: taken for heartbeats in quick succession, they would make the
-/// next normal interval look like a death. Ticks are far more frequent than this, and other nodes notice a death later.
-pub(super) const PAUSE: Duration = Duration::from_secs(1);
-/// Most datagrams that are dropped after a pause. Sockets hold fewer.
-const MAX_STALE: usize = 10_000;
-
-/// The parts that all runs of chitchat share: the socket, and what is known of its peers.
-#[derive(Clone)]
-pub(super) struct SealedTransport {
-    pub socket: Arc<dyn Datagrams>,
-    /// The lock is held while one message is encoded or decoded.
-    pub codec: Arc<Mutex<Codec>>,
-    pub counters: Arc<GossipCounters>,
-    pub heard: Arc<Heard>,
-}
+type Addressed = (SocketAddr, ChitchatMessage);
 
 /// chitchat has failed: its task panicked, or a call into it did.
 pub(super) struct Died;
 
 pub(super) struct Session {
     chitchat: ChitchatHandle,
-    transport: SealedTransport,
+    input: mpsc::Sender<Addressed>,
+    output: mpsc::Receiver<Option<Addressed>>,
 }
 
 impl Session {
-    pub(super) async fn start(
-        config: &MembershipConfig,
-        restart: u32,
-        keys: Vec<(String, String)>,
-        transport: SealedTransport,
-    ) -> Result<Session, Died> {
-        let generation = generation(config.me.incarnation, restart);
-        let chitchat_config = ChitchatConfig {
-            chitchat_id: ChitchatId::new(config.me.name.as_str(), generation, config.advertise),
-            cluster_id: config.cluster.clone(),
-            gossip_interval: config.gossip_interval,
-            listen_addr: config.advertise,
-            // Seeds change while chitchat runs, so this crate keeps them.
-            seed_nodes: Vec::new(),
-            failure_detector_config: FailureDetectorConfig {
-                phi_threshold: config.phi,
-                initial_interval: config.initial_interval,
-                dead_node_grace_period: config.forget_after,
-                // The pause of an outage is not an interval between heartbeats. Counted as one, it would delay the
-                // detection of the next death.
-                max_interval: config.gossip_interval * 10,
-                ..FailureDetectorConfig::default()
-            },
-            // Keys are never deleted.
-            marked_for_deletion_grace_period: config.forget_after,
-            catchup_callback: None,
-            extra_liveness_predicate: None,
-        };
-        let chitchat = spawn_chitchat(chitchat_config, keys, &transport).await.map_err(|_| Died)?;
-        Ok(Session { chitchat, transport })
-    }
-
-    /// Resolves when chitchat's task has ended.
-    pub(super) fn ended(&self) -> impl Future<Output = ()> + use<> {
-        let ended = self.chitchat.termination_watcher();
-        async move {
-            let _ = ended.await;
+    /// Starts chitchat with the members that the `former` run has known.
+    pub async fn start(id: ChitchatId, cluster: &str, former: Option<Session>) -> Result<Session, Died> {
+        let ((input, received), (sent, output)) = (mpsc::channel(WAITING_MAX), mpsc::channel(WAITING_MAX));
+        let transport = OneSocket(Mutex::new(Some(Channels { received, sent, has_handled: false })));
+        let chitchat = spawn_chitchat(config(id, cluster), Vec::new(), &transport).await.map_err(|_| Died)?;
+        let session = Session { chitchat, input, output };
+        if let Some(former) = former {
+            let mut states = former.with(|it| it.node_states().clone()).await?;
+            states.remove(former.id());
+            session.with(|it| states.values().for_each(|state| restore(it, state))).await?;
         }
+        Ok(session)
     }
 
-    /// Resolves when a member has come to life, has died, or has changed a key. `known` keeps the state that was seen
-    /// last.
-    pub(super) async fn changed(known: &mut watch::Receiver<BTreeMap<ChitchatId, NodeState>>) {
-        // An error means that chitchat has ended, which is handled elsewhere.
-        if known.changed().await.is_err() {
-            std::future::pending().await
-        }
+    pub fn id(&self) -> &ChitchatId {
+        self.chitchat.chitchat_id()
     }
 
-    /// Returns the receiver for [`Session::changed`].
-    pub(super) async fn live_members(&self) -> watch::Receiver<BTreeMap<ChitchatId, NodeState>> {
-        self.chitchat.with_chitchat(|chitchat| chitchat.live_nodes_watcher()).await
-    }
-
-    /// Publishes keys, reads the state, and returns the addresses of the live members.
-    pub(super) async fn exchange(
-        &self,
-        keys: &[(String, String)],
-        observer: &mut Observer,
-    ) -> Result<BTreeSet<SocketAddr>, Died> {
-        let chitchat = self.chitchat.chitchat();
-        let mut chitchat = chitchat.lock().await;
-        // If a peer has invented a version for this node, `set` can panic.
-        catch_unwind(AssertUnwindSafe(|| {
-            let me = chitchat.self_node_state();
-            keys.iter().for_each(|(key, value)| me.set(key, value));
-            self.observe(&chitchat, observer)
-        }))
-        .map_err(|_| Died)
-    }
-
-    fn observe(&self, chitchat: &Chitchat, observer: &mut Observer) -> BTreeSet<SocketAddr> {
-        let me = chitchat.self_chitchat_id();
-        let live: BTreeSet<&ChitchatId> = chitchat.live_nodes().filter(|id| *id != me).collect();
-        let sightings = chitchat.node_states().iter().filter_map(|(id, state)| {
-            Some(Sighting {
-                replica: generation::replica(id)?,
-                generation: id.generation_id,
-                live: live.contains(id),
-                cluster_addr: id.gossip_advertise_addr,
-                version: state.max_version(),
-                keys: state,
-            })
-        });
-        observer.handle_state(Instant::now(), sightings);
-        self.transport.codec().admission.retain_known(chitchat.node_states().keys());
-        live.into_iter().map(|id| id.gossip_advertise_addr).collect()
+    /// Reads or changes the state. If a peer has invented a version, chitchat's methods can panic.
+    pub async fn with<R>(&self, access: impl FnOnce(&mut Chitchat) -> R) -> Result<R, Died> {
+        let mut chitchat = self.chitchat.chitchat().lock_owned().await;
+        catch_unwind(AssertUnwindSafe(|| access(&mut chitchat))).map_err(|_| Died)
     }
 
     /// Begins an exchange with the node at this address.
-    pub(super) fn gossip(&self, to: SocketAddr) {
-        // This fails only if chitchat has ended, which is handled elsewhere.
+    pub fn gossip(&self, to: SocketAddr) {
+        // This fails only if chitchat has ended, which `next_output` reports.
         let _ = self.chitchat.gossip(to);
     }
 
-    /// Ends chitchat.
-    pub(super) fn end(self) {
+    pub fn handle_message(&self, from: SocketAddr, message: ChitchatMessage) {
+        let _ = self.input.try_send((from, message));
+    }
+
+    /// Returns the next message to send, or `None` when chitchat has handled one.
+    pub async fn next_output(&mut self) -> Result<Option<Addressed>, Died> {
+        self.output.recv().await.ok_or(Died)
+    }
+}
+
+impl Drop for Session {
+    fn drop(&mut self) {
         self.chitchat.abort();
     }
 }
 
-impl SealedTransport {
-    fn codec(&self) -> std::sync::MutexGuard<'_, Codec> {
-        // The buffers are cleared before each use, so a panic leaves nothing half done.
-        self.codec.lock().unwrap_or_else(PoisonError::into_inner)
+fn config(id: ChitchatId, cluster: &str) -> ChitchatConfig {
+    ChitchatConfig {
+        listen_addr: id.gossip_advertise_addr,
+        chitchat_id: id,
+        cluster_id: cluster.to_owned(),
+        gossip_interval: NEVER,
+        seed_nodes: Vec::new(),
+        failure_detector_config: FailureDetectorConfig {
+            sampling_window_size: 1,
+            dead_node_grace_period: NEVER,
+            ..FailureDetectorConfig::default()
+        },
+        marked_for_deletion_grace_period: NEVER,
+        catchup_callback: None,
+        extra_liveness_predicate: None,
     }
 }
 
+/// Returns this node's keys that have changed after a version.
+pub(super) fn own_keys(chitchat: &mut Chitchat, after: u64, wants_receipt: bool) -> KeyPush {
+    let ChitchatId { node_id, generation_id, gossip_advertise_addr } = chitchat.self_chitchat_id().clone();
+    let changed = entries(chitchat.self_node_state()).filter(|(_, value)| value.version > after);
+    KeyPush {
+        name: node_id.to_string(),
+        generation: generation_id,
+        address: gossip_advertise_addr,
+        after,
+        entries: changed.map(|(key, value)| (key, value.value, value.version)).collect(),
+        wants_receipt,
+    }
+}
+
+/// Merges the keys of another member, if they follow on the known ones. Returns the version that is known afterwards.
+pub(super) fn merge_keys(chitchat: &mut Chitchat, push: KeyPush) -> u64 {
+    let id = push.id();
+    let state = chitchat.node_state(&id);
+    let (collected, known) = state.map_or((0, 0), NodeState::monotonic_property);
+    let version = push.entries.iter().map(|(.., version)| *version).max().unwrap_or(0);
+    if push.after > known || version <= known || id == *chitchat.self_chitchat_id() {
+        return known;
+    }
+    let mut all: BTreeMap<_, _> = state.into_iter().flat_map(entries).collect();
+    let valid = push.entries.into_iter().filter(|(key, value, _)| key.len() + value.len() <= MAX_ENTRY_LEN);
+    // chitchat panics when it passes on two keys of one version.
+    let new = valid.filter(|(.., version)| *version > known).map(|entry| (entry.2, entry));
+    all.extend(
+        BTreeMap::from_iter(new).into_values().map(|(key, value, version)| {
+            (key, VersionedValue { value, version, status: DeletionStatus::Set })
+        }),
+    );
+    chitchat.reset_node_state_if_update(&id, all.into_iter().take(MAX_KEYS), version, collected);
+    version
+}
+
+/// Removes members. chitchat has no call for that, so its state is built anew.
+pub(super) fn remove_members(chitchat: &mut Chitchat, goes: impl Fn(&ChitchatId) -> bool) {
+    let config = config(chitchat.self_chitchat_id().clone(), chitchat.cluster_id());
+    let empty =
+        Chitchat::with_chitchat_id_and_seeds(config, watch::channel(Default::default()).1, Vec::new());
+    let mut former = std::mem::replace(chitchat, empty);
+    chitchat.self_node_state().try_set_heartbeat(former.self_node_state().heartbeat());
+    former
+        .node_states()
+        .values()
+        .filter(|it| !goes(it.chitchat_id()))
+        .for_each(|state| restore(chitchat, state));
+}
+
+fn restore(chitchat: &mut Chitchat, state: &NodeState) {
+    let (collected, version) = state.monotonic_property();
+    chitchat.reset_node_state_if_update(state.chitchat_id(), entries(state), version, collected);
+}
+
+fn entries(state: &NodeState) -> impl Iterator<Item = (String, VersionedValue)> {
+    state.key_values_including_deleted().map(|(key, value)| (key.to_owned(), value.clone()))
+}
+
+/// chitchat's socket, which leads to the driver.
+struct Channels {
+    received: mpsc::Receiver<Addressed>,
+    sent: mpsc::Sender<Option<Addressed>>,
+    /// Whether chitchat has got a message, and the driver has not been told.
+    has_handled: bool,
+}
+
+struct OneSocket(Mutex<Option<Channels>>);
+
 #[async_trait]
-impl Transport for SealedTransport {
+impl Transport for OneSocket {
     async fn open(&self, _listen_addr: SocketAddr) -> anyhow::Result<Box<dyn Socket>> {
-        let buffer = vec![0; MAX_DATAGRAM_LEN + 1];
-        let mut socket = SealedSocket { transport: self.clone(), buffer, listened: Instant::now() };
-        // Datagrams that arrived before this are outdated.
-        socket.drop_stale().await;
-        Ok(Box::new(socket))
-    }
-}
-
-struct SealedSocket {
-    transport: SealedTransport,
-    buffer: Vec<u8>,
-    /// The time at which chitchat last asked for messages. It does so in every tick.
-    listened: Instant,
-}
-
-impl SealedSocket {
-    /// Drops the datagrams that wait in the socket.
-    async fn drop_stale(&mut self) {
-        for _ in 0..MAX_STALE {
-            let waiting = self.transport.socket.recv_from(&mut self.buffer);
-            if tokio::time::timeout(Duration::ZERO, waiting).await.is_err() {
-                break;
-            }
-        }
+        let socket = self.0.lock().unwrap_or_else(PoisonError::into_inner).take();
+        Ok(Box::new(socket.ok_or_else(|| anyhow::anyhow!("the socket is in use"))?))
     }
 }
 
 #[async_trait]
-impl Socket for SealedSocket {
-    /// Never waits and never fails. A datagram that the socket does not accept at once is lost, as on any network.
+impl Socket for Channels {
     async fn send(&mut self, to: SocketAddr, message: ChitchatMessage) -> anyhow::Result<()> {
-        let SealedTransport { socket, counters, .. } = &self.transport;
-        self.transport.codec().encode(&message, |datagram| {
-            debug_assert!(datagram.len() <= MAX_SENT_DATAGRAM_LEN);
-            match socket.try_send_to(datagram, to) {
-                Ok(()) => counters.sent(datagram.len()),
-                Err(error) => {
-                    counters.not_sent();
-                    tracing::debug!(%to, %error, "a gossip datagram was not sent");
-                }
-            }
-        });
+        // An error means that the session has ended, and this task with it.
+        let _ = self.sent.send(Some((to, message))).await;
         Ok(())
     }
 
-    async fn recv(&mut self) -> anyhow::Result<(SocketAddr, ChitchatMessage)> {
-        let now = Instant::now();
-        if now.duration_since(std::mem::replace(&mut self.listened, now)) >= PAUSE {
-            self.drop_stale().await;
+    async fn recv(&mut self) -> anyhow::Result<Addressed> {
+        if self.has_handled {
+            let _ = self.sent.send(None).await;
+            self.has_handled = false;
         }
-        loop {
-            match self.transport.socket.recv_from(&mut self.buffer).await {
-                Ok((len, from)) => {
-                    let now = Instant::now();
-                    let message = self.transport.codec().decode(from, &self.buffer[..len], now);
-                    if let Some(message) = message {
-                        self.transport.heard.note(from, now);
-                        return Ok((from, message));
-                    }
-                }
-                Err(error) => {
-                    tracing::warn!(%error, "the gossip socket failed to receive: check the network interface, and restart the node if this continues");
-                    tokio::time::sleep(RECEIVE_PAUSE).await;
-                }
-            }
-        }
+        let Some(message) = self.received.recv().await else { return std::future::pending().await };
+        self.has_handled = true;
+        Ok(message)
     }
 }

@@ -27,6 +27,8 @@ struct State {
     /// Pairs of nodes that cannot reach each other.
     severed: HashSet<(SocketAddr, SocketAddr)>,
     longest: usize,
+    /// The datagrams that are sent during [`Network::record`].
+    recorded: Option<Vec<Vec<u8>>>,
 }
 
 pub(super) struct SimulatedSocket {
@@ -45,6 +47,7 @@ impl Network {
             cut: HashSet::new(),
             severed: HashSet::new(),
             longest: 0,
+            recorded: None,
         })))
     }
 
@@ -52,6 +55,10 @@ impl Network {
         let (sender, inbox) = mpsc::channel(1000);
         self.0.lock().unwrap().sockets.insert(address, sender);
         Arc::new(SimulatedSocket { network: self.clone(), address, inbox: tokio::sync::Mutex::new(inbox) })
+    }
+
+    pub(super) fn set_loss(&self, percent: u64) {
+        self.0.lock().unwrap().loss_percent = percent;
     }
 
     /// Makes this percentage of datagrams arrive twice, and the same percentage arrive damaged.
@@ -82,6 +89,13 @@ impl Network {
         self.0.lock().unwrap().longest
     }
 
+    /// Lets time pass, and returns the datagrams that were sent meanwhile.
+    pub(super) async fn record(&self, time: Duration) -> Vec<Vec<u8>> {
+        self.0.lock().unwrap().recorded = Some(Vec::new());
+        tokio::time::sleep(time).await;
+        self.0.lock().unwrap().recorded.take().unwrap()
+    }
+
     /// Delivers a datagram as if it came from `from`.
     pub(super) fn inject(&self, from: SocketAddr, to: SocketAddr, datagram: Vec<u8>) {
         let _ = self.0.lock().unwrap().sockets[&to].try_send((from, datagram));
@@ -108,6 +122,7 @@ impl Datagrams for SimulatedSocket {
     fn try_send_to(&self, datagram: &[u8], to: SocketAddr) -> io::Result<()> {
         let mut state = self.network.0.lock().unwrap();
         state.longest = state.longest.max(datagram.len());
+        state.recorded.iter_mut().for_each(|all| all.push(datagram.to_vec()));
         let lost = state.draw(100) < state.loss_percent
             || state.cut.contains(&self.address)
             || state.cut.contains(&to)

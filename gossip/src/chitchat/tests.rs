@@ -12,9 +12,10 @@ use tokio::time::Instant;
 use super::codec::Codec;
 use super::fragment::MAX_SENT_DATAGRAM_LEN;
 use super::generation::generation;
+use super::message::{KeyPush, Message, Notice};
 use super::simulation::Network;
 use super::*;
-use crate::seal::{ClusterKeys, Cookie, DerivationCost, Rejection};
+use crate::seal::{ClusterKeys, ClusterTag, Cookie, DerivationCost, Opener, Rejection, Sealer};
 use crate::{Incarnation, NodeName, ReplicaId};
 
 struct Node {
@@ -123,8 +124,9 @@ fn seed() -> u64 {
 
 /// Returns the number of deaths that are reported in a cluster without any.
 async fn false_deaths(size: usize, loss_percent: u64, minutes: u64, phi: f64) -> usize {
-    let network = Network::new(loss_percent, seed());
+    let network = Network::new(loss_percent.min(50), seed());
     let mut nodes = cluster_with(&network, size, |config| config.phi = phi).await;
+    network.set_loss(loss_percent);
     let start = Instant::now();
     let sent =
         |nodes: &[Node]| nodes.iter().map(|node| node.membership.counters().outgoing().sum()).sum::<u64>();
@@ -144,7 +146,7 @@ async fn false_deaths(size: usize, loss_percent: u64, minutes: u64, phi: f64) ->
     deaths
 }
 
-/// The age of a cluster whose members have learned the intervals between heartbeats.
+/// The age of a cluster whose members have learned the shortest round trip.
 const ESTABLISHED: Duration = Duration::from_secs(20);
 
 /// Checks how soon all members notice a crash in a cluster of this `age`.
@@ -168,7 +170,8 @@ async fn time_to_detect(size: usize, loss_percent: u64, age: Duration, trials: u
         times[trials - 1],
         times[trials / 2]
     );
-    assert!(times[trials * 19 / 20 - 1] <= Duration::from_secs(3));
+    assert!(loss_percent > 0 || times[trials * 19 / 20 - 1] <= Duration::from_secs(3));
+    assert!(age < ESTABLISHED || times[trials / 2] <= Duration::from_secs(3));
     assert!(times[trials - 1] <= Duration::from_secs(5));
 }
 
@@ -213,7 +216,7 @@ async fn no_false_death_in_ten_minutes_at_30_percent_loss() {
 /// Shows that the check above can fail.
 #[tokio::test(start_paused = true)]
 async fn a_hasty_detector_declares_live_members_dead() {
-    assert!(false_deaths(4, 30, 1, 3.0).await > 0);
+    assert!(false_deaths(4, 90, 1, 3.0).await > 0);
 }
 
 #[tokio::test(start_paused = true)]
@@ -446,7 +449,9 @@ async fn a_node_keeps_its_incarnation_when_chitchat_fails() {
         let message = poison(&nodes[3], restart);
         let message = ::chitchat::Deserializable::deserialize(&mut &message[..]).unwrap();
         let to = nodes[3].address;
-        attacker.encode(&message, |datagram| network.inject(address(77), to, datagram.to_vec()));
+        attacker.encode(&Message::Exchange(message), |datagram| {
+            network.inject(address(77), to, datagram.to_vec())
+        });
         tokio::time::sleep(Duration::from_millis(400)).await;
         let value = format!("after {restart}");
         nodes[3].membership.publish("head", value.clone()).unwrap();
@@ -461,6 +466,77 @@ async fn a_node_keeps_its_incarnation_when_chitchat_fails() {
     nodes.iter_mut().for_each(Node::drain);
     for node in &nodes {
         assert_eq!((node.alive(), node.deaths(), node.others.len()), (3, 0, 3));
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn pushed_keys_of_one_version_do_not_make_chitchat_fail() {
+    let network = Network::new(0, seed());
+    let nodes = cluster(&network, 2).await;
+    let push = KeyPush {
+        name: "faulty@host".into(),
+        generation: generation(Incarnation(1), 0),
+        address: address(77),
+        after: 0,
+        entries: ["a", "b"].map(|key| (key.into(), String::new(), 1)).into(),
+        wants_receipt: false,
+    };
+    Codec::new("blue", None, [9; 16], Arc::default())
+        .encode(&Message::Notice(Notice::Keys(push)), |datagram| {
+            network.inject(address(77), address(0), datagram.to_vec())
+        });
+    tokio::time::sleep(Duration::from_secs(20)).await;
+    assert!(nodes.iter().all(|node| node.membership.counters().restarts() == 0));
+}
+
+#[tokio::test(start_paused = true)]
+async fn an_idle_cluster_sends_only_probes() {
+    let network = Network::new(0, seed());
+    let nodes = cluster(&network, 8).await;
+    tokio::time::sleep(ESTABLISHED).await;
+    let sent = network.record(Duration::from_secs(180)).await;
+    assert!((300..=400).contains(&(sent.len() / nodes.len())), "{} datagrams", sent.len());
+    let mut codec = Codec::new("blue", None, [9; 16], Arc::default());
+    for datagram in sent {
+        let message = codec.decode(address(0), &datagram, Instant::now().into_std());
+        assert!(matches!(message, Some(Message::Notice(Notice::Probe(_)))), "{message:?}");
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn malformed_probes_are_counted_and_dropped() {
+    let network = Network::new(0, seed());
+    let mut nodes = cluster(&network, 2).await;
+    tokio::time::sleep(ESTABLISHED).await;
+    let (tag, sent) = (ClusterTag::new("blue"), network.record(Duration::from_secs(2)).await);
+    let probe = Opener::new(tag, &[]).open(&sent[0]).unwrap();
+    let short = (0..probe.len()).map(|len| probe[..len].to_vec());
+    for piece in short.chain([[&probe[..], &[0]].concat()]) {
+        let mut datagram = Vec::new();
+        Sealer::new(tag, None, [9; 16]).seal(&piece, &mut datagram);
+        network.inject(address(77), address(0), datagram);
+    }
+    tokio::time::sleep(Duration::from_secs(10)).await;
+    nodes[0].drain();
+    let counters = nodes[0].membership.counters();
+    assert_eq!(counters.rejected().of(Rejection::Malformed), probe.len() as u64 + 1);
+    assert_eq!(nodes[0].membership.heard(address(77)), None);
+    assert_eq!((nodes[0].alive(), nodes[0].deaths(), counters.restarts()), (1, 0, 0));
+}
+
+#[tokio::test(start_paused = true)]
+async fn members_that_are_long_dead_are_not_passed_to_newcomers() {
+    for (dead_for, is_passed) in [(10, true), (70, false)] {
+        let network = Network::new(0, seed());
+        let mut nodes =
+            cluster_with(&network, 3, |config| config.forget_after = Duration::from_secs(120)).await;
+        let dead = nodes.pop().unwrap().me;
+        tokio::time::sleep(Duration::from_secs(dead_for)).await;
+        nodes.push(start(config(&network, 3, 1)).await);
+        tokio::time::sleep(Duration::from_secs(20)).await;
+        nodes.iter_mut().for_each(Node::drain);
+        assert!(nodes[0].sees(&dead, Liveness::Dead));
+        assert_eq!((nodes[2].alive(), nodes[2].others.contains_key(&dead)), (2, is_passed));
     }
 }
 

@@ -112,7 +112,7 @@ impl Node {
             partner.as_ref().and_then(|peer| self.links.get(peer)).map(|link| link.exchange.told_round);
         let changed = Arc::new(self.digest(told.unwrap_or(round).saturating_sub(1), report.clone()));
         let full = full_partner.as_ref().map(|_| Arc::new(self.digest(0, report)));
-        for (peer, link) in &mut self.links {
+        for (peer, link) in self.links.iter_mut().filter(|(_, link)| link.told.is_none()) {
             let digest = if let Some(full) = &full
                 && full_partner.as_ref() == Some(peer)
             {
@@ -133,6 +133,10 @@ impl Node {
             link.exchange.needs_report = false;
             self.outbox.push_back((peer.clone(), Outgoing::Message(Message::Digest(digest.clone()))));
         }
+    }
+
+    /// Asks a member that has returned since the last round for all lanes.
+    pub(super) fn ask_returned(&mut self) {
         if let Some(returned) = self.beat_state.returned.take() {
             self.ask_everything(&returned);
         }
@@ -152,15 +156,17 @@ impl Node {
     /// this saves waiting for the next turn; one peer is asked in a round.
     pub(super) fn ask_silent(&mut self, silent: &BTreeSet<ReplicaId>) {
         let round = self.digest_round;
-        if self.mesh.is_full() || self.beat_state.asked_round == Some(round) {
+        let silent = Vec::from_iter(silent.iter().filter(|peer| !self.ask_quietly(peer)));
+        if self.beat_state.asked_round == Some(round) {
             return;
         }
         let may_be_asked = |peer: &&ReplicaId| {
             self.links.get(*peer).is_some_and(|link| {
-                link.exchange.asked_round.is_none_or(|asked| asked + ASKED_AGAIN <= round)
+                (link.told.is_some() || !self.mesh.is_full())
+                    && link.exchange.asked_round.is_none_or(|asked| asked + ASKED_AGAIN <= round)
             })
         };
-        if let Some(peer) = silent.iter().find(may_be_asked) {
+        if let Some(peer) = silent.into_iter().find(may_be_asked) {
             self.ask_everything(peer);
         }
     }
@@ -180,10 +186,16 @@ impl Node {
             link.need.peer_says(beat.spare);
         }
         if !self.graph.handle_beat(from, beat, now) {
-            let ask = Message::Ask(Ask { everything: false });
+            let ask = Message::Ask(Ask { everything: self.is_quiet(from) });
             self.outbox.push_back((from.clone(), Outgoing::Message(ask)));
-        } else if !beat.changed.is_empty() {
-            self.pass_on_newcomer(from, now);
+        } else {
+            if !beat.changed.is_empty() {
+                self.pass_on_newcomer(from, now);
+            }
+            // The peer may lack the last pushes on the links that it has lost.
+            if self.is_quiet(from) && beat.gone.iter().any(|it| self.graph.answers(it, now)) {
+                self.tell_changes_to(vec![from.clone()], now);
+            }
         }
         Ok(())
     }
@@ -191,7 +203,12 @@ impl Node {
     /// Answers each kind of request at most once a round for each peer, because the answers are long.
     pub(super) fn handle_ask(&mut self, from: &ReplicaId, ask: &Ask, now: Instant) {
         let round = self.digest_round;
-        let Some(exchange) = self.links.get_mut(from).map(|link| &mut link.exchange) else { return };
+        let Some(super::Link { exchange, told, .. }) = self.links.get_mut(from) else { return };
+        if let Some(told) = told.as_mut().filter(|_| !ask.everything) {
+            told.wants_all = true;
+            return;
+        }
+        told.iter_mut().for_each(|told| told.links = Arc::default());
         let answered =
             if ask.everything { &mut exchange.answered_round } else { &mut exchange.reported_round };
         if answered.replace(round) == Some(round) {
@@ -202,6 +219,7 @@ impl Node {
             exchange.told_round = round;
         }
         let links = match self.mesh.is_full() || self.beat_state.links.is_empty() {
+            _ if told.is_some() => Vec::new(),
             true => self.graph.report(now),
             false => self.beat_state.report(),
         };
@@ -209,7 +227,7 @@ impl Node {
         self.outbox.push_back((from.clone(), Outgoing::Message(Message::Digest(digest))));
     }
 
-    fn ask_everything(&mut self, peer: &ReplicaId) {
+    pub(super) fn ask_everything(&mut self, peer: &ReplicaId) {
         let round = self.digest_round;
         let Some(link) = self.links.get_mut(peer) else { return };
         link.exchange.asked_round = Some(round);
@@ -246,18 +264,21 @@ impl BeatState {
         let links: BTreeMap<ReplicaId, bool> =
             report.iter().map(|link| (link.peer.clone(), link.mutual)).collect();
         let before = std::mem::replace(&mut self.links, links);
-        let sum = |links: &BTreeMap<ReplicaId, bool>| {
-            report_hash(links.iter().map(|(peer, mutual)| (peer, *mutual)))
-        };
-        let changed = report.iter().filter(|link| before.get(&link.peer) != Some(&link.mutual));
-        let gone = before.keys().filter(|peer| !self.links.contains_key(*peer));
-        Beat {
-            changed: changed.cloned().collect(),
-            gone: gone.cloned().collect(),
-            before: sum(&before),
-            after: sum(&self.links),
-            spare: false,
-        }
+        beat_between(&before, &self.links)
+    }
+}
+
+/// Returns the changes from one report of links to another.
+pub(super) fn beat_between(before: &BTreeMap<ReplicaId, bool>, after: &BTreeMap<ReplicaId, bool>) -> Beat {
+    let sum =
+        |links: &BTreeMap<ReplicaId, bool>| report_hash(links.iter().map(|(peer, mutual)| (peer, *mutual)));
+    let changed = after.iter().filter(|(peer, mutual)| before.get(peer) != Some(mutual));
+    Beat {
+        changed: changed.map(|(peer, mutual)| LinkReport { peer: peer.clone(), mutual: *mutual }).collect(),
+        gone: before.keys().filter(|peer| !after.contains_key(peer)).cloned().collect(),
+        before: sum(before),
+        after: sum(after),
+        spare: false,
     }
 }
 

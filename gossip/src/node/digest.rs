@@ -6,6 +6,7 @@ use std::time::Instant;
 use super::{Node, Outgoing};
 use crate::delta::SetId;
 use crate::event::RestartReason;
+use crate::head::Head;
 use crate::message::{Digest, Hello, LinkReport, Message, MessageError};
 use crate::replica::ReplicaId;
 
@@ -20,7 +21,10 @@ impl Node {
     pub fn hello(&self, now: Instant) -> Hello {
         let since = if self.mesh.is_full() { 0 } else { self.recent_round() };
         let left = self.departed.left().take(MAX_LEFT).collect();
-        Digest { left, ..self.digest(since, self.graph.report(now)) }
+        let mut hello = Digest { left, ..self.digest(since, self.graph.report(now)) };
+        // Its own lanes come first. The peer must learn which of them are empty.
+        hello.applied[0].1 = self.heads_of(&self.me, true);
+        hello
     }
 
     /// Returns the round since which a digest names changes. A change is named in two rounds, so that one lost digest
@@ -32,13 +36,8 @@ impl Node {
     /// Returns a digest of this node's own lanes and of the lanes that changed in round `since` or later. Round 0 gives
     /// all lanes.
     pub(super) fn digest(&self, since: u64, links: Vec<LinkReport>) -> Digest {
-        let heads = |replica: &ReplicaId| {
-            let mut heads = Vec::with_capacity(self.sets.len());
-            heads.extend(self.set_ids().filter_map(|set| Some((set, self.lane(set, replica)?.head()))));
-            // Only a full digest names lanes to which nothing was ever written.
-            heads.retain(|(_, head)| since == 0 || head.seq > 0);
-            heads
-        };
+        // Only a full digest names lanes to which nothing was ever written.
+        let heads = |replica| self.heads_of(replica, since == 0);
         let others = self.members.iter().filter(|(_, member)| member.changed_round() >= since);
         let replicas = std::iter::once(&self.me).chain(others.map(|(replica, _)| replica));
         Digest {
@@ -49,8 +48,23 @@ impl Node {
         }
     }
 
+    /// Returns the heads of a replica's lanes. A lane counts as empty only if its owner has said so.
+    pub(super) fn heads_of(&self, replica: &ReplicaId, with_empty: bool) -> Vec<(SetId, Head)> {
+        let is_empty =
+            |set| with_empty && self.members.get(replica).is_none_or(|member| member.is_said_empty(set));
+        let heads = self
+            .set_ids()
+            .map(|set| (set, self.lane(set, replica).map_or(Head::default(), |lane| lane.head())));
+        heads.filter(|(set, head)| head.seq > 0 || is_empty(*set)).collect()
+    }
+
     pub(super) fn send_digests(&mut self, now: Instant) {
         self.digest_round += 1;
+        self.tell_changes(now);
+        self.ask_returned();
+        if !self.has_periodic_links {
+            return;
+        }
         if !self.mesh.is_full() {
             return self.send_beats(now);
         }
@@ -60,7 +74,7 @@ impl Node {
         // The link set makes digests longer. In exchange, every other one that says nothing new is only a beat.
         let beat = self.beat_state.in_place_of(&digest).filter(|_| self.paths.are_used() && !full);
         let message = beat.map_or(Message::Digest(digest), Message::Beat);
-        for peer in self.links.keys() {
+        for (peer, _) in self.links.iter().filter(|(_, link)| link.told.is_none()) {
             self.outbox.push_back((peer.clone(), Outgoing::Message(message.clone())));
         }
     }
@@ -85,6 +99,10 @@ impl Node {
         self.check_digest(digest)?;
         if let Some(link) = self.links.get_mut(from) {
             link.exchange.heard(self.digest_round);
+            match &mut link.told {
+                Some(told) => told.asked_round = None,
+                None => self.graph.handle_report(from, &digest.links, now),
+            }
         }
         self.merge_digest(from, digest, now);
         self.pass_on_newcomer(from, now);
@@ -102,7 +120,7 @@ impl Node {
     }
 
     pub(super) fn merge_digest(&mut self, from: &ReplicaId, digest: &Digest, now: Instant) {
-        self.graph.handle_report(from, &digest.links, now);
+        let is_quiet = self.is_quiet(from);
         for replica in &digest.left {
             self.handle_left(replica, now);
         }
@@ -126,7 +144,7 @@ impl Node {
                     continue;
                 }
                 if admitted && replica != &self.me {
-                    self.note_head(*set, replica, *head, replica == from, now);
+                    self.note_head(*set, replica, *head, replica == from || is_quiet && head.seq == 0, now);
                 }
                 self.peer_applied(from, *set, replica, head.seq, &own, now);
             }

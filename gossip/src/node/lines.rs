@@ -105,6 +105,7 @@ impl Node {
 
     /// Handles the end of the line to `peer`.
     pub fn handle_line_down(&mut self, peer: &ReplicaId, now: Instant) {
+        self.stir(now);
         if self.lines.remove(peer).is_some() {
             self.outbox.retain(|(to, _)| to != peer);
             self.repairs.values_mut().for_each(|repair| repair.forget_asked(peer, now));
@@ -128,6 +129,7 @@ impl Node {
         message: Message,
         now: Instant,
     ) -> Result<(), MessageError> {
+        self.stir(now);
         let Some(line) = self.lines.get_mut(from) else { return Err(MessageError::NotLinked(from.clone())) };
         match message {
             Message::Delta(delta) if self.line_sets.contains(delta.set) => {
@@ -202,7 +204,7 @@ impl Node {
         }
     }
 
-    fn departures(&self) -> (Vec<ReplicaId>, Vec<ReplicaId>) {
+    pub(super) fn departures(&self) -> (Vec<ReplicaId>, Vec<ReplicaId>) {
         (self.departed.left().take(super::digest::MAX_LEFT).collect(), self.revoked.iter().cloned().collect())
     }
 

@@ -20,12 +20,17 @@ use crate::registers::Registers;
 use crate::replica::{Incarnation, NodeName, ReplicaId};
 use crate::set::ReplicatedSet;
 
+/// The round trips within which the membership has judged a new member.
+const VERDICT_ROUND_TRIPS: u32 = 64;
+
 /// This node's knowledge of another replica.
 #[derive(Debug)]
 pub(super) struct Member {
     pub slot: Slot,
     /// Whether its heartbeats arrive; `None` before the first observation.
     alive: Option<bool>,
+    /// Whether probes suspect it; `None` if heartbeats decide. See [`Node::handle_verdict`].
+    is_suspected: Option<bool>,
     status: Status,
     pub state: Option<MemberState>,
     first_seen: Instant,
@@ -72,6 +77,7 @@ impl Member {
         Member {
             slot,
             alive: None,
+            is_suspected: None,
             status: Status::Running,
             state: None,
             first_seen: now,
@@ -187,9 +193,11 @@ impl Member {
 
     /// Returns whether everything that the replica had at its start has arrived here.
     fn is_restored(&self, mut sets: impl Iterator<Item = SetId>, applied: impl Fn(SetId) -> u64) -> bool {
-        sets.all(|set| {
-            applied(set) > 0 || self.lanes[usize::from(set.0)].said.is_some_and(|head| head.seq == 0)
-        })
+        sets.all(|set| applied(set) > 0 || self.is_said_empty(set))
+    }
+
+    pub fn is_said_empty(&self, set: SetId) -> bool {
+        self.lanes[usize::from(set.0)].said.is_some_and(|head| head.seq == 0)
     }
 
     /// Returns the state that follows from the evidence. `vouched` says whether a live node had an answer of the
@@ -198,6 +206,7 @@ impl Member {
         match (self.status, self.alive) {
             (Status::Left, _) => Some(MemberState::Left),
             (Status::Stopped, _) => Some(MemberState::Stopped),
+            (Status::Running, Some(true)) if self.is_suspected == Some(true) => Some(MemberState::Suspect),
             (Status::Running, Some(true)) => Some(MemberState::Alive),
             (Status::Running, Some(false)) if vouched => Some(MemberState::Suspect),
             (Status::Running, Some(false)) => Some(MemberState::Dead),
@@ -213,6 +222,17 @@ impl Member {
 impl Node {
     /// Handles news of a replica from membership gossip.
     pub fn handle_observation(&mut self, observation: Observation, now: Instant) {
+        self.observe(observation, None, now);
+    }
+
+    /// Like [`Node::handle_observation`], for a failure detector that has tried all ways to the replica. The links of other nodes
+    /// then do not keep a dead replica suspect. `is_suspected` makes a live one suspect.
+    pub fn handle_verdict(&mut self, observation: Observation, is_suspected: bool, now: Instant) {
+        self.observe(observation, Some(is_suspected), now);
+    }
+
+    fn observe(&mut self, observation: Observation, is_suspected: Option<bool>, now: Instant) {
+        self.stir(now);
         let Observation { replica, alive, status, heads } = observation;
         self.note_pause(now);
         if replica == self.me {
@@ -230,7 +250,7 @@ impl Node {
             return;
         }
         if let Some(member) = self.members.get_mut(&replica) {
-            member.alive = Some(alive);
+            (member.alive, member.is_suspected) = (Some(alive), is_suspected);
             // A replica can run again only as another incarnation. So a message that says that it runs is older than
             // its last one.
             if member.status != Status::Stopped {
@@ -419,11 +439,18 @@ impl Node {
 
     pub(super) fn review_member(&mut self, replica: &ReplicaId, now: Instant) {
         let Some(member) = self.members.get(replica) else { return };
-        let vouched = !member.is_beyond_doubt() && self.vouches_for(replica, now);
+        let vouched = match member.is_suspected {
+            // The next verdict follows a new link within a moment.
+            Some(_) => self.graph.answers(replica, now),
+            None => !member.is_beyond_doubt() && self.vouches_for(replica, now),
+        };
         let just_unlinked = member
             .unlinked_at
             .is_some_and(|at| now.saturating_duration_since(at) <= self.config.evidence_window);
-        let state = member.state_now(vouched, just_unlinked);
+        // On a slow network, the first verdict on a new member takes a while.
+        let awaits_verdict =
+            member.is_live() && now < member.first_seen + VERDICT_ROUND_TRIPS * self.round_trip;
+        let state = member.state_now(vouched, just_unlinked || awaits_verdict);
         self.set_state(replica, state, now);
     }
 
@@ -433,7 +460,7 @@ impl Node {
         if from == to {
             return;
         }
-        self.mesh_stale = true;
+        (self.mesh_stale, self.stirred) = (true, now);
         if member.is_live() {
             member.returned |= from == Some(MemberState::Dead);
             member.down_since = None;
@@ -639,6 +666,7 @@ impl Node {
     /// Drops a replica with its lanes. The application is told of this even if the replica's state was never known,
     /// because it may have seen changes of its lanes.
     pub(super) fn drop_member(&mut self, replica: &ReplicaId, to: Option<MemberState>, now: Instant) {
+        self.stir(now);
         self.withdrawals.iter_mut().for_each(|it| _ = it.remove(replica));
         let Some(member) = self.members.remove(replica) else { return };
         self.mesh_stale = true;

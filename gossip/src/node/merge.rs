@@ -35,6 +35,12 @@ impl Node {
         if let Some(member) = self.members.get_mut(&replica) {
             member.heard(set, delta.interval.to.version, applied, now);
         }
+        // On a quiet link no digest repeats what the delta shows.
+        if let Some((slot, link)) = self.slot(&replica).zip(self.links.get_mut(from))
+            && link.told.is_some()
+        {
+            link.has_applied(set, slot, delta.interval.to.version);
+        }
         self.note_answer(set, &replica, from, &delta.interval);
         self.merge_delta(from, delta, now);
         while let Some((from, delta)) = self.next_early_delta(set, &replica) {
@@ -69,7 +75,7 @@ impl Node {
             }
             Outcome::Gap => {
                 self.counters.delta_gap += 1;
-                let due = now + self.config.gap_wait;
+                let due = now + self.config.gap_wait + self.pause;
                 self.want(*set, replica, due);
                 if !self.early_deltas.hold(from.clone(), delta) {
                     self.counters.delta_waiting_dropped += 1;
@@ -122,7 +128,9 @@ impl Node {
         };
         let Some(slot) = self.slot(&pull.replica) else { return Ok(()) };
         let Some(link) = self.links.get_mut(from) else { return Ok(()) };
-        link.suspend_push(pull.set, slot, seq);
+        if link.told.is_none() || self.paths.is_awaited(pull.set) {
+            link.suspend_push(pull.set, slot, seq);
+        }
         let lane = (pull.set, pull.replica);
         if link.asked.insert(lane.clone(), (pull.from, pull.held)).is_none() {
             self.outbox.push_back((from.clone(), Outgoing::Answer(lane.0, lane.1)));
@@ -143,6 +151,10 @@ impl Node {
 
     /// Tells a lane's owner, and the peer that passed the delta on, how far the lane has been applied.
     fn acknowledge(&mut self, set: SetId, replica: &ReplicaId, from: &ReplicaId, now: Instant) {
+        // Nothing waits for the link set, and its changes come when the network can least afford answers.
+        if !self.paths.is_awaited(set) && self.is_quiet(from) {
+            return;
+        }
         // The peer that passed the delta on passes the acknowledgement back.
         let has_path = self.paths.lead_to(replica);
         let to_owner = match self.links.contains_key(replica) {

@@ -47,6 +47,7 @@ impl Node {
 
     /// Handles a change of the members to which the application has a working path, linked ones included.
     pub fn handle_paths(&mut self, members: BTreeSet<ReplicaId>, now: Instant) {
+        self.stir(now);
         let former = std::mem::replace(&mut self.paths.members, members);
         for replica in &former ^ &self.paths.members {
             self.review_member(&replica, now);
@@ -80,7 +81,7 @@ impl Node {
                     self.far_outbox.push_back((replica.clone(), FarMessage::Ask(set, *seq)));
                 }
             }
-            // Which of its lanes are empty is otherwise told only in datagrams, which may not get here.
+            // Only its peers are told which of its lanes are empty.
             let unknown = self.awaited_sets().next().filter(|_| !self.has_all_of(replica));
             self.far_outbox.extend(unknown.map(|set| (replica.clone(), FarMessage::Ask(set, 0))));
         }

@@ -76,10 +76,18 @@ impl Link {
         }
     }
 
+    /// Lets the next push of a lane follow without an acknowledgement.
+    pub(super) fn expect_no_ack(&mut self, set: SetId, lane: Slot) {
+        if let Some(push) = self.push_mut(set, lane) {
+            (push.in_flight, push.suspended_until) = (0, None);
+        }
+    }
+
     /// Forgets the lanes of a dropped replica.
     pub(super) fn forget_lane(&mut self, lane: Slot) {
         self.pushes.remove(&lane);
         self.applied.forget(lane);
+        self.told.iter_mut().for_each(|told| told.lanes.forget(lane));
     }
 
     fn push_mut(&mut self, set: SetId, lane: Slot) -> Option<&mut Push> {
@@ -101,6 +109,7 @@ impl Node {
     pub(super) fn offer_own(&mut self, set: SetId, now: Instant) {
         let me = self.me.clone();
         let seq = self.sets[usize::from(set.0)].head().seq;
+        self.stir(now);
         self.offer_on_lines(set, &me, &me, now);
         for (peer, link) in &mut self.links {
             let Some(push) = link.push_or_begin(set, &me, Slot::OWN) else { continue };

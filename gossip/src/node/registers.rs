@@ -340,8 +340,9 @@ impl Node {
                 let mut lacking = others.filter(|(_, link)| has(link) < dot).peekable();
                 let all_have_it = lacking.peek().is_none();
                 // The peer should have named the lane by now. Its digest was lost, or it never named the lane.
-                let in_doubt =
-                    lacking.filter(|(_, link)| has(link) == 0 || link.exchange.heard_after(changed));
+                let in_doubt = lacking.filter(|(_, link)| {
+                    link.told.is_some() || has(link) == 0 || link.exchange.heard_after(changed)
+                });
                 silent.borrow_mut().extend(in_doubt.map(|(peer, _)| peer.clone()));
                 all_have_it
             };

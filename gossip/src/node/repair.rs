@@ -162,22 +162,23 @@ impl Node {
             asked.count() >= self.config.max_pulls_per_peer
         };
         let busy = source.as_ref().is_some_and(busy);
+        let timeout =
+            source.as_ref().map_or(self.config.pull_timeout, |peer| self.pull_timeout(peer, attempts));
         let (from, held) = self.lane(set, replica).map_or((Frontier::START, 0), |lane| lane.wanted_from());
         let Some(repair) = self.repairs.get_mut(&(set, replica.clone())) else { return };
         match source {
             None => {
                 repair.asked = None;
-                repair.due = now + self.config.pull_timeout;
+                repair.due = now + timeout;
             }
             Some(_) if busy => {
                 repair.asked = None;
-                repair.due = now + Duration::from_millis(10);
+                repair.due = now + Duration::from_millis(10) + self.round_trip;
             }
             Some(peer) => {
                 repair.asked = Some(peer.clone());
                 repair.attempts += 1;
-                repair.due = now
-                    + if self.lines.contains_key(&peer) { PULL_TIMEOUT } else { self.config.pull_timeout };
+                repair.due = now + timeout;
                 self.counters.pulls_sent += 1;
                 let pull = Pull { set, replica: replica.clone(), from, held };
                 self.outbox.push_back((peer, Outgoing::Message(Message::Pull(pull))));
@@ -185,15 +186,28 @@ impl Node {
         }
     }
 
+    /// Returns how long to wait for the answer to a request. A quiet link has not lost the earlier `attempts`, but is slow.
+    fn pull_timeout(&self, peer: &ReplicaId, attempts: usize) -> Duration {
+        let doublings = if self.is_quiet(peer) { (attempts / 2).min(4) } else { 0 };
+        if self.lines.contains_key(peer) {
+            PULL_TIMEOUT
+        } else {
+            self.config.pull_timeout * (1 << doublings) + 2 * self.pause
+        }
+    }
+
     /// Returns the peer to ask. The owner comes first, and then every other time. In between the other peers take
-    /// turns.
+    /// turns. A silent peer is not asked.
     fn source(&self, set: SetId, replica: &ReplicaId, attempts: usize) -> Option<ReplicaId> {
         let wanted = self.lane(set, replica).map_or(1, |lane| lane.wanted_version());
         let slot = self.slot(replica)?;
-        let owner_has = self.links.contains_key(replica)
+        let works = |link: &super::Link| link.told.as_ref().is_none_or(|told| !told.is_silent);
+        let owner_has = self.links.get(replica).is_some_and(works)
             && self.members.get(replica).is_some_and(|member| member.known_seq(set) >= wanted);
-        let others =
-            self.links.iter().filter(|(peer, link)| *peer != replica && link.has(set, slot) >= wanted);
+        let others = self
+            .links
+            .iter()
+            .filter(|(peer, link)| *peer != replica && works(link) && link.has(set, slot) >= wanted);
         let others: Vec<&ReplicaId> = others.map(|(peer, _)| peer).collect();
         if owner_has && (attempts.is_multiple_of(2) || others.is_empty()) {
             return Some(replica.clone());
@@ -241,11 +255,11 @@ impl Node {
         if repair.asked.as_ref().is_some_and(|asked| asked != from) {
             return;
         }
+        let timeout = self.pull_timeout(from, 0);
         let (at, held) = self.lane(set, replica).map_or((Frontier::START, 0), |lane| lane.wanted_from());
         if let Some(repair) = self.repairs.get_mut(&(set, replica.clone())) {
             repair.asked = Some(from.clone());
-            repair.due =
-                now + if self.lines.contains_key(from) { PULL_TIMEOUT } else { self.config.pull_timeout };
+            repair.due = now + timeout;
         }
         self.counters.pulls_sent += 1;
         let pull = Pull { set, replica: replica.clone(), from: at, held };
@@ -277,7 +291,7 @@ impl Node {
     /// cluster a peer passes changes on, so these get some time.
     pub(super) fn expected_at(&self, replica: &ReplicaId, now: Instant) -> Instant {
         let is_pushed = self.links.contains_key(replica) || !self.mesh.is_full() || self.is_far(replica);
-        if is_pushed { now + self.config.push_grace } else { now }
+        if is_pushed { now + self.config.push_grace + self.pause } else { now }
     }
 
     /// Removes and returns an early delta of the lane that can be applied now.

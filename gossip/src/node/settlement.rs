@@ -166,7 +166,7 @@ impl Node {
 
     /// Returns whether a member has used up its time for a change that has been awaited since `since`.
     fn has_missed(&self, replica: &ReplicaId, since: Instant, now: Instant) -> bool {
-        let waited = now.saturating_duration_since(since);
+        let waited = now.saturating_duration_since(since + 2 * self.round_trip);
         let answers = self.vouches_for(replica, now) || self.is_far(replica);
         waited >= self.config.settle_timeout || (!answers && waited >= self.config.settle_timeout_silent)
     }

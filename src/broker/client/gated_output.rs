@@ -3,7 +3,7 @@
 use std::collections::VecDeque;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
-use std::time::Instant;
+use std::time::{Duration, Instant};
 
 use parking_lot::Mutex;
 use tokio::sync::Notify;
@@ -134,9 +134,10 @@ impl DurabilityGate {
     }
 
     /// Asks for a batch if a turn has waited too long for its subscribers. Otherwise returns when to call again.
-    pub fn poll_turns(&self, now: Instant) -> Option<Instant> {
-        let lists = [&self.turns, &self.job_turns].into_iter();
-        let due = lists.filter_map(|turns| turns.lock().poll_due(|turn| turn.is_over())).min()?;
+    pub fn poll_turns(&self, keeper_round_trip: Duration, now: Instant) -> Option<Instant> {
+        let lists = [(&self.turns, keeper_round_trip), (&self.job_turns, Duration::ZERO)].into_iter();
+        let due =
+            lists.filter_map(|(turns, more)| turns.lock().poll_due(more, |turn| turn.is_over())).min()?;
         if due <= now {
             self.want_messages();
             self.wants_batch.swap(true, Ordering::AcqRel);
@@ -153,7 +154,7 @@ impl DurabilityGate {
     /// Returns `None` if they go on waiting for their workers.
     pub fn take_job_turns(&self) -> Option<Vec<Arc<UnsavedTurn>>> {
         let (are_wanted, mut turns) = (self.wants_jobs.swap(false, Ordering::AcqRel), self.job_turns.lock());
-        if !are_wanted && turns.poll_due(|turn| turn.is_over()).is_some() {
+        if !are_wanted && turns.poll_due(Duration::ZERO, |turn| turn.is_over()).is_some() {
             return None;
         }
         let open: Vec<_> = turns.take().filter(|turn| !turn.is_over()).collect();

@@ -51,7 +51,10 @@ fn a_message_that_is_acknowledged_in_time_is_never_encoded() {
     assert_eq!((messages, written(&publisher.client)), (0, vec![]));
     handle(&broker, &mut subscriber, puback(1));
     assert_eq!(written(&publisher.client), ["PUBACK"; 2]);
-    assert_eq!((broker.storage.gate.poll_turns(Instant::now()), collect(&broker).1), (None, 0));
+    assert_eq!(
+        (broker.storage.gate.poll_turns(Duration::ZERO, Instant::now()), collect(&broker).1),
+        (None, 0)
+    );
 }
 
 #[test]
@@ -68,7 +71,7 @@ fn a_message_that_is_not_acknowledged_in_time_is_saved_before_its_puback() {
     let (broker, subscriber, mut publisher) = stand();
     handle(&broker, &mut publisher, publish(QoS::AtLeastOnce));
     release(&broker, collect(&broker).0);
-    assert_eq!(broker.storage.gate.poll_turns(Instant::now() + Duration::from_secs(1)), None);
+    assert_eq!(broker.storage.gate.poll_turns(Duration::ZERO, Instant::now() + Duration::from_secs(1)), None);
     assert!(broker.storage.gate.take_wants_batch());
     let (saving, messages) = collect(&broker);
     assert_eq!(

@@ -19,9 +19,10 @@ use tokio::sync::watch;
 use tokio::task::JoinSet;
 
 use super::lines::Lines;
-use super::loss::Loss;
+use super::network::{CableDatagram, EmulatedNetwork, StreamDirection};
 use super::owner;
 use super::shape::Shape;
+use crate::emulation::NetworkProfile;
 use crate::machine::{spawn_blocking, spawn_in};
 
 /// How often to look for a port that is free for both TCP and UDP.
@@ -38,7 +39,8 @@ pub(super) struct Cables {
     absent: Pairs,
     /// The cables that are cut or absent.
     cut: watch::Sender<Pairs>,
-    loss: watch::Sender<Loss>,
+    /// The rate, delay and loss of all cables.
+    pub network: Arc<EmulatedNetwork>,
     /// The lines between the sites.
     pub lines: Arc<Lines>,
     /// The tasks that carry the traffic. They end when this is dropped.
@@ -65,6 +67,7 @@ impl Cables {
         nodes: impl Iterator<Item = SocketAddr>,
         shape: Shape,
         lines: Lines,
+        profile: NetworkProfile,
     ) -> io::Result<Cables> {
         let (mut plugs, mut listeners) = (Vec::new(), Vec::new());
         for node in nodes {
@@ -76,10 +79,11 @@ impl Cables {
         }
         let (plugs, lines): (Arc<[Plug]>, _) = (plugs.into(), Arc::new(lines));
         let absent = Pairs(shape.absent_cables(plugs.len() as u16).collect());
-        let (cut, loss) = (watch::Sender::new(absent.clone()), watch::Sender::default());
+        let (cut, network) = (watch::Sender::new(absent.clone()), Arc::new(EmulatedNetwork::new(profile)?));
         let mut carriers = JoinSet::new();
+        spawn_in(&mut carriers, deliver(plugs.clone(), network.clone()));
         for (to, listener) in (0..).zip(listeners) {
-            spawn_in(&mut carriers, carry_datagrams(plugs.clone(), to, cut.subscribe(), loss.subscribe()));
+            spawn_in(&mut carriers, carry_datagrams(plugs.clone(), to, cut.subscribe(), network.clone()));
             spawn_in(
                 &mut carriers,
                 carry_connections(
@@ -87,12 +91,12 @@ impl Cables {
                     listener,
                     to,
                     cut.subscribe(),
-                    loss.subscribe(),
+                    network.clone(),
                     lines.clone(),
                 ),
             );
         }
-        Ok(Cables { plugs, absent, cut, loss, lines, _carriers: carriers })
+        Ok(Cables { plugs, absent, cut, network, lines, _carriers: carriers })
     }
 
     /// Returns the address of a node's plug.
@@ -124,15 +128,9 @@ impl Cables {
         self.cut.send_modify(|cut| apart.for_each(|(one, other)| cut.insert(one, other)));
     }
 
-    /// Makes all cables lose packets. After an error they lose only datagrams.
-    pub(super) fn lose(&self, loss: Loss) -> io::Result<()> {
-        self.loss.send_replace(loss);
-        loss.try_on_tcp()
-    }
-
-    /// Repairs all cables of the network's shape, and ends their loss.
+    /// Repairs all cables of the network's shape, and gives them the usual loss of the network.
     pub(super) fn mend(&self) {
-        self.loss.send_replace(Loss::default());
+        self.network.set_loss(self.network.profile.loss_percent);
         self.cut.send_replace(self.absent.clone());
     }
 }
@@ -166,7 +164,7 @@ async fn carry_datagrams(
     plugs: Arc<[Plug]>,
     to: u16,
     cut: watch::Receiver<Pairs>,
-    loss: watch::Receiver<Loss>,
+    network: Arc<EmulatedNetwork>,
 ) {
     let plug = &plugs[usize::from(to)];
     let mut datagram = vec![0; usize::from(u16::MAX)];
@@ -174,10 +172,17 @@ async fn carry_datagrams(
         // Errors here are about earlier datagrams, which may be lost.
         let Ok((len, source)) = plug.udp.recv_from(&mut datagram).await else { continue };
         let from = (0..).zip(plugs.iter()).find(|(_, plug)| plug.node == source).map(|(index, _)| index);
-        if !cut.borrow().has(from, to) && !loss.borrow().drops() {
-            let sender = from.map_or(plug, |from: u16| &plugs[usize::from(from)]);
-            let _ = sender.udp.send_to(&datagram[..len], plug.node).await;
+        if !cut.borrow().has(from, to) {
+            network.send(CableDatagram { from, to, bytes: datagram[..len].to_vec() });
         }
+    }
+}
+
+/// Drives the network, and gives the nodes the datagrams that have crossed it.
+async fn deliver(plugs: Arc<[Plug]>, network: Arc<EmulatedNetwork>) {
+    loop {
+        let CableDatagram { from, to, bytes } = network.drive().await;
+        let _ = plugs[usize::from(from.unwrap_or(to))].udp.send_to(&bytes, plugs[usize::from(to)].node).await;
     }
 }
 
@@ -186,7 +191,7 @@ async fn carry_connections(
     listener: TcpListener,
     to: u16,
     cut: watch::Receiver<Pairs>,
-    loss: watch::Receiver<Loss>,
+    network: Arc<EmulatedNetwork>,
     lines: Arc<Lines>,
 ) {
     let mut connections = JoinSet::new();
@@ -194,12 +199,12 @@ async fn carry_connections(
         tokio::select! {
             accepted = listener.accept() => match accepted {
                 Ok((stream, source)) => {
-                    let (plugs, cut, loss, lines) = (plugs.clone(), cut.clone(), loss.clone(), lines.clone());
+                    let (plugs, cut, network, lines) = (plugs.clone(), cut.clone(), network.clone(), lines.clone());
                     spawn_in(&mut connections, async move {
                         let from = dialler(plugs.clone(), source, to).await;
                         // The connection has ended, which tells both ends.
                         let line = from.filter(|from| lines.site_of(*from) != lines.site_of(to)).map(|_| &*lines);
-                        let _ = carry(stream, from, to, plugs[usize::from(to)].node, cut, loss, line).await;
+                        let _ = carry(stream, from, to, plugs[usize::from(to)].node, cut, &network, line).await;
                     });
                 }
                 // There are too many open files. The only remedy is to wait.
@@ -228,7 +233,7 @@ async fn carry(
     to: u16,
     node: SocketAddr,
     mut cut: watch::Receiver<Pairs>,
-    loss: watch::Receiver<Loss>,
+    network: &EmulatedNetwork,
     line: Option<&Lines>,
 ) -> io::Result<()> {
     if cut.borrow().has(from, to) {
@@ -241,38 +246,39 @@ async fn carry(
         }
         return Ok(());
     }
+    let [forward, backward] = network.connect(from, to).await?;
     let mut onward = TcpStream::connect(node).await?;
     stream.set_nodelay(true)?;
     onward.set_nodelay(true)?;
     let (there, back) = (stream.split(), onward.split());
-    let losing = follow_loss([there.1.as_ref(), back.1.as_ref()], loss);
     let is_cut = |cut: &Pairs| cut.has(from, to);
-    if let Some(line) = line {
-        let ((to_there, from_there), (to_back, from_back)) =
-            (tokio::io::duplex(CHUNK), tokio::io::duplex(CHUNK));
-        return tokio::select! {
-            () = losing => Ok(()),
-            ended = line.delay(there.0, to_there) => ended,
-            ended = line.delay(back.0, to_back) => ended,
-            ended = pump(from_there, back.1.as_ref(), cut.clone(), is_cut) => ended,
-            ended = pump(from_back, there.1.as_ref(), cut, is_cut) => ended,
-        };
-    }
     tokio::select! {
-        () = losing => Ok(()),
-        ended = pump(there.0, back.1.as_ref(), cut.clone(), is_cut) => ended,
-        ended = pump(back.0, there.1.as_ref(), cut, is_cut) => ended,
+        ended = carry_direction(there.0, forward, line, back.1.as_ref(), cut.clone(), is_cut) => ended,
+        ended = carry_direction(back.0, backward, line, there.1.as_ref(), cut, is_cut) => ended,
     }
 }
 
-/// Keeps the loss of a connection's sockets up to date, for as long as there are cables.
-async fn follow_loss(sockets: [&TcpStream; 2], mut loss: watch::Receiver<Loss>) {
-    loss.mark_changed();
-    while loss.changed().await.is_ok() {
-        for socket in sockets {
-            // `Cables::lose` reports a kernel that refuses.
-            let _ = loss.borrow().apply(SockRef::from(socket));
+/// Passes bytes over the network, and then over the WAN link if there is one.
+async fn carry_direction(
+    from: impl AsyncReadExt + Unpin,
+    direction: StreamDirection<'_>,
+    line: Option<&Lines>,
+    to: &TcpStream,
+    cut: watch::Receiver<Pairs>,
+    is_cut: impl Fn(&Pairs) -> bool,
+) -> io::Result<()> {
+    let (crossing, crossed) = tokio::io::duplex(CHUNK);
+    let onward = async move {
+        let Some(line) = line else { return pump(crossed, to, cut, is_cut).await };
+        let (delaying, delayed) = tokio::io::duplex(CHUNK);
+        tokio::select! {
+            ended = line.delay(crossed, delaying) => ended,
+            ended = pump(delayed, to, cut, is_cut) => ended,
         }
+    };
+    tokio::select! {
+        ended = direction.pass(from, crossing) => ended,
+        ended = onward => ended,
     }
 }
 
@@ -326,9 +332,14 @@ mod tests {
     async fn bytes_under_way_when_a_cable_is_cut_arrive_after_mending() {
         let (one, two) = (open().await.unwrap(), open().await.unwrap());
         let address = |node: &(TcpListener, UdpSocket)| node.1.local_addr().unwrap();
-        let cables = Cables::lay([address(&one), address(&two)].into_iter(), Shape::Full, Lines::new(9))
-            .await
-            .unwrap();
+        let cables = Cables::lay(
+            [address(&one), address(&two)].into_iter(),
+            Shape::Full,
+            Lines::new(9),
+            NetworkProfile::default(),
+        )
+        .await
+        .unwrap();
         cables.runs_as(0, Some(std::process::id()));
         let mut dialled = TcpStream::connect(cables.plug(1)).await.unwrap();
         let (mut accepted, _) = two.0.accept().await.unwrap();
@@ -354,13 +365,30 @@ mod tests {
     }
 
     #[tokio::test]
+    async fn a_stream_longer_than_the_window_crosses_at_the_rate_of_the_network() {
+        let (one, two) = (open().await.unwrap(), open().await.unwrap());
+        let nodes = [&one, &two].map(|node| node.1.local_addr().unwrap());
+        let wifi = NetworkProfile { loss_percent: 0.0, ..NetworkProfile::named("wifi").unwrap() };
+        let cables = Cables::lay(nodes.into_iter(), Shape::Full, Lines::new(9), wifi).await.unwrap();
+        let mut dialled = TcpStream::connect(cables.plug(1)).await.unwrap();
+        let (mut accepted, _) = two.0.accept().await.unwrap();
+        let (began, sent, mut received) = (std::time::Instant::now(), vec![7; 100_000], Vec::new());
+        dialled.write_all(&sent).await.unwrap();
+        drop(dialled);
+        timeout(PATIENCE, accepted.read_to_end(&mut received)).await.unwrap().unwrap();
+        assert!(received == sent && began.elapsed() > wifi.time_for(sent.len()));
+    }
+
+    #[tokio::test]
     async fn a_lossy_cable_drops_a_share_of_datagrams_and_makes_tcp_retransmit() {
         let (one, two) = (open().await.unwrap(), open().await.unwrap());
         let nodes = [&one, &two].map(|node| node.1.local_addr().unwrap());
-        let cables = Cables::lay(nodes.into_iter(), Shape::Chain, Lines::new(9)).await.unwrap();
+        let cables = Cables::lay(nodes.into_iter(), Shape::Chain, Lines::new(9), NetworkProfile::default())
+            .await
+            .unwrap();
         let mut dialled = TcpStream::connect(cables.plug(1)).await.unwrap();
         let (mut accepted, _) = two.0.accept().await.unwrap();
-        let _ = cables.lose(Loss(20));
+        cables.network.set_loss(20.0);
         let mut arrived = 0;
         for _ in 0..10 {
             for _ in 0..100 {
@@ -372,10 +400,7 @@ mod tests {
         }
         assert!((700..900).contains(&arrived), "{arrived} of 1000");
 
-        if let Err(error) = cables.lose(Loss(100)) {
-            return eprintln!("SKIPPED: the kernel drops no TCP segments for this user: {error}");
-        }
-        tokio::time::sleep(Duration::from_millis(50)).await;
+        cables.network.set_loss(100.0);
         dialled.write_all(b"x").await.unwrap();
         assert!(timeout(Duration::from_millis(300), accepted.read_u8()).await.is_err());
         cables.mend();

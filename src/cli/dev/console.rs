@@ -4,7 +4,6 @@ use std::io::{self, IsTerminal};
 
 use tokio::sync::mpsc;
 
-use super::loss::Loss;
 use crate::text_file::{Kind, Lines};
 
 /// The help text for these commands.
@@ -24,8 +23,8 @@ pub(super) enum ConsoleCommand {
     Slow(u16),
     /// Sets their rate in kbit/s, or 0 for no limit.
     Thin(u16),
-    /// Drops a share of the packets on all cables.
-    Lose(Loss),
+    /// Drops this percentage of the packets on all cables.
+    Lose(u8),
     /// Repairs all cables.
     Heal,
     /// Kills the process of a node.
@@ -55,7 +54,7 @@ impl ConsoleCommand {
                 Some(index(one).and_then(|one| index(other).map(|other| ConsoleCommand::Cut(one, other))))
             }
             ["lose", share] => Some(match share.trim_end_matches('%').parse() {
-                Ok(percent @ 0..=100) => Ok(ConsoleCommand::Lose(Loss(percent))),
+                Ok(percent @ 0..=100) => Ok(ConsoleCommand::Lose(percent)),
                 _ => Err(format!("{share} is not a percentage from 0 to 100")),
             }),
             ["heal"] => Some(Ok(ConsoleCommand::Heal)),
@@ -93,7 +92,7 @@ mod tests {
     fn commands_are_parsed_and_mistakes_are_explained() {
         assert_eq!(ConsoleCommand::parse("cut 3", 3), Some(Ok(ConsoleCommand::CutOff(2))));
         assert_eq!(ConsoleCommand::parse(" cut  node1 2 ", 3), Some(Ok(ConsoleCommand::Cut(0, 1))));
-        assert_eq!(ConsoleCommand::parse("lose 20", 3), Some(Ok(ConsoleCommand::Lose(Loss(20)))));
+        assert_eq!(ConsoleCommand::parse("lose 20", 3), Some(Ok(ConsoleCommand::Lose(20))));
         assert_eq!(ConsoleCommand::parse("heal", 3), Some(Ok(ConsoleCommand::Heal)));
         assert_eq!(ConsoleCommand::parse("kill 2", 3), Some(Ok(ConsoleCommand::Kill(1))));
         assert_eq!(ConsoleCommand::parse("start 2", 3), Some(Ok(ConsoleCommand::Start(1))));

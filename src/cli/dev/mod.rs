@@ -5,7 +5,7 @@ mod console;
 mod data;
 mod edges;
 mod lines;
-mod loss;
+mod network;
 mod owner;
 mod ports;
 mod shape;
@@ -17,6 +17,7 @@ use std::process::{ExitStatus, Stdio};
 use std::time::Duration;
 
 use clap::Args;
+use clap::builder::{PossibleValue, PossibleValuesParser, TypedValueParser};
 use rustix::process::{Pid, Signal, kill_process};
 use tokio::io::{AsyncBufReadExt, AsyncRead, BufReader};
 use tokio::process::{Child, Command};
@@ -27,20 +28,26 @@ use self::cables::Cables;
 use self::console::ConsoleCommand;
 use self::data::DataDirs;
 use self::lines::Lines as SiteLines;
-use self::loss::Loss;
 use self::ports::Ports;
 use self::shape::Shape;
 use super::failure::Failure;
 use super::run::{StopSignals, runtime_with};
+use crate::emulation::NetworkProfile;
 use crate::machine::{spawn, spawn_blocking, spawn_in};
 use std::sync::atomic::Ordering;
 
 /// Arguments of `rumormq dev`.
 #[derive(Debug, Args)]
 pub(super) struct Dev {
-    /// Number of nodes; each joins the previous one
-    #[arg(long, value_name = "N", default_value_t = 3, value_parser = clap::value_parser!(u16).range(1..=i64::from(Ports::MAX_NODES)))]
+    /// Number of nodes; each joins the previous one [default: 3, or the usual number on the --network]
+    #[arg(long = "nodes", value_name = "N", value_parser = clap::value_parser!(u16).range(1..=i64::from(Ports::MAX_NODES)))]
+    nodes_in_site: Option<u16>,
+    /// The number of nodes in all sites.
+    #[arg(skip)]
     nodes: u16,
+    /// The network that is emulated between the nodes; clients are not on it
+    #[arg(long, value_name = "NAME", default_value = "lan", value_parser = network_parser(), conflicts_with = "sites")]
+    network: NetworkProfile,
     /// The network topology: which nodes reach each other directly
     #[arg(long, value_enum, default_value = "full", conflicts_with = "sites")]
     shape: Shape,
@@ -67,7 +74,7 @@ const STOP_MAX: Duration = Duration::from_secs(15);
 
 impl Dev {
     pub(super) fn execute(mut self) -> Result<(), Failure> {
-        self.nodes *= self.sites;
+        self.nodes = self.nodes_in_site.unwrap_or(self.network.nodes) * self.sites;
         if self.nodes + self.edges > Ports::MAX_NODES {
             return Err(Failure::Children(format!(
                 "all sites and edges together may have {} nodes",
@@ -89,7 +96,10 @@ impl Dev {
         let data = DataDirs::create()
             .map_err(|error| Failure::System("cannot make a directory for the nodes' data", error))?;
         let hub = if self.edges > 0 { edges::HUB } else { "" };
-        let config = [hub, if self.traffic { traffic::HISTORY } else { "" }].concat();
+        // A node changes to QUIC when its kernel counts lost segments, and the kernel sees no emulated loss.
+        let transport =
+            if self.network.loss_percent > 0.0 { "[cluster]\ncluster_transport = \"quic\"\n" } else { "" };
+        let config = [transport, hub, if self.traffic { traffic::HISTORY } else { "" }].concat();
         if !config.is_empty() {
             std::fs::write(data.file(CONFIG_FILE), &config)
                 .map_err(|error| Failure::System("cannot write the configuration of the nodes", error))?;
@@ -118,6 +128,7 @@ impl Dev {
             (0..self.nodes).map(|index| ports.cluster(index)),
             self.shape,
             SiteLines::new(self.nodes / self.sites),
+            self.network,
         )
         .await;
         let cables = cables.map_err(|error| Failure::System("cannot connect the nodes", error))?;
@@ -131,7 +142,7 @@ impl Dev {
             added.map_err(|error| Failure::Children(error.to_string()))??;
             nodes.start(index, &cables).await?;
         }
-        let _traffic = self.traffic.then(|| traffic::start(ports, self.nodes + self.edges));
+        let _traffic = self.traffic.then(|| traffic::start(ports, self.nodes + self.edges, self.network));
         let mut lines = console::lines();
         self.print_how_to_use(ports, lines.is_some());
         loop {
@@ -182,13 +193,10 @@ impl Dev {
                     format!("WAN links carry {rate} kbit/s")
                 }
             }
-            Some(Ok(ConsoleCommand::Lose(loss @ Loss(percent)))) => match cables.lose(loss) {
-                Err(error) if percent > 0 => format!(
-                    "the cables lose {percent} % of the datagrams, but nothing of TCP, so links over TCP notice no loss: the kernel \
-                     refuses a filter on a TCP socket ({error}). On Linux, run dev as root or with CAP_NET_ADMIN"
-                ),
-                _ => format!("the cables lose {percent} % of the packets"),
-            },
+            Some(Ok(ConsoleCommand::Lose(percent))) => {
+                cables.network.set_loss(percent.into());
+                format!("the cables lose {percent} % of the packets")
+            }
             Some(Ok(ConsoleCommand::Heal)) => {
                 cables.mend();
                 "all links work again".to_owned()
@@ -220,6 +228,9 @@ impl Dev {
             text += &format!(
                 "  edge{edge} (node {number})  mqtt {mqtt}  its farm/# is farms/edge{edge}/farm/# at the hub, and in $queue/readings\n"
             );
+        }
+        if self.network.bits_per_second.is_some() {
+            text += &format!("  network  {}\n", describe(self.network));
         }
         text += &format!(
             "\nSubscribe on one node, publish on another:\n  \
@@ -341,6 +352,40 @@ impl Nodes {
     }
 }
 
+/// Returns the parser of a network's name.
+fn network_parser() -> impl TypedValueParser<Value = NetworkProfile> {
+    let named = |name: &str| NetworkProfile::named(name).expect("a name from the table");
+    let help = |network: NetworkProfile| format!("{} nodes, {}", network.nodes, describe(network));
+    let values = NetworkProfile::names().map(|name| PossibleValue::new(name).help(help(named(name))));
+    PossibleValuesParser::new(values).map(move |name| named(&name))
+}
+
+fn describe(network: NetworkProfile) -> String {
+    let NetworkProfile {
+        bits_per_second,
+        shared,
+        round_trip_ms,
+        jitter_ms,
+        loss_percent,
+        behind_nat,
+        mtu,
+        ..
+    } = network;
+    let users = if shared { "all nodes together" } else { "each node" };
+    let parts = [
+        Some(
+            bits_per_second
+                .map_or("no rate limit".to_owned(), |rate| format!("{} kbit/s for {users}", rate / 1000)),
+        ),
+        (round_trip_ms > 0).then(|| format!("round trip {round_trip_ms} ms")),
+        (jitter_ms > 0).then(|| format!("jitter {jitter_ms} ms")),
+        (loss_percent > 0.0).then(|| format!("{loss_percent} % loss")),
+        (behind_nat > 0).then(|| format!("{behind_nat} nodes behind NAT")),
+        mtu.map(|mtu| format!("packets over {mtu} bytes vanish")),
+    ];
+    Vec::from_iter(parts.into_iter().flatten()).join(", ")
+}
+
 /// Returns the name by which this program was called.
 fn command() -> String {
     std::env::args().next().unwrap_or_else(|| "rumormq".to_owned())
@@ -364,7 +409,10 @@ fn start_process(name: &str, index: u16, nodes: &Nodes, cables: &Cables) -> io::
     } else {
         command.arg(format!("--advertise-cluster={}", cables.plug(index)));
         command.args(has_sites.then(|| format!("--site=site{}", cables.lines.site_of(index) + 1)));
-        command.args(index.checked_sub(1).map(|former| format!("--join={}", cables.plug(former))));
+        // The first node is never behind NAT.
+        let former =
+            index.checked_sub(1).map(|former| if cables.network.profile.behind_nat > 0 { 0 } else { former });
+        command.args(former.map(|former| format!("--join={}", cables.plug(former))));
         if *has_config {
             command.arg("--config").arg(data.file(CONFIG_FILE));
         }

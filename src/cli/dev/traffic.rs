@@ -14,14 +14,17 @@ use crate::codec::packet::{
     Ack, Connect, Packet, PacketId, Properties, ProtocolVersion, Publish, QoS, ReasonCode, RetainHandling,
     Subscribe, SubscriptionOptions,
 };
+use crate::emulation::NetworkProfile;
 use crate::machine::spawn_in;
 use crate::net::packet_stream::PacketStream;
 use crate::topic::Topic;
 
 const VERSION: ProtocolVersion = ProtocolVersion::V311;
 const ROOMS: [&str; 4] = ["barn", "dairy", "greenhouse", "silo"];
-/// The time between two readings of a sensor, and between two attempts to connect.
+/// The least time between two readings of a sensor, and the time between two attempts to connect.
 const PAUSE: Duration = Duration::from_millis(500);
+/// The bytes of a thin network that are allowed for one reading to one node. Most of them stay free.
+const READING_ALLOWANCE: usize = 1500;
 
 /// The configuration of the nodes: a history of the readings.
 pub(super) const HISTORY: &str = r#"
@@ -32,12 +35,20 @@ max_bytes = "16MiB"
 "#;
 
 /// Starts the clients. They end when the result is dropped.
-pub(super) fn start(ports: Ports, nodes: u16) -> JoinSet<Infallible> {
+pub(super) fn start(ports: Ports, nodes: u16, network: NetworkProfile) -> JoinSet<Infallible> {
+    let pause =
+        PAUSE.max(network.time_for(READING_ALLOWANCE * ROOMS.len() * usize::from(nodes * (nodes - 1))));
     let mut clients = JoinSet::new();
     for node in 1..=nodes {
         let address = ports.mqtt(node - 1);
-        for room in ROOMS {
-            spawn_in(&mut clients, again(move || sensor(address, node, room)));
+        for (index, room) in (0..).zip(ROOMS) {
+            // The sensors take turns, because a thin network drops a burst.
+            let phase = (pause - PAUSE) * u32::from(index * nodes + node - 1)
+                / (u32::from(nodes) * ROOMS.len() as u32);
+            spawn_in(&mut clients, async move {
+                tokio::time::sleep(phase).await;
+                again(move || sensor(address, node, room, pause)).await
+            });
         }
         spawn_in(&mut clients, again(move || dashboard(address, node)));
     }
@@ -51,7 +62,7 @@ async fn again<F: Future<Output = io::Result<Infallible>>>(client: impl Fn() -> 
     }
 }
 
-async fn sensor(address: SocketAddr, node: u16, room: &str) -> io::Result<Infallible> {
+async fn sensor(address: SocketAddr, node: u16, room: &str, pause: Duration) -> io::Result<Infallible> {
     let mut stream = connect(address, &format!("sensor-{node}-{room}"), true).await?;
     let mut step = f64::from(node) * 40.0 + room.len() as f64 * 13.0;
     loop {
@@ -67,7 +78,7 @@ async fn sensor(address: SocketAddr, node: u16, room: &str) -> io::Result<Infall
             payload: payload.as_bytes(),
         };
         stream.ask(&codec::encoded(&Packet::Publish(publish), VERSION)).await?;
-        tokio::time::sleep(PAUSE).await;
+        tokio::time::sleep(pause).await;
     }
 }
 

@@ -93,7 +93,8 @@ pub async fn dial_node(
 ) -> DialOutcome {
     let is_found = AtomicBool::new(false);
     let is_open = || is_wanted() && !is_found.load(Ordering::Relaxed);
-    let accepts = |hello: &Hello| hello.replica.name == *name && !is_found.swap(true, Ordering::Relaxed);
+    let accepts =
+        |hello: &Hello| hello.replica.name == *name && is_wanted() && !is_found.swap(true, Ordering::Relaxed);
     let (mut attempts, mut untried) = (FuturesUnordered::new(), addresses.iter().copied());
     let mut outcome = DialOutcome::Failed("no address is known".to_owned());
     loop {

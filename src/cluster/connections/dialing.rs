@@ -1,63 +1,58 @@
 //! Dials seeds, and members to which there is no working link.
 
 use std::sync::Arc;
-use std::time::{Duration, Instant};
+use std::time::Instant;
 
 use rumormq_gossip::NodeName;
 
 use super::dial_host::{dial_host, dial_node};
 use crate::cluster::addresses::MDNS_SEED;
 use crate::cluster::mesh::Transport;
-use crate::cluster::sets::Introduced;
 use crate::cluster::transport::{DialOutcome, DialPlan, MemberTarget, SEED, Target};
 use crate::cluster::{Cluster, wakeups};
 use crate::machine::{clock, spawn};
+use crate::thin::{ThinCollect, ThinSort};
 
-const NOTE_EVERY: Duration = Duration::from_secs(1);
-const INTRODUCE_EVERY: Duration = Duration::from_millis(500);
+/// The times since which this node has reached no other site, and has lacked a member.
+#[derive(Default)]
+pub struct Dialing([Option<Instant>; 2]);
 
-/// Dials until the task is dropped.
-pub async fn keep_dialling(cluster: Arc<Cluster>) {
-    let (mut reached_at, mut whole_at) = (clock::now(), clock::now());
-    let (mut next_note, mut next_introductions) = (clock::now(), clock::now());
-    let mut introduced = Introduced::default();
-    while !cluster.transport.has_ended() {
-        let now = clock::now();
-        cluster.paths.review(now);
-        for (key, head) in cluster.sets.handle_round(now) {
-            cluster.transport.announce_within_site(&key, head);
-        }
-        cluster.transport.serve_if_synced(&cluster.sets.node(), now);
-        if now >= next_introductions {
-            next_introductions = wakeups::next(now, INTRODUCE_EVERY);
-            cluster.sets.introduce(&mut introduced, now);
-        }
-        if now >= next_note {
-            next_note = wakeups::next(now, NOTE_EVERY);
-            cluster.transport.note_present(now);
-        }
-        cluster.sets.with_replication(now, |it| cluster.transport.review_links(&mut it.node, now));
-        cluster.transport.locator.redirect_gossip();
-        let members = cluster.transport.members_to_dial(&cluster.sets.node(), now);
-        cluster.transport.dialer().forget(|name| members.contains_key(name));
-        for (name, member) in members {
-            dial_member(&cluster, name, member, now);
-        }
+impl Dialing {
+    /// Begins the attempts that are due. Returns when to look again, unless the topology changes before.
+    pub fn review(&mut self, cluster: &Arc<Cluster>, now: Instant) -> Option<Instant> {
+        let Cluster { context, transport, sets, .. } = &**cluster;
+        sets.with_replication(now, |it| transport.review_links(&mut it.node, now));
+        transport.locator.redirect_gossip();
+        transport.dialer().set_pause(transport.conditions().pause());
+        let members = transport.members_to_dial(&sets.node(), now);
+        transport.dialer().forget(|name| members.contains_key(name));
+        let mut members = Vec::from_iter(members);
+        // On a slow network the first attempt holds the others back, so the links that carry data come first.
+        let has_data = |name| context.peers.find(name).is_some_and(|peer| !peer.stream().is_empty());
+        let with_data =
+            members.iter().map(|(name, _)| name).filter(|name| has_data(name)).cloned().collect_set();
+        members.thin_sort_by_key(|(name, it)| {
+            (transport.dialer().failures(name), !it.status.heard, !with_data.contains(name))
+        });
+        let lacks_link = !members.is_empty();
+        members.into_iter().for_each(|(name, member)| dial_member(cluster, name, member, now));
+
         // A node that reaches all members needs no seeds. A node without links also tries the members that it knew.
-        if !cluster.transport.lacks_member(&cluster.sets.node()) {
-            whole_at = now;
+        let is_cut_off = context.sites.round_trip().is_zero() && context.sites.lines().is_empty();
+        let is_lacking = transport.lacks_member(&sets.node());
+        self.0 = [(self.0[0], is_cut_off), (self.0[1], is_lacking)]
+            .map(|(since, holds)| holds.then(|| since.unwrap_or(now)));
+        let [cut_off_for, lacking_for] =
+            self.0.map(|since| now.saturating_duration_since(since.unwrap_or(now)));
+        if let Some(seeds) = transport.seeds_to_dial(cut_off_for, lacking_for) {
+            transport.dialer().retain_seeds(&seeds);
+            seeds.into_iter().for_each(|seed| dial_seed(cluster, seed, now));
         }
-        if !cluster.context.sites.round_trip().is_zero() || !cluster.context.sites.lines().is_empty() {
-            reached_at = now;
-        }
-        let [cut_off_for, lacking_for] = [reached_at, whole_at].map(|at| now.saturating_duration_since(at));
-        if let Some(seeds) = cluster.transport.seeds_to_dial(cut_off_for, lacking_for) {
-            cluster.transport.dialer().retain_seeds(&seeds);
-            for seed in seeds {
-                dial_seed(&cluster, seed, now);
-            }
-        }
-        wakeups::sleep(cluster.transport.round()).await;
+        let is_waiting = lacks_link || is_lacking || is_cut_off && context.has_sites();
+        wakeups::earliest([
+            transport.dialer().poll_timeout(now),
+            is_waiting.then(|| wakeups::next_slow_round(now)),
+        ])
     }
 }
 
@@ -78,6 +73,7 @@ fn dial_seed(cluster: &Arc<Cluster>, seed: String, now: Instant) {
             outcome == DialOutcome::Itself && (config.seeds.contains(&seed) || !config.addressing.announces);
         cluster.transport.dialer().note_outcome(seed, outcome);
         cluster.transport.dialer().end(&target, clock::since(now), itself);
+        cluster.transport.review_topology();
     });
 }
 
@@ -108,5 +104,6 @@ fn dial_member(
             cluster.transport.warn_of_quic(&name, *address);
         }
         cluster.transport.dialer().end(&target, clock::since(now), outcome == DialOutcome::Itself);
+        cluster.transport.review_topology();
     });
 }

@@ -7,10 +7,11 @@ use std::time::Duration;
 
 use rumormq_gossip::chitchat::StartError;
 
-use super::dialing::keep_dialling;
 use super::link;
+use super::membership_links::MembershipLinks;
 use super::neighbourhood::Neighbourhood;
 use super::observations::observe_members;
+use super::topology::follow_topology;
 use crate::cluster::Cluster;
 use crate::cluster::link::Connection;
 use crate::cluster::mesh::TransportChoice;
@@ -54,11 +55,14 @@ impl Cluster {
             self.transport.spawn(neighbourhood.run());
         }
         let socket = self.transport.locator.gossip_socket(quic.gossip_socket());
-        let observations = self.transport.start_membership(socket.clone(), || self.published_keys()).await?;
+        let observations = self
+            .transport
+            .start_membership(socket.clone(), MembershipLinks::of(self), || self.published_keys())
+            .await?;
         self.transport.spawn(observe_members(self.clone(), socket, observations));
         self.transport.spawn(accept(self.clone(), endpoint.tcp));
         self.transport.spawn(accept_quic(self.clone(), quic));
-        self.transport.spawn(keep_dialling(self.clone()));
+        self.transport.spawn(follow_topology(self.clone()));
         Ok(())
     }
 }
@@ -81,7 +85,7 @@ async fn accept(cluster: Arc<Cluster>, listener: SocketListener) {
 
 /// Accepts links over QUIC.
 async fn accept_quic(cluster: Arc<Cluster>, quic: Arc<QuicEndpoint>) {
-    while let Some((address, opening)) = quic.accept().await {
+    while let Some((address, opening)) = quic.accept(&|| cluster.transport.conditions().delay).await {
         let cluster = cluster.clone();
         spawn(async move {
             let place = cluster.transport.handshakes().enter();

@@ -148,6 +148,7 @@ impl FrameHandler {
                     .sets
                     .with_replication(now, |it| it.node.handle_far_message(&self.replica, message, now));
             }
+            kind::MEMBERSHIP => cluster.transport.handle_membership(&self.replica, frame.body),
             kind::LETTER => return self.handle_letter(cluster, frame.body, now),
             kind::LETTER_ACK => self.peer.handle_letter_ack(&self.replica, read_body(frame)?, now),
             kind::GOODBYE => cluster.handle_goodbye(&self.replica, now),

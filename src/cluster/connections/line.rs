@@ -37,7 +37,7 @@ pub async fn run(
     cluster: Arc<Cluster>,
     Opening { mut established, own, dialled, took, carrier }: Opening,
 ) -> Result<(), LinkError> {
-    let link = cluster.admit_link(&own.replica, &mut established, &carrier, dialled)?.0;
+    let link = cluster.admit_link(&own.replica, &mut established, &carrier, dialled, took)?.0;
     let Established { stream, sealer, opener, input, plain, hello, .. } = established;
     let opened_ms = own.wall_clock_ms.max(hello.wall_clock_ms);
     let ends =

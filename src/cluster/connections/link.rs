@@ -15,7 +15,8 @@ use tokio::time::timeout;
 
 use super::frame_handler::FrameHandler;
 use super::line;
-use super::link_writer::{SILENCE_MAX, write_frames};
+use super::link_watch::watch;
+use super::link_writer::write_frames;
 use super::routed::RoutedInbound;
 use crate::cluster::Cluster;
 use crate::cluster::hop::{Decoded, Decoder};
@@ -32,14 +33,14 @@ use crate::machine::{clock, spawn_in};
 
 /// Longest time for the handshake.
 const HANDSHAKE_MAX: Duration = Duration::from_secs(5);
-/// That time in a cluster with sites, where the connection may become a line.
+/// The round trips that are added to it. A handshake that is given up on a full network has only added to the load.
+const HANDSHAKE_ROUND_TRIPS: u32 = 32;
+/// That time where the network may not be measured yet: for the first link that a node dials, and in a cluster with sites.
 const FAR_HANDSHAKE_MAX: Duration = Duration::from_secs(15);
 /// Time between two checks whether to send an acknowledgement that is held back.
 const HELD_CHECK_EVERY: Duration = Duration::from_millis(5);
 /// A link counts as idle if its reader had to wait for this long.
 const IDLE_AFTER: Duration = Duration::from_millis(5);
-/// Each time that this many bytes have arrived, the link counts as working.
-const MOVED_FROM: usize = 16 << 10;
 /// Most bytes that are read at once.
 const READ_MAX: usize = 256 << 10;
 
@@ -62,7 +63,9 @@ pub async fn run(
         let hello = || greeted_as.insert(cluster.hello()).clone();
         shake_hands_with(stream, theirs, accepts, &credentials, hello).await.map(Some)
     };
-    let shake = timeout(if cluster.context.has_sites() { FAR_HANDSHAKE_MAX } else { HANDSHAKE_MAX }, shake);
+    let is_first = dialled && !cluster.context.has_links();
+    let limit = if is_first || cluster.context.has_sites() { FAR_HANDSHAKE_MAX } else { HANDSHAKE_MAX };
+    let shake = cluster.transport.within(limit, HANDSHAKE_ROUND_TRIPS, shake);
     let established = if dialled {
         shake.await.map_err(|_| LinkError::Silent)??
     } else {
@@ -81,12 +84,18 @@ pub async fn run(
         let opening = line::Opening { established, own, dialled, took: clock::since(began), carrier };
         return Box::pin(line::run(cluster, opening)).await;
     }
-    let (link, gossip) = cluster.admit_link(&own.replica, &mut established, &carrier, dialled)?;
+    // A handshake takes about two round trips, and may be all that is known of the network.
+    cluster.transport.handle_round_trip(clock::since(began) / 2);
+    let (link, gossip) =
+        cluster.admit_link(&own.replica, &mut established, &carrier, dialled, clock::since(began))?;
     let _carrier = carrier.into_link();
     let Established { stream, sealer, opener, input, plain, hello, .. } = established;
     let (peer, received) = cluster.handle_link_up(&{ own }.replica, &hello, &link, gossip)?;
     cluster.transport.locator.handle_link(&hello, remote, dialled);
     cluster.transport.note_present(clock::now());
+    let is_known = hello.listens_at.contains(&remote)
+        || cluster.context.members.address_of(&link.replica) == Some(remote);
+    let is_translated = !dialled && !is_known;
     let (read, write) = stream.into_halves();
     let reader = Reader {
         cluster: &cluster,
@@ -99,6 +108,7 @@ pub async fn run(
         opener,
         input,
         plain,
+        is_partial: false,
     };
     let _up = Up { cluster: &cluster, peer: &peer, link: &link };
     cluster.paths.review(clock::now());
@@ -108,6 +118,7 @@ pub async fn run(
     spawn_in(&mut writer, write_frames(peer.clone(), link.clone(), write, sealer));
     tokio::select! {
         result = reader.run(read) => result,
+        error = watch(&cluster, &peer, &link, is_translated) => Err(error),
         Some(result) = writer.join_next() => result.map_err(io::Error::from)?,
         () = link.closed.notified() => Err(LinkError::Superseded),
     }
@@ -138,11 +149,13 @@ struct Reader<'a> {
     opener: Option<RecordOpener>,
     input: BytesMut,
     plain: Vec<u8>,
+    /// Whether the last read has ended within a frame.
+    is_partial: bool,
 }
 
 impl Reader<'_> {
     async fn run(mut self, mut read: ReadHalf) -> Result<(), LinkError> {
-        let (mut handled, mut moved) = (clock::now(), 0);
+        let mut handled = clock::now();
         loop {
             open_into(&mut self.opener, &mut self.input, &mut self.plain)?;
             let now = clock::now();
@@ -155,20 +168,16 @@ impl Reader<'_> {
             handled = clock::now();
             self.input.reserve(READ_MAX);
             let count = loop {
-                let patience = if self.is_held() { HELD_CHECK_EVERY } else { SILENCE_MAX };
-                match timeout(patience, read.read_buf(&mut self.input)).await {
+                if !self.is_held() {
+                    break read.read_buf(&mut self.input).await?;
+                }
+                match timeout(HELD_CHECK_EVERY, read.read_buf(&mut self.input)).await {
                     Ok(count) => break count?,
-                    Err(_) if self.is_held() => self.acknowledge_held(clock::now()),
-                    Err(_) => return Err(LinkError::Silent),
+                    Err(_) => self.acknowledge_held(clock::now()),
                 }
             };
             if count == 0 {
                 return Err(io::Error::from(io::ErrorKind::UnexpectedEof).into());
-            }
-            moved += count;
-            if moved >= MOVED_FROM {
-                moved = 0;
-                self.link.note_moved(clock::now());
             }
         }
     }
@@ -177,7 +186,9 @@ impl Reader<'_> {
     fn handle_frames(&mut self, now: Instant) -> Result<(), LinkError> {
         let plain = std::mem::take(&mut self.plain);
         let mut rest = &plain[..];
-        self.link.note_heard(now);
+        if self.link.handle_read(self.is_partial, now) {
+            self.cluster.transport.review_topology();
+        }
         self.frame_handler.begin(now);
         let result = self.handle_each(&mut rest, true, now);
         let used = plain.len() - rest.len();
@@ -187,6 +198,7 @@ impl Reader<'_> {
         }
         self.plain = plain;
         self.plain.drain(..used);
+        self.is_partial = !self.plain.is_empty() || !self.input.is_empty() || !self.records.1.is_empty();
         if self.plain.is_empty() && self.plain.capacity() > 4 * READ_MAX {
             self.plain = Vec::new();
         }

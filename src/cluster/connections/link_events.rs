@@ -10,7 +10,7 @@ use tokio::sync::Notify;
 
 use crate::cluster::Cluster;
 use crate::cluster::host::confirm_all;
-use crate::cluster::link::{Carrier, Established, Halves, Hello, LinkError, SPOKEN};
+use crate::cluster::link::{Carrier, Established, Halves, Hello, LinkError, Pings, SPOKEN};
 use crate::cluster::membership::{Carried, Link, Peer};
 use crate::cluster::mesh::{LinkProof, Transport};
 use crate::cluster::stream::Received;
@@ -50,6 +50,7 @@ impl Cluster {
         Established { hello, protocol, certificates, .. }: &mut Established<Halves>,
         carrier: &Carrier,
         dialled: bool,
+        handshake: Duration,
     ) -> Result<(Arc<Link>, Digest), LinkError> {
         let now = clock::now();
         let theirs = &hello.replica;
@@ -62,7 +63,7 @@ impl Cluster {
         let gossip: Digest =
             postcard::from_bytes(&hello.gossip).map_err(|_| LinkError::MalformedFrame(kind::HELLO))?;
         if !self.transport.is_ready() {
-            self.transport.check_name(&gossip, me, now)?;
+            self.transport.check_name(&gossip, me, handshake, now)?;
             self.outdo_earlier_starts(&gossip, me, now)?;
         }
         let dialled_by = if dialled { &me.name } else { &theirs.name };
@@ -79,6 +80,7 @@ impl Cluster {
             wake: Notify::new(),
             closed: Notify::new(),
             started: now,
+            handshake,
             proof: Mutex::new(LinkProof { answered: now, asked: now }),
             carried: Carried::default(),
             passing: Mutex::default(),
@@ -86,7 +88,9 @@ impl Cluster {
             congestion: Mutex::default(),
             shortest_round_trip: AtomicU64::new(u64::MAX),
             heard_micros: AtomicU64::new(0),
-            moved_micros: AtomicU64::new(0),
+            partial_micros: AtomicU64::new(0),
+            pings: Mutex::new(Pings::new(self.transport.conditions(), now)),
+            wake_watch: Notify::new(),
         });
         Ok((link, gossip))
     }
@@ -112,6 +116,7 @@ impl Cluster {
             if let Some(present) = &present
                 && !is_preferred(present, link, lower, now)
             {
+                present.test(now);
                 return Err(LinkError::Superseded);
             }
             // The replicated sets limit the number of admitted peers, and thereby the size of all tables about peers.
@@ -121,7 +126,7 @@ impl Cluster {
                 }
                 former.closed.notify_one();
             }
-            if !replication.handle_link_up(theirs, gossip, now + self.context.config.puback_timeout, now) {
+            if !replication.handle_link_up(link, gossip, now + self.context.config.puback_timeout, now) {
                 return Err(LinkError::NotAdmitted(theirs.clone()));
             }
 
@@ -148,8 +153,7 @@ impl Cluster {
         self.transport.speak();
         self.transport.note_present(now);
         self.context.changes.note();
-        // A node that was alone has pauses that are too long for a cluster.
-        self.sets.wake();
+
         self.transport.end_if_revoked(link); // The handshake may have begun with a former revocation list.
         let ahead_ms = hello.wall_clock_ms.wrapping_sub(clock::wall_ms()) as i64;
         if ahead_ms.unsigned_abs() > CLOCKS_MAY_DIFFER_MS {
@@ -211,7 +215,10 @@ impl Cluster {
     }
 
     pub(crate) fn handle_pong(&self, link: &Link, round_trip: Duration, now: Instant) {
+        self.transport.handle_round_trip(round_trip);
+        let network = self.transport.conditions();
         self.sets.with_replication(now, |replication| {
+            replication.node.handle_network(network.delay, network.pause());
             replication.node.handle_pong(&link.replica, round_trip, now);
         });
     }
@@ -224,16 +231,17 @@ impl Cluster {
     }
 }
 
-/// If no ping was answered on a link for this long, it may have ended at its other end.
+/// If nothing has arrived on a link for this long, it may have ended at its other end.
 const DOUBTFUL_AFTER: Duration = Duration::from_millis(1500);
 
 /// Returns whether a new link replaces the present one. Both ends decide the same, whichever link came up first for
 /// them.
 fn is_preferred(present: &Link, new: &Link, lower: &NodeName, now: Instant) -> bool {
-    let doubtful = now.saturating_duration_since(present.answered()) > DOUBTFUL_AFTER;
+    // Links whose handshakes have overlapped cross, however slow the network is.
+    let doubtful = now > present.heard() + DOUBTFUL_AFTER + 2 * new.handshake.max(present.handshake);
     match new.replica.incarnation.cmp(&present.replica.incarnation) {
         // If the earlier incarnation still answers, its end has not been noticed yet, or two nodes have the same name.
-        std::cmp::Ordering::Greater => doubtful,
+        std::cmp::Ordering::Greater => present.is_silent(),
         std::cmp::Ordering::Less => false,
         // If a node dials again, it has lost its present link, or wants another transport.
         std::cmp::Ordering::Equal if new.dialled_by == present.dialled_by || doubtful => true,

@@ -5,30 +5,28 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use tokio::io::AsyncWriteExt;
-use tokio::time::{MissedTickBehavior, timeout};
+use tokio::time::timeout;
 
 use crate::cluster::hop::{Batch, Packer};
 use crate::cluster::link::{LinkError, LossProbes, RecordSealer, WriteHalf};
 use crate::cluster::membership::{Link, Peer};
+use crate::cluster::sets::LINKS;
 use crate::cluster::wire::forward::append_small;
 use crate::cluster::wire::frame::Frame;
 use crate::cluster::wire::kind;
 use crate::cluster::wire::relay::RoutedHead;
 use crate::machine::clock;
 
-/// A link on which nothing arrives for this long is closed. Other paths are used sooner.
-pub const SILENCE_MAX: Duration = Duration::from_secs(15);
-/// Longest time between two pings. Both ends send them.
-const PING_INTERVAL: Duration = Duration::from_millis(550);
-/// After this time, a ping is sent together with other frames. On an idle link these are the digests, one in 500 ms. Then
-/// the ping needs no packet of its own, and its answer saves the [probe](LossProbes) for the digest.
-const PING_ALONG_AFTER: Duration = Duration::from_millis(400);
 /// The bytes of other nodes' frames in one write, unless this node's own have taken more in the write before.
 const PASSING_MIN: usize = 64 << 10;
+/// On a thin network, the heads and acknowledgements of packets cost more than small frames. So after a write of fewer bytes than
+/// this, frames gather for two round trips, up to this time.
+const SMALL_WRITE: usize = 1000;
+const GATHER_MAX: Duration = Duration::from_millis(250);
 /// Most capacity that an idle link keeps in a buffer.
 const CAPACITY_KEPT: usize = 256 << 10;
 
-/// Writes the queued frames, and pings at intervals.
+/// Writes the queued frames, and the pings that are due.
 pub async fn write_frames(
     peer: Arc<Peer>,
     link: Arc<Link>,
@@ -37,9 +35,6 @@ pub async fn write_frames(
 ) -> Result<(), LinkError> {
     let (mut frames, mut sealed, mut own_bytes) = (Vec::new(), Vec::new(), 0);
     let mut packer = Packer::new(RoutedHead::direct(link.replica.clone()));
-    let mut ping = tokio::time::interval(PING_INTERVAL);
-    ping.set_missed_tick_behavior(MissedTickBehavior::Delay);
-    let mut pinged = clock::now();
     let mut probes = LossProbes::new(clock::now());
     let probe = tokio::time::sleep_until(link.started.into());
     tokio::pin!(probe);
@@ -47,9 +42,8 @@ pub async fn write_frames(
         let mut due = false;
         tokio::select! {
             () = link.wake.notified() => {}
-            _ = ping.tick() => due = true,
             () = &mut probe, if probes.due().is_some() => {
-                due = probes.handle_due(link.heard(), link.round_trip(), clock::now());
+                due = probes.handle_due(link.heard(), round_trip(&link), clock::now());
                 if let Some(due) = probes.due() {
                     probe.as_mut().reset(due.into());
                 }
@@ -60,25 +54,19 @@ pub async fn write_frames(
             let batch = take_batch(&peer, &link, &mut frames, own_bytes.max(PASSING_MIN), now)?;
             own_bytes = batch.own.len() + batch.carried.iter().map(|(_, frames)| frames.len()).sum::<usize>();
             let is_routed = !batch.carried.is_empty() || !batch.passing.is_empty();
-            let awaits_answer = is_routed || !batch.own.is_empty() && !is_pong(batch.own);
+            let content = if is_routed { Content::Questions } else { Content::of(batch.own) };
             packer.pack(batch, now);
-            let pings = std::mem::take(&mut due) || awaits_answer && now >= pinged + PING_ALONG_AFTER;
-            if pings {
-                pinged = now;
-                ping.reset();
-                let sent_micros = clock::since(link.started).as_micros() as u64;
-                append_small(&mut frames, kind::PING, &sent_micros);
-            }
-            if frames.is_empty() {
+            let Some(pings) = add_ping(&link, &mut frames, content, std::mem::take(&mut due), now) else {
                 break;
-            }
-            if pings || awaits_answer {
+            };
+            if pings || content > Content::Probes {
                 let was_due = probes.due();
-                probes.handle_written(link.round_trip(), clock::now());
+                probes.handle_written(round_trip(&link), pings || content == Content::Questions, now);
                 if let Some(due) = probes.due().filter(|_| was_due.is_none()) {
                     probe.as_mut().reset(due.into());
                 }
             }
+            tracing::trace!(to = %link.replica.name, frames = ?kinds_and_lengths(&frames), "write");
             match &mut sealer {
                 None => write_within(&mut write, &link, &frames).await?,
                 Some(sealer) => {
@@ -88,6 +76,10 @@ pub async fn write_frames(
                 }
             }
             link.sent.add_write(packer.take_content(&frames), frames.len().max(sealed.len()));
+            let network = link.pings.lock().network;
+            if network.is_thin && frames.len() < SMALL_WRITE {
+                tokio::time::sleep((2 * network.shortest()).min(GATHER_MAX)).await;
+            }
         }
         for buffer in [&mut frames, &mut sealed] {
             if buffer.capacity() > CAPACITY_KEPT {
@@ -118,25 +110,89 @@ fn take_batch<'a>(
     Ok(Batch { carried: link.carried.take(link.id, now), own, passing })
 }
 
-/// Returns whether these frames are only the answer to a ping. The peer does not answer it, so no answer is awaited.
-fn is_pong(frames: &[u8]) -> bool {
-    let first = Frame::parse(frames).ok().flatten();
-    first.is_some_and(|(frame, length)| frame.kind == kind::PONG && length == frames.len())
+/// The frames of a write, by how much they expect an answer.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Content {
+    /// Only pongs and messages of the membership. A ping behind each would keep an idle link busy.
+    Probes,
+    /// Frames that the peer does not answer.
+    Answers,
+    Questions,
+}
+
+impl Content {
+    fn of(mut frames: &[u8]) -> Content {
+        let mut content = Content::Probes;
+        while let Ok(Some((frame, length))) = Frame::parse(frames) {
+            match frame.kind {
+                kind::PONG | kind::MEMBERSHIP => {}
+                kind::FORWARD_ACK | kind::LETTER_ACK | kind::SHARE_REPORT_ACK | kind::ANSWER => {
+                    content = Content::Answers
+                }
+                kind::GOSSIP if !expects_answer(frame) => content = Content::Answers,
+                _ => return Content::Questions,
+            }
+            frames = frames.get(length..).unwrap_or_default();
+        }
+        content
+    }
+}
+
+/// Returns whether a message of the sets is a request, or a delta that is acknowledged. It begins with its variant and its set.
+fn expects_answer(frame: Frame<'_>) -> bool {
+    const DELTA: u8 = 0;
+    const PULL: u8 = 2;
+    matches!(*frame.body, [DELTA | PULL, set, ..] if set != LINKS.0)
+}
+
+/// Appends a ping if one is due, and returns whether it has. Returns `None` if there is nothing to write.
+fn add_ping(
+    link: &Link,
+    frames: &mut Vec<u8>,
+    content: Content,
+    is_probe: bool,
+    now: Instant,
+) -> Option<bool> {
+    let mut pings = link.pings.lock();
+    (!frames.is_empty() || is_probe || pings.is_wanted()).then_some(())?;
+    let is_due = pings.handle_write(content == Content::Questions, is_probe, now);
+    if is_due {
+        append_small(frames, kind::PING, &(clock::since(link.started).as_micros() as u64));
+    }
+    if pings.poll_earlier() {
+        link.wake_watch.notify_one();
+    }
+    Some(is_due)
+}
+
+fn kinds_and_lengths(mut frames: &[u8]) -> Vec<(u8, usize)> {
+    let next = || {
+        let (frame, length) = Frame::parse(frames).ok()??;
+        frames = frames.get(length..)?;
+        Some((frame.kind, length))
+    };
+    std::iter::from_fn(next).collect()
+}
+
+/// Returns the round trip without losses, and with the queue of the network.
+fn round_trip(link: &Link) -> Duration {
+    let network = link.pings.lock().network;
+    (link.round_trip() + network.queueing).max(network.delay)
 }
 
 /// Writes and flushes the bytes. A peer that does not read for too long counts as silent.
 async fn write_within(write: &mut WriteHalf, link: &Link, bytes: &[u8]) -> Result<(), LinkError> {
-    let mut rest = bytes;
+    let (mut rest, patience) = (bytes, link.pings.lock().write_patience());
     while !rest.is_empty() {
-        let count = timeout(SILENCE_MAX, write.write(rest)).await.map_err(|_| LinkError::Silent)??;
+        let count = timeout(patience, write.write(rest)).await.map_err(|_| LinkError::Silent)??;
         if count == 0 {
             return Err(io::Error::from(io::ErrorKind::WriteZero).into());
         }
         // The transport was full, and the peer has made room.
         if rest.len() < bytes.len() {
-            link.note_moved(clock::now());
+            link.pings.lock().handle_progress(clock::now());
         }
         rest = rest.get(count..).unwrap_or_default();
     }
-    Ok(timeout(SILENCE_MAX, write.flush()).await.map_err(|_| LinkError::Silent)??)
+    Ok(timeout(patience, write.flush()).await.map_err(|_| LinkError::Silent)??)
 }

@@ -11,12 +11,15 @@ mod line;
 mod line_reader;
 mod link;
 mod link_events;
+mod link_watch;
 mod link_writer;
+mod membership_links;
 mod neighbourhood;
 mod observations;
 mod routed;
 mod site_review;
 mod site_status;
+mod topology;
 
 pub use endpoint::Endpoint;
 pub use site_review::Review;

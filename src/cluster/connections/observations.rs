@@ -3,8 +3,10 @@
 use std::sync::Arc;
 
 use rumormq_gossip::chitchat::{self, Datagrams, Liveness};
+use rumormq_gossip::probe::Health;
 use rumormq_gossip::{Head, Incarnation, Observation, SetId};
 
+use super::membership_links::MembershipLinks;
 use crate::cluster::Cluster;
 use crate::cluster::membership::{Observations, status};
 use crate::cluster::sets::SETS;
@@ -22,7 +24,11 @@ pub async fn observe_members(
             () = observe(&cluster, &mut observations) => return,
             () = cluster.sets.restarted() => {}
         }
-        match cluster.transport.start_membership(socket.clone(), || cluster.published_keys()).await {
+        match cluster
+            .transport
+            .start_membership(socket.clone(), MembershipLinks::of(&cluster), || cluster.published_keys())
+            .await
+        {
             Ok(present) => observations = present,
             Err(error) => {
                 return tracing::error!(%error, "the membership protocol cannot be started again: restart the node");
@@ -39,6 +45,10 @@ async fn observe(cluster: &Cluster, observations: &mut Observations) {
         {
             cluster.context.peers.note_site(&replica.name, None);
         }
+        // The links to all members that have died together are silent. No path may still lead through one of them.
+        if observation.liveness == Liveness::Dead {
+            cluster.paths.review(clock::now());
+        }
         cluster.handle_observed(observation, clock::now());
     }
 }
@@ -50,7 +60,7 @@ impl Cluster {
         observation: chitchat::Observation,
         now: std::time::Instant,
     ) {
-        // Heartbeats of a member can still arrive after it has left.
+        // News of a member can still arrive after it has left.
         if !self.sets.node().has_left(&observation.replica) {
             self.context.members.note(&observation);
             self.transport.locator.handle_observation(&observation, now);
@@ -58,6 +68,7 @@ impl Cluster {
         if observation.conflict {
             tracing::error!(replica = %observation.replica, "two nodes have one name: stop one of them, and start it under another --node");
         }
+        // Members of other sites, and those of release 0.1.2, have heads among their keys.
         let heads = SETS.iter().enumerate().filter_map(|(at, set)| {
             let head: Head = observation.keys.get(&head_key(set.name))?.parse().ok()?;
             Some((SetId(at as u8), head))
@@ -77,8 +88,12 @@ impl Cluster {
             heads: heads.collect(),
             replica: observation.replica,
         };
+        let health = self.transport.health(&observation.replica);
         self.sets.with_replication(now, |replication| {
-            replication.node.handle_observation(observation, now);
+            match health {
+                Some(health) => replication.node.handle_verdict(observation, health == Health::Suspect, now),
+                None => replication.node.handle_observation(observation, now),
+            }
             settled.inspect(|replica| replication.node.handle_settled(replica, now));
         });
         self.context.changes.note();

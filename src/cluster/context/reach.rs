@@ -10,7 +10,6 @@ use crate::cluster::link::SPOKEN;
 use crate::cluster::membership::Peer;
 use crate::cluster::observe::Bottleneck;
 use crate::cluster::wire::origin_of;
-use crate::machine::clock;
 use crate::router::PeerIndex;
 
 impl ClusterContext {
@@ -64,7 +63,7 @@ impl ClusterContext {
 
     /// Returns whether there is a way to the replica, and it has answered on that way lately.
     pub(crate) fn answers(&self, replica: &ReplicaId) -> bool {
-        self.peers.find(&replica.name).is_some_and(|peer| peer.answers(replica, clock::now()))
+        self.peers.find(&replica.name).is_some_and(|peer| peer.answers(replica))
     }
 
     /// Returns the number that stands for this node's name, as

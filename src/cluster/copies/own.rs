@@ -7,6 +7,7 @@ use tokio::sync::watch;
 
 use super::Copies;
 use crate::cluster::handover::{DrainTarget, preferred_node};
+use crate::cluster::mesh::Delay;
 use crate::cluster::wire::custody::{CopyMessage, CustodyMessage, Piece};
 use crate::cluster::wire::{COPIED, FORMER_KEEPER, KEEPER, WILLS_KEEPER};
 use crate::custody::saver::{CopyPiece, KeeperWay};
@@ -137,6 +138,11 @@ impl Copies {
         }
     }
 
+    /// Returns the delay of the way to a copy's keeper, if that is in this site.
+    pub fn delay_to(&self, to: &CopyTarget) -> Option<Delay> {
+        self.context.peer(&to.keeper.name).filter(|peer| !peer.is_far()).map(|peer| peer.delay())
+    }
+
     /// Sends a piece of a copy. Returns whether the way has room for another one.
     pub fn send_piece(&self, to: &CopyTarget, CopyPiece { number, bytes, is_last }: CopyPiece<'_>) -> bool {
         self.context
@@ -228,6 +234,14 @@ impl Copies {
         let mut able = self.able_keepers();
         let silent = silent.filter(|(_, since)| now < *since + SILENT_FOR).map(|(silent, _)| silent);
         able.retain(|target| Some(&target.replica) != silent.as_ref());
+        // On a thin network, a keeper that answers is only slow. Another one would need all of the state.
+        if working.is_none()
+            && may_resume
+            && self.transport.conditions().is_thin
+            && present.as_ref().is_some_and(|it| self.context.answers(it) && self.context.is_reachable(it))
+        {
+            able.clear();
+        }
         let is_apart = |target: &DrainTarget| {
             self.context.members.published_by(&target.replica).zone != self.context.config.zone
         };

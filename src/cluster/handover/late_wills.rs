@@ -47,7 +47,7 @@ impl Handovers {
         // A way through a third node may rest on what that has said before this node was paused.
         let is_silent = |peer: &&Arc<Peer>| {
             !peer.is_far()
-                && peer.link().and(peer.destination()).is_none_or(|replica| !peer.answers(&replica, now))
+                && peer.link().and(peer.destination()).is_none_or(|replica| !peer.answers(&replica))
         };
         let silent: Arc<[NodeName]> =
             self.context.peers.all().iter().filter(is_silent).map(|peer| peer.name().clone()).collect();

@@ -62,7 +62,7 @@ impl Handovers {
         let discard = wanted.discard;
 
         // A node that stops still hands its sessions over.
-        let answers = |peer: &Arc<Peer>| peer.destination().is_some_and(|it| peer.answers(&it, now));
+        let answers = |peer: &Arc<Peer>| peer.destination().is_some_and(|it| peer.answers(&it));
         let is_alone = !self.context.peers.all().iter().any(|peer| peer.is_reachable() || answers(peer));
         // In this order, a node that fails just now is either asked, or its copy is used.
         if !discard {

@@ -73,6 +73,7 @@ impl Class {
             | kind::LETTER_ACK
             | kind::SHARE_REPORT
             | kind::SHARE_REPORT_ACK
+            | kind::MEMBERSHIP
             | kind::FAR_GOSSIP => Class::Urgent,
             _ => Class::Other,
         }

@@ -1,6 +1,7 @@
 //! Frames with messages of the replicated sets.
 //!
-//! Twice a second, a node sends one digest to all its peers, and it names all of them. Mostly it equals the one before.
+//! Twice a second, a node sends one digest to all its peers of release 0.1.2,
+//! and it names all of them. Mostly it equals the one before.
 //! So a digest is encoded once for all peers, and decoded once for as long as it stays the same. Otherwise this work
 //! would grow with the square of the number of nodes.
 

@@ -54,7 +54,10 @@ pub struct Hello {
 /// The protocol versions that this node speaks. `max` is raised with every change that a node of the version before
 /// would not understand. Newer messages are then sent only on links that negotiated the version. `min` is the
 /// highest version of the release before, from which a cluster is upgraded node by node.
-pub const SPOKEN: ProtocolRange = ProtocolRange { min: 7, max: 7 };
+pub const SPOKEN: ProtocolRange = ProtocolRange { min: 7, max: 8 };
+
+/// The first version without periodic pings and digests, and with messages of the membership.
+pub const QUIET_PROTOCOL: u16 = 8;
 
 /// A range of protocol versions, both ends included.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]

@@ -15,6 +15,8 @@ const PATIENCE: Duration = Duration::from_millis(20);
 const QUICK: u32 = 9;
 /// Time to wait for an answer after these.
 const LATER: Duration = Duration::from_millis(100);
+/// A later ping than this gains little on the transport's own timer, and burdens a slow network.
+const USEFUL_WITHIN: Duration = Duration::from_millis(80);
 /// A peer that was silent for this long gets no additional pings: lost packets are not the reason for its silence.
 const GIVE_UP: Duration = Duration::from_secs(2);
 
@@ -25,6 +27,8 @@ pub struct LossProbes {
     unanswered: u32,
     /// The time of the last frames to which the peer should answer.
     written: Instant,
+    /// The time of the first of them.
+    began: Instant,
     /// When to check whether the peer has sent anything since `since`.
     armed: Option<Armed>,
 }
@@ -38,14 +42,18 @@ struct Armed {
 impl LossProbes {
     /// Creates the state of a new link.
     pub fn new(now: Instant) -> LossProbes {
-        LossProbes { unanswered: 0, written: now, armed: None }
+        LossProbes { unanswered: 0, written: now, began: now, armed: None }
     }
 
     /// Handles that frames were written, other than answers to pings.
-    pub fn handle_written(&mut self, round_trip: Duration, now: Instant) {
+    pub fn handle_written(&mut self, round_trip: Duration, is_question: bool, now: Instant) {
+        // Behind a frame without an answer, a ping follows even if nothing is lost. Only a fast network has room for that.
+        if 2 * round_trip > if is_question { USEFUL_WITHIN } else { PATIENCE } {
+            return;
+        }
         self.written = now;
         if self.armed.is_none() {
-            self.unanswered = 0;
+            (self.unanswered, self.began) = (0, now);
             self.arm(round_trip, now);
         }
     }
@@ -59,7 +67,7 @@ impl LossProbes {
     /// last arrived from the peer.
     pub fn handle_due(&mut self, heard: Instant, round_trip: Duration, now: Instant) -> bool {
         let Some(armed) = self.armed.take() else { return false };
-        if heard > self.written || now.saturating_duration_since(heard) > GIVE_UP {
+        if heard > self.written || now.saturating_duration_since(heard.max(self.began)) > GIVE_UP {
             return false;
         }
         let silent = heard <= armed.since;
@@ -96,7 +104,7 @@ mod tests {
             let at = (due - start).as_millis() as u64;
             if probes.handle_due(start + ms(heard(at)), round_trip, due) {
                 pings.push(at);
-                probes.handle_written(round_trip, due);
+                probes.handle_written(round_trip, true, due);
             }
         }
         pings
@@ -107,7 +115,7 @@ mod tests {
         let start = Instant::now();
         let mut probes = LossProbes::new(start);
         assert_eq!(probes.due(), None);
-        probes.handle_written(ms(1), start);
+        probes.handle_written(ms(1), true, start);
         assert_eq!(pings(&mut probes, start, ms(1), 1000, |_| 1), [0; 0]);
         assert_eq!(probes.due(), None);
     }
@@ -116,7 +124,7 @@ mod tests {
     fn silence_is_probed_more_and_more_seldom_and_not_for_ever() {
         let start = Instant::now();
         let mut probes = LossProbes::new(start);
-        probes.handle_written(ms(1), start);
+        probes.handle_written(ms(1), true, start);
         let pings = pings(&mut probes, start, ms(1), 10_000, |_| 0);
         assert_eq!(pings[..12], [20, 40, 60, 80, 100, 120, 140, 160, 180, 280, 380, 480]);
         assert_eq!((pings.len(), pings.last()), (27, Some(&1980)));
@@ -127,7 +135,7 @@ mod tests {
     fn an_answer_to_a_probe_ends_the_probing() {
         let start = Instant::now();
         let mut probes = LossProbes::new(start);
-        probes.handle_written(ms(1), start);
+        probes.handle_written(ms(1), true, start);
         assert_eq!(pings(&mut probes, start, ms(1), 1000, |at| if at > 40 { 41 } else { 0 }), [20, 40]);
     }
 
@@ -136,16 +144,18 @@ mod tests {
         let start = Instant::now();
         let mut probes = LossProbes::new(start);
         for at in 0..100 {
-            probes.handle_written(ms(1), start + ms(at));
+            probes.handle_written(ms(1), true, start + ms(at));
             assert_eq!(pings(&mut probes, start, ms(1), at, |at| at / 10 * 10), [0; 0]);
         }
     }
 
     #[test]
-    fn distant_peers_have_more_time() {
+    fn distant_peers_have_more_time_and_a_slow_network_gets_no_probes() {
         let start = Instant::now();
         let mut probes = LossProbes::new(start);
-        probes.handle_written(ms(150), start);
-        assert_eq!(pings(&mut probes, start, ms(150), 1000, |_| 0), [300, 600, 900]);
+        probes.handle_written(ms(150), true, start);
+        assert_eq!(probes.due(), None);
+        probes.handle_written(ms(30), true, start);
+        assert_eq!(pings(&mut probes, start, ms(30), 200, |_| 0), [60, 120, 180]);
     }
 }

@@ -20,6 +20,7 @@ mod held;
 mod hello;
 mod identity;
 mod loss_probes;
+mod pings;
 mod preamble;
 mod secure;
 mod tls;
@@ -32,8 +33,9 @@ pub use handshake::{
     shake_hands, shake_hands_with,
 };
 pub use held::HeldAck;
-pub use hello::{Addresses, Hello, ProtocolRange, SPOKEN};
+pub use hello::{Addresses, Hello, ProtocolRange, QUIET_PROTOCOL, SPOKEN};
 pub use loss_probes::LossProbes;
+pub use pings::{Answering, Pings};
 pub use preamble::Preamble;
 pub use secure::{HANDSHAKE_LEN, Initiator, RecordOpener, RecordSealer, SecureChannel, prologue, respond};
 pub use tls::{LinkTls, LinkTlsError, LinkTlsFiles, ReadHalf, WriteHalf};

@@ -31,7 +31,7 @@ pub struct Member {
     pub cluster_addr: Option<SocketAddr>,
     /// The addresses that the member announces.
     pub addresses: Addresses,
-    /// Whether its heartbeats arrive.
+    /// Whether it answers probes.
     pub alive: bool,
     /// Whether it is about to leave.
     pub draining: bool,
@@ -96,7 +96,7 @@ impl Members {
             && self.known.lock().iter().any(|(replica, it)| it.is_full && replica.name == *name)
     }
 
-    /// Notes the addresses and the clock from the HELLO of a link. It does not change whether heartbeats arrive.
+    /// Notes the addresses and the clock from the HELLO of a link. It does not change whether the member is alive.
     pub fn note_hello(&self, hello: &Hello, wall_clock_ms: u64) {
         let mut known = self.known.lock();
         let member =
@@ -114,7 +114,7 @@ impl Members {
         }
     }
 
-    /// Returns for each replica its addresses and whether its heartbeats arrive, if it is known.
+    /// Returns for each replica its addresses and whether it is alive, if it is known.
     pub fn look_up<'a>(
         &self,
         replicas: impl Iterator<Item = &'a ReplicaId>,
@@ -198,7 +198,7 @@ impl Members {
         known.iter().filter_map(|(replica, member)| Some((replica.clone(), member.clock_skew_ms?))).collect()
     }
 
-    /// Returns the members whose heartbeats arrive or that are linked according to `is_linked`, with their announced
+    /// Returns the members that are alive, or linked according to `is_linked`, with their announced
     /// addresses.
     pub fn present(&self, is_linked: impl Fn(&ReplicaId) -> bool) -> Vec<(ReplicaId, String)> {
         let known = self.known.lock();
@@ -213,7 +213,7 @@ impl Members {
         staying.map(|(replica, member)| (replica.clone(), member.addresses.clone())).collect()
     }
 
-    /// Returns the addresses for links and whether heartbeats arrive, by name and incarnation.
+    /// Returns the addresses for links and whether the members are alive, by name and incarnation.
     pub fn addresses(&self) -> Vec<(ReplicaId, SocketAddr, bool)> {
         let known = self.known.lock();
         let members = known.iter();

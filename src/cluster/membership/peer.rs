@@ -3,7 +3,7 @@
 //! | question | the node is reachable if |
 //! |---|---|
 //! | [`Peer::has_way_to`] | there is a link or a route to this incarnation of it |
-//! | [`Peer::answers`] | the same, and it has answered on that way lately |
+//! | [`Peer::answers`] | the same, and no link on that way is silent |
 //! | [`Peer::is_reachable`] | there is a reliable way to any incarnation, and the node counts as alive |
 //! | [`Peer::is_reachable_as`] | the same for this incarnation |
 //! | [`Peer::is_reached`] | the same as `is_reachable` a moment ago, without a lock |
@@ -43,8 +43,6 @@ use route::Routed;
 
 /// Most bytes of frames that wait for a link's writer. Beyond that, QoS 0 messages to this peer are dropped.
 const QUEUE_MAX: usize = 8 << 20;
-/// A peer that has not answered for this long, and the slack of its link, counts as silent. It gets a ping every 500 ms.
-const ANSWER_MAX: Duration = Duration::from_millis(1200);
 /// The longest time for which a publisher waits for a stream that is [blocked](ForwardStream::is_blocked).
 const BLOCKED_MAX: Duration = Duration::from_millis(100);
 /// Frames of QoS 1 and 2 enter the queue only while it is shorter than this. The others stay in the stream of forwards.
@@ -152,13 +150,13 @@ impl Peer {
         self.state.lock().destination() == Some(replica)
     }
 
-    /// Returns whether there is a way to this incarnation of the peer, and the peer has answered on it lately. A
+    /// Returns whether there is a way to this incarnation of the peer, and no link on it is silent. A
     /// machine that has lost its power closes no link.
-    pub fn answers(&self, replica: &ReplicaId, now: Instant) -> bool {
+    pub fn answers(&self, replica: &ReplicaId) -> bool {
         let state = self.state.lock();
         let has_answered = match (&state.routed, &state.link) {
             (Some(routed), _) => routed.route.is_sound,
-            (None, Some(link)) => now < link.worked() + ANSWER_MAX + self.gauge.lock().slack(),
+            (None, Some(link)) => !link.is_silent(),
             (None, None) => false,
         };
         has_answered && state.destination() == Some(replica)
@@ -389,7 +387,11 @@ impl Peer {
             // The stream may have waited for its convoy.
             self.fill(&mut state, now);
         }
-        let late = now.saturating_duration_since(state.heard) >= patience || state.stream.is_late();
+        // A message whose publisher stops waiting also goes to the keeper, which doubles the load of a full network. So on a slow
+        // link, the link's own judgement of silence counts.
+        let is_direct = state.routed.is_none() && state.link.as_ref().is_some_and(|link| !link.is_silent());
+        let is_only_slow = is_direct && state.stream.delay().may_be_thin();
+        let late = now >= state.heard + patience && !is_only_slow || state.stream.is_late();
         let is_blocked = state.stream.is_blocked();
         if (late || is_blocked) && !state.stream.is_full() {
             let patience = if is_blocked { patience.min(BLOCKED_MAX) } else { patience };

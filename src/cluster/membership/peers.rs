@@ -146,6 +146,11 @@ impl Peers {
         self.names.read().values().cloned().collect()
     }
 
+    /// Returns the number of peers.
+    pub fn count(&self) -> usize {
+        self.names.read().len()
+    }
+
     /// Removes a peer that has left for good.
     pub fn remove(&self, name: &NodeName) -> Option<Arc<Peer>> {
         let peer = self.names.write().remove(name)?;

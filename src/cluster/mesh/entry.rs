@@ -48,6 +48,10 @@ pub struct Delay {
     pub round_trip: Duration,
     /// The further time that lost packets often take.
     pub repair: Duration,
+    /// The further time in the queue of a full network.
+    pub queue: Duration,
+    /// Whether the network has been full lately.
+    pub is_thin: bool,
 }
 
 impl LinkEntry {
@@ -65,6 +69,11 @@ impl LinkEntry {
     pub fn value(&self) -> Vec<u8> {
         // Protocol 7 ends the value with a flag that is never set.
         postcard::to_stdvec(&(self, false)).unwrap_or_default()
+    }
+
+    /// Returns whether the link answers.
+    pub fn is_sound(&self) -> bool {
+        self.grade != Grade::Silent
     }
 
     /// Returns the link with the worse of what its two ends say.
@@ -93,14 +102,19 @@ impl LinkEntry {
             Grade::Poor => 3,
             Grade::Bad => 5,
         };
-        Delay { round_trip, repair: (round_trip + REPAIR) * repairs }
+        Delay { round_trip, repair: (round_trip + REPAIR) * repairs, ..Delay::default() }
     }
 }
 
 impl Delay {
+    /// Returns whether the way is thin, or so long that it may turn out to be.
+    pub fn may_be_thin(self) -> bool {
+        self.is_thin || self.round_trip >= super::loss::FAST
+    }
+
     /// Returns the time for which to wait for an answer.
     pub fn total(self) -> Duration {
-        self.round_trip + self.repair
+        self.round_trip + self.repair + self.queue
     }
 }
 
@@ -108,6 +122,11 @@ impl Add for Delay {
     type Output = Delay;
 
     fn add(self, other: Delay) -> Delay {
-        Delay { round_trip: self.round_trip + other.round_trip, repair: self.repair + other.repair }
+        Delay {
+            round_trip: self.round_trip + other.round_trip,
+            repair: self.repair + other.repair,
+            queue: self.queue + other.queue,
+            is_thin: self.is_thin || other.is_thin,
+        }
     }
 }

@@ -8,21 +8,22 @@ use std::time::{Duration, Instant};
 use super::Transport;
 use super::entry::{Grade, LinkEntry};
 use super::loss::LossMeter;
+use rumormq_gossip::probe::Conditions;
 
-/// A link on which no ping was answered for this long is silent. There is a ping about every 500 ms.
-const SILENCE_MAX: Duration = Duration::from_millis(900);
-/// The most that slow answers add to that time.
+/// The most that slow answers add to the time after which a link is silent.
 const SLACK_MAX: Duration = Duration::from_millis(1500);
 /// The loss of a poor link. Its answers get all of that slack.
 const POOR_FROM: f64 = 0.2;
 /// A silence of this length without any datagram is an outage. Its lost packets say nothing about the link.
-const OUTAGE_FROM: Duration = Duration::from_millis(1500);
-/// If readings are further apart than this, the process did not run, and answers may wait in its sockets.
-const PAUSE_FROM: Duration = Duration::from_millis(300);
-/// The time between two counts of the packets.
+const OUTAGE_FROM: Duration = Duration::from_millis(600);
+/// The least time between two answers that count. Packets are counted twice as often.
 const COUNT_EVERY: Duration = Duration::from_millis(350);
 /// The round trip is the shortest of the last one or two periods of this many answers.
 const ANSWERS_A_PERIOD: u32 = 20;
+/// With fewer answers, the link is taken to have the round trip of the network.
+const ANSWERS_MIN: u32 = 4;
+/// The age of a link from which that is so.
+const SETTLED_AFTER: Duration = Duration::from_millis(1500);
 /// Shorter round trips are published as zero.
 const DISTANT_FROM_MS: u16 = 8;
 /// The pause after the second setback. It doubles with each further one, [`DOUBLINGS_MAX`] times.
@@ -52,15 +53,19 @@ pub struct Reading<'a> {
     pub transport: Transport,
     /// The link's last answer.
     pub proof: LinkProof,
-    /// When it last gave an answer or carried much data, behind which answers wait.
-    pub worked: Instant,
+    /// The time of its first unanswered ping, if it is silent.
+    pub silent_since: Option<Instant>,
+    /// The state of the network, as probes measure it.
+    pub network: Conditions,
     /// Returns how many packets it has sent, and how many of them were lost.
     pub packets: &'a dyn Fn() -> Option<(u64, u64)>,
     /// Whether datagrams arrive from its other end.
     pub is_heard: bool,
+    /// Whether many messages are under way on it.
+    pub is_busy: bool,
 }
 
-/// Judges the links to one node, one after the other. Give it a reading in every round.
+/// Judges the links to one node, one after the other. Give it readings while the link is in use.
 #[derive(Debug, Default)]
 pub struct Gauge {
     link: Option<Watched>,
@@ -73,26 +78,27 @@ pub struct Gauge {
     loss_at_answer: LossMeter,
     round_trips: RoundTrips,
     damper: Damper,
+    network: Conditions,
 }
 
 /// The state of the present link.
 #[derive(Debug)]
 struct Watched {
     id: u64,
-    read: Instant,
     answered: Instant,
-    /// The time since that answer in which this process did not run.
-    paused: Duration,
     silent_since: Option<Instant>,
     /// Whether the next count has packets of an outage.
     had_outage: bool,
     packets: (u64, u64),
     counted: Instant,
+    began: Instant,
 }
 
 #[derive(Debug, Default)]
 struct RoundTrips {
     answers: u32,
+    /// When the last of them was counted.
+    counted: Option<Instant>,
     /// The shortest of this period, and of the one before.
     shortest: [Option<Duration>; 2],
     /// The longest, which fades with each answer.
@@ -117,13 +123,21 @@ impl Gauge {
             }
             return None;
         };
+        let former = std::mem::replace(&mut self.network, reading.network);
+        if self.network.is_thin {
+            // A full network is no fault of the link, and its queue has dropped packets before it was measured.
+            self.damper.setbacks = 0;
+            if !former.is_thin && reading.transport == Transport::Tcp {
+                (self.loss, self.loss_at_answer) = Default::default();
+            }
+        }
         if std::mem::replace(&mut self.end, reading.end) != reading.end {
             // A restart is no fault of the network.
             self.damper = Damper::default();
         }
         if std::mem::replace(&mut self.moved, reading.moved) != reading.moved {
             // Nor is a new address.
-            self.damper.setbacks = 0;
+            (self.damper.setbacks, self.loss) = (0, self.loss_at_answer);
         }
         let mut link = self
             .link
@@ -131,18 +145,23 @@ impl Gauge {
             .filter(|link| link.id == reading.id)
             .unwrap_or_else(|| self.begin(&reading, now));
         self.check_answers(&mut link, &reading, now);
-        if now >= link.counted + COUNT_EVERY {
-            self.count_packets(&mut link, &reading, now);
+        if now >= link.counted + COUNT_EVERY / 2 {
+            self.count_packets(&mut link, &reading, former.is_strained() || self.network.is_strained(), now);
         }
-        let measured = match self.loss.share() {
+        let measured = match self.loss.certain_share(self.network) {
             _ if link.silent_since.is_some() => Grade::Silent,
+            // A detour would cross the full network twice.
+            0.05..0.45 if self.network.is_thin => Grade::Lossy,
             0.45.. => Grade::Bad,
             POOR_FROM.. => Grade::Poor,
             0.05.. => Grade::Lossy,
             _ => Grade::Good,
         };
+        // Two nodes that have just met are busy, and their first probes look like those of a slow network.
+        let network = if now < link.began + SETTLED_AFTER { Conditions::default() } else { self.network };
         self.link = Some(link);
-        let (grade, round_trip_ms) = (self.damper.review(measured, now), self.round_trips.published_ms);
+        let (grade, round_trip_ms) =
+            (self.damper.review(measured, now), self.round_trips.published_ms(network));
         Some(LinkEntry { id: reading.id as u32, grade, round_trip_ms })
     }
 
@@ -163,13 +182,26 @@ impl Gauge {
 
     /// Returns by how much an answer may be late, judging by the slowest recent ones and by the loss before the last one.
     pub fn slack(&self) -> Duration {
-        let for_loss = SLACK_MAX.mul_f64(self.loss_at_answer.share() / POOR_FROM);
+        let for_loss = SLACK_MAX.mul_f64(self.loss_at_answer.share().max(self.network.loss) / POOR_FROM);
         (2 * self.round_trips.longest).max(for_loss).min(SLACK_MAX)
     }
 
+    /// Returns whether the addresses of either end have changed since the last reading.
+    pub fn has_moved(&self, moved: Option<Instant>) -> bool {
+        self.moved != moved
+    }
+
+    /// Returns whether the link needs pings even while it is idle. One that paths avoid could otherwise never show that it is better.
+    pub fn needs_samples(&self, is_avoided: bool) -> bool {
+        let is_recovering = is_avoided || self.damper.grade == Grade::Shaky;
+        self.round_trips.answers < ANSWERS_MIN && !self.network.is_thin
+            || is_recovering && !self.network.is_strained()
+            || self.loss.is_doubtful(self.network)
+    }
+
     /// Returns the transport that suits the network towards the node.
-    pub fn best_transport(&self, now: Instant) -> Transport {
-        if self.loss.is_lossy(now) { Transport::Quic } else { Transport::Tcp }
+    pub fn best_transport(&self) -> Transport {
+        if self.loss.is_lossy() { Transport::Quic } else { Transport::Tcp }
     }
 
     fn begin(&mut self, reading: &Reading<'_>, now: Instant) -> Watched {
@@ -180,68 +212,76 @@ impl Gauge {
         self.loss_at_answer = self.loss;
         Watched {
             id: reading.id,
-            read: now,
             answered: reading.proof.answered,
-            paused: Duration::ZERO,
             silent_since: None,
             had_outage: false,
             packets: (0, 0),
             counted: now,
+            began: now,
         }
     }
 
     fn check_answers(&mut self, link: &mut Watched, reading: &Reading<'_>, now: Instant) {
         let LinkProof { answered, asked } = reading.proof;
-        link.paused +=
-            now.saturating_duration_since(std::mem::replace(&mut link.read, now)).saturating_sub(PAUSE_FROM);
         if std::mem::replace(&mut link.answered, answered) != answered {
-            if !link.had_outage && link.paused.is_zero() {
-                self.round_trips.handle_answer(answered.saturating_duration_since(asked));
+            if !link.had_outage {
+                self.round_trips.handle_answer(answered.saturating_duration_since(asked), self.network, now);
             }
-            (link.paused, self.loss_at_answer) = (Duration::ZERO, self.loss);
-            // The answer to an earlier ping may have been on its way when the link broke.
-            link.silent_since.take_if(|since| asked > *since);
+            self.loss_at_answer = self.loss;
         }
-        if reading.worked > answered {
-            link.silent_since.take_if(|since| reading.worked > *since);
-        }
-        let silence = now.saturating_duration_since(reading.worked).saturating_sub(link.paused);
-        if silence >= SILENCE_MAX + self.slack() {
-            link.silent_since.get_or_insert(now);
-        }
-        if silence >= OUTAGE_FROM && !link.had_outage && !reading.is_heard {
+        link.silent_since = reading.silent_since;
+        if link.silent_since.is_some_and(|since| now >= since + OUTAGE_FROM)
+            && !link.had_outage
+            && !reading.is_heard
+        {
             (link.had_outage, self.loss) = (true, self.loss_at_answer);
         }
     }
 
-    fn count_packets(&mut self, link: &mut Watched, reading: &Reading<'_>, now: Instant) {
+    fn count_packets(&mut self, link: &mut Watched, reading: &Reading<'_>, is_strained: bool, now: Instant) {
         link.counted = now;
         let (sent, lost) = (reading.packets)().unwrap_or(link.packets);
         let before = std::mem::replace(&mut link.packets, (sent, lost));
         match link.had_outage {
             true => link.had_outage = link.silent_since.is_some(),
+            // A full queue drops the packets of all links alike.
+            false if is_strained => {}
             false => {
-                self.loss.handle_packets(sent.saturating_sub(before.0), lost.saturating_sub(before.1), now)
+                let packets = (sent.saturating_sub(before.0), lost.saturating_sub(before.1));
+
+                self.loss.handle_packets(packets, reading.is_busy, self.network, now);
             }
         }
     }
 }
 
 impl RoundTrips {
-    fn handle_answer(&mut self, took: Duration) {
-        self.answers = self.answers.wrapping_add(1);
+    fn handle_answer(&mut self, took: Duration, network: Conditions, now: Instant) {
+        // Even the shortest of several answers may have waited in a queue, above all if they come in a burst.
+        let counts = !network.is_thin && self.counted.is_none_or(|at| now >= at + COUNT_EVERY);
+        self.counted = counts.then_some(now).or(self.counted);
+        self.answers = self.answers.wrapping_add(u32::from(counts));
         let [present, _] = self.shortest;
-        match self.answers.is_multiple_of(ANSWERS_A_PERIOD) {
+        match counts && self.answers.is_multiple_of(ANSWERS_A_PERIOD) {
             true => self.shortest = [Some(took), present],
             false => self.shortest[0] = Some(present.map_or(took, |present| present.min(took))),
         }
         self.longest = took.max(self.longest * 7 / 8);
-        let measured = u16::try_from(self.shortest().as_millis()).unwrap_or(u16::MAX);
-        let is_near = measured.abs_diff(self.published_ms) < (self.published_ms / 2).max(DISTANT_FROM_MS);
+    }
+
+    fn published_ms(&mut self, network: Conditions) -> u16 {
         // The first answers wait behind all that two nodes have to tell each other.
-        if !is_near && self.answers >= 3 {
+        let shortest = if self.answers >= ANSWERS_MIN {
+            self.shortest()
+        } else {
+            network.shortest().min(self.shortest())
+        };
+        let measured = u16::try_from(shortest.as_millis()).unwrap_or(u16::MAX);
+        let is_near = measured.abs_diff(self.published_ms) < (self.published_ms / 2).max(DISTANT_FROM_MS);
+        if !is_near {
             self.published_ms = if measured < DISTANT_FROM_MS { 0 } else { measured };
         }
+        self.published_ms
     }
 
     fn shortest(&self) -> Duration {

@@ -36,6 +36,31 @@ impl Graph {
         };
     }
 
+    /// Returns whether all nodes have links to each other, and prefer them to any detour. Then no path depends on whether
+    /// a node's links are those that it has `published`, or its `own` present ones.
+    pub fn is_flat(&self, own: &Links, published: &Links, is_slow: bool) -> bool {
+        let others = Vec::from_iter(own.keys().filter_map(|end| Some(&self.0.get(end)?.1)));
+        let costs =
+            || others.iter().chain([&own, &published]).flat_map(|links| links.values()).map(LinkEntry::cost);
+        others.iter().all(|links| links.len() == own.len())
+            && (is_slow && own.values().chain(published.values()).all(|link| link.grade <= Grade::Lossy)
+                || costs().max() < costs().min().map(|least| 2 * least))
+            && own
+                .keys()
+                .all(|end| others.iter().filter(|links| links.contains_key(end)).count() + 1 == own.len())
+    }
+
+    /// Returns the direct paths over those of a node's `own` links that are good enough for a slow network. A node may take these in place of cheaper
+    /// paths, because a frame that goes straight to its destination cannot circle.
+    pub fn direct_paths(&self, me: u64, own: &Links, is_thin: bool) -> impl Iterator<Item = (u64, Path)> {
+        own.iter().filter_map(move |(end, link)| {
+            let link =
+                self.0.get(end).and_then(|(_, links)| links.get(&me)).map_or(*link, |back| link.with(back));
+            (link.grade <= Grade::Lossy || is_thin && matches!(link.grade, Grade::Poor | Grade::Shaky))
+                .then(|| (*end, Path::direct(*end, &link)))
+        })
+    }
+
     /// Returns the paths from the node `me`, whose links are `own`, to all nodes that it reaches (Dijkstra).
     ///
     /// A link counts if both ends publish it, so the entry of a dead node leads nowhere. A node knows its own links better than

@@ -1,5 +1,6 @@
 //! Estimates the share of lost packets from the counters of a transport.
 
+use rumormq_gossip::probe::Conditions;
 use std::time::{Duration, Instant};
 
 /// The most packets that the estimate rests on. More would hide the first losses of a busy link, which slow TCP down at once.
@@ -14,6 +15,11 @@ const LOSSY_FROM: f64 = 1.5;
 const CLEAN_BELOW: f64 = 0.001;
 const CALM: Duration = Duration::from_secs(60);
 
+/// A network with a longer round trip may be thin. There, a detour or a new connection needs better reasons.
+pub const FAST: Duration = Duration::from_millis(15);
+/// While probes show this loss, an idle link on a slow network keeps its last estimate.
+const NETWORK_LOSSY_FROM: f64 = 0.02;
+
 /// The recent packets towards one node.
 #[derive(Clone, Copy, Debug, Default)]
 pub(super) struct LossMeter {
@@ -24,17 +30,44 @@ pub(super) struct LossMeter {
 }
 
 impl LossMeter {
-    /// Handles the numbers of packets that were sent and lost since the last call.
-    pub fn handle_packets(&mut self, sent: u64, lost: u64, now: Instant) {
+    /// Handles the numbers of packets that were sent and lost since the last call. `is_busy` says that many messages
+    /// are under way.
+    pub fn handle_packets(
+        &mut self,
+        (sent, lost): (u64, u64),
+        is_busy: bool,
+        network: Conditions,
+        now: Instant,
+    ) {
         let passed =
             self.measured.replace(now).map_or(Duration::ZERO, |at| now.saturating_duration_since(at));
-        let kept = 0.5_f64.powf(passed.div_duration_f64(HALF_LIFE));
+        let floor = if network.loss >= NETWORK_LOSSY_FROM && network.shortest() > FAST {
+            (2.0 * PACKETS_MIN / self.sent).min(1.0)
+        } else {
+            0.0
+        };
+        let kept = 0.5_f64.powf(passed.div_duration_f64(HALF_LIFE)).max(floor);
         let (sent, lost) = (self.sent * kept + sent as f64, self.lost * kept + lost as f64);
         let scale = (PACKETS_MAX / sent.max(1.0)).min(1.0);
         (self.sent, self.lost) = (sent * scale, lost * scale);
-        if self.lost >= LOSSY_FROM || self.is_lossy(now) && self.share() >= CLEAN_BELOW {
+        // Where TCP fills the network, QUIC cannot carry more.
+        let pays =
+            !network.is_thin && (network.shortest() <= FAST || is_busy || self.sent >= PACKETS_MAX * 0.99);
+        if self.lost >= LOSSY_FROM && pays || self.lossy_until.is_some() && self.share() >= CLEAN_BELOW {
             self.take_for_lossy(now);
         }
+        self.lossy_until.take_if(|until| *until <= now);
+    }
+
+    /// Returns whether more packets would soon show that the link is lossy.
+    pub fn is_doubtful(&self, network: Conditions) -> bool {
+        network.delay <= FAST && !self.is_lossy() && self.lost >= LOSSY_FROM / 3.0
+    }
+
+    /// Returns the share of lost packets. On a slow network, the part that chance explains is left out.
+    pub fn certain_share(&self, network: Conditions) -> f64 {
+        let chance = if network.shortest() <= FAST { 0.0 } else { 1.5 * self.lost.sqrt() };
+        LossMeter { lost: (self.lost - chance).max(0.0), ..*self }.share()
     }
 
     /// Lets the link count as lossy for a while.
@@ -42,8 +75,8 @@ impl LossMeter {
         self.lossy_until = Some(now + CALM);
     }
 
-    pub fn is_lossy(&self, now: Instant) -> bool {
-        self.lossy_until.is_some_and(|until| now < until)
+    pub fn is_lossy(&self) -> bool {
+        self.lossy_until.is_some()
     }
 
     pub fn share(&self) -> f64 {

@@ -4,6 +4,7 @@ use std::time::{Duration, Instant};
 use proptest::collection::vec;
 use proptest::prelude::*;
 use rumormq_gossip::NodeName;
+use rumormq_gossip::probe::Conditions;
 
 use super::entry::Grade;
 use super::{Gauge, Graph, LinkEntry, LinkProof, Links, Path, Reading, Transport};
@@ -103,8 +104,7 @@ struct Bench {
     proof: LinkProof,
     round_trip: Duration,
     packets: (u64, u64),
-    /// Whether the link carries much data.
-    is_full: bool,
+    network: Conditions,
     moved: Option<Instant>,
     published: Vec<LinkEntry>,
 }
@@ -120,7 +120,7 @@ impl Bench {
             proof,
             round_trip,
             packets: (0, 0),
-            is_full: false,
+            network: Conditions::default(),
             moved: None,
             published: Vec::new(),
         }
@@ -141,9 +141,11 @@ impl Bench {
                 moved: self.moved,
                 transport: Transport::Tcp,
                 proof,
-                worked: if self.is_full { self.now } else { proof.answered },
+                silent_since: Some(proof.answered).filter(|at| self.now >= *at + Duration::from_millis(900)),
+                network: self.network,
                 packets,
                 is_heard: works,
+                is_busy: false,
             };
             self.published.extend(self.gauge.handle_reading(Some(reading), self.now));
         }
@@ -175,38 +177,21 @@ fn a_link_that_breaks_with_each_new_address_does_not_flap() {
 }
 
 #[test]
-fn a_link_whose_answers_wait_behind_data_is_not_silent() {
-    let mut bench = Bench::new();
-    bench.is_full = true;
-    assert_eq!(bench.run(10_000, false, (40, 0)), Grade::Good);
-    bench.is_full = false;
-    assert_eq!(bench.run(1000, false, (0, 0)), Grade::Silent);
-}
-
-#[test]
-fn a_pause_of_this_node_is_no_silence_of_the_link() {
-    let mut bench = Bench::new();
-    bench.run(1000, true, (0, 0));
-    bench.now += Duration::from_secs(10);
-    assert_eq!((bench.run(100, false, (0, 0)), bench.run(900, false, (0, 0))), (Grade::Good, Grade::Silent));
-}
-
-#[test]
 fn the_first_losses_of_a_busy_link_count_at_once_and_those_of_an_outage_do_not() {
     let mut bench = Bench::new();
     bench.run(10_000, true, (30_000, 1));
     bench.run(5_000, false, (1, 1));
     assert_eq!(bench.run(1_000, true, (1, 0)), Grade::Good);
-    assert_eq!(bench.gauge.best_transport(bench.now), Transport::Tcp);
+    assert_eq!(bench.gauge.best_transport(), Transport::Tcp);
     bench.run(10_000, true, (30_000, 0));
     bench.run(800, true, (4, 1));
-    assert_eq!(bench.gauge.best_transport(bench.now), Transport::Quic);
+    assert_eq!(bench.gauge.best_transport(), Transport::Quic);
     assert_eq!(bench.run(20_000, true, (10, 3)), Grade::Poor);
     assert!((bench.gauge.loss() - 0.3).abs() < 0.01);
     assert_eq!(bench.run(50_000, true, (10, 0)), Grade::Good);
-    assert_eq!(bench.gauge.best_transport(bench.now), Transport::Quic);
+    assert_eq!(bench.gauge.best_transport(), Transport::Quic);
     bench.run(30_000, true, (10, 0));
-    assert_eq!(bench.gauge.best_transport(bench.now), Transport::Tcp);
+    assert_eq!(bench.gauge.best_transport(), Transport::Tcp);
 }
 
 #[test]
@@ -217,4 +202,16 @@ fn jitter_changes_nothing_that_is_published() {
         bench.run(500, true, (1, 0));
     }
     assert_eq!(bench.published.iter().map(|entry| entry.round_trip_ms).collect::<Vec<_>>(), [0, 50]);
+}
+
+#[test]
+fn on_a_slow_network_a_few_losses_and_those_of_a_full_queue_cause_no_detour() {
+    let (mut bench, delay) = (Bench::new(), Duration::from_millis(50));
+    bench.network = Conditions { delay, queueing: Duration::ZERO, loss: 0.1, is_thin: false };
+    assert_eq!(bench.run(500, true, (4, 1)), Grade::Lossy);
+    bench.network = Conditions { delay: 20 * delay, queueing: 19 * delay, loss: 0.1, is_thin: true };
+    assert_eq!(
+        (bench.run(10_000, true, (10, 5)), bench.gauge.best_transport()),
+        (Grade::Good, Transport::Tcp)
+    );
 }

@@ -48,6 +48,7 @@ pub struct QuicEndpoint {
     /// `None` when the node has ended.
     endpoint: Mutex<Option<Endpoint>>,
     client: ClientConfig,
+    server: Option<quinn::ServerConfig>,
     port: Arc<SharedPort>,
 }
 
@@ -75,11 +76,11 @@ impl QuicEndpoint {
         let server = accepts.then(settings::server).transpose()?;
         let endpoint = Endpoint::new_with_abstract_socket(
             settings::endpoint(),
-            server,
+            server.clone(),
             port.clone(),
             Arc::new(TokioRuntime),
         )?;
-        Ok(QuicEndpoint { endpoint: Mutex::new(Some(endpoint)), client: settings::client()?, port })
+        Ok(QuicEndpoint { endpoint: Mutex::new(Some(endpoint)), client: settings::client()?, server, port })
     }
 
     /// Returns the socket as the membership gossip sees it.
@@ -87,17 +88,22 @@ impl QuicEndpoint {
         self.port.clone()
     }
 
-    /// Opens a connection. It tries until the future is dropped.
-    pub async fn connect(&self, address: SocketAddr) -> io::Result<QuicStream> {
+    /// Opens a connection on a network with this round trip. It tries until the future is dropped.
+    pub async fn connect(&self, address: SocketAddr, delay: Duration) -> io::Result<QuicStream> {
         let (endpoint, expected) =
             (self.endpoint().ok_or(io::ErrorKind::NotConnected)?, self.port.expect(address));
-        let connecting = endpoint.connect_with(self.client.clone(), address, settings::NAME);
+        let mut client = self.client.clone();
+        client.transport_config(settings::transport(delay));
+        let connecting = endpoint.connect_with(client, address, settings::NAME);
         let connection = connecting.map_err(io::Error::other)?.await?;
         Ok(QuicStream::new(connection.open_bi().await?, connection, expected))
     }
 
     /// Returns the address of the next node that connects, and the rest of its handshake. Returns `None` when the node has ended.
-    pub async fn accept(&self) -> Option<(SocketAddr, impl Future<Output = io::Result<QuicStream>> + use<>)> {
+    pub async fn accept(
+        &self,
+        delay: &(dyn Fn() -> Duration + Sync),
+    ) -> Option<(SocketAddr, impl Future<Output = io::Result<QuicStream>> + use<>)> {
         let endpoint = self.endpoint()?;
         let incoming = loop {
             match endpoint.accept().await? {
@@ -108,11 +114,13 @@ impl QuicEndpoint {
         };
         let address = port::canonical(incoming.remote_address());
         let expected = self.port.expect(address);
+        let (mut server, delay) = (self.server.clone()?, delay());
+        server.transport_config(settings::transport(delay));
         let opening = async move {
-            let connection = incoming.await?;
+            let connection = incoming.accept_with(Arc::new(server))?.await?;
             Ok(QuicStream::new(connection.accept_bi().await?, connection, expected))
         };
-        Some((address, async move { timeout(OPEN_MAX, opening).await? }))
+        Some((address, async move { timeout(OPEN_MAX + 16 * delay, opening).await? }))
     }
 
     /// Waits until the connections whose links have ended are closed.

@@ -30,12 +30,12 @@ pub(super) const WINDOW: VarInt = VarInt::from_u32(4 << 20);
 const STRANGER_WINDOW: VarInt = VarInt::from_u32(64 << 10);
 /// The most connections that wait to be accepted, and the bytes of their further datagrams.
 const INCOMING_MAX: (usize, u64) = (256, 1 << 20);
-/// The round trip that is assumed at first. The first packet is repeated after three of them.
+/// The shortest round trip that is assumed at first. The first packet is repeated after three of them.
 const FIRST_ROUND_TRIP: Duration = Duration::from_millis(10);
 /// The longest time for which an acknowledgement is held back. A lost packet is repeated that much later.
 const ACK_DELAY: Duration = Duration::from_millis(1);
-/// The link above ends a silent connection sooner.
-const IDLE_MAX_MS: VarInt = VarInt::from_u32(20_000);
+/// The link above pings an idle connection, and ends a silent one, sooner.
+const IDLE_MAX_MS: VarInt = VarInt::from_u32(300_000);
 
 pub(super) fn endpoint() -> EndpointConfig {
     let mut config = EndpointConfig::default();
@@ -56,7 +56,7 @@ pub(super) fn server() -> io::Result<ServerConfig> {
     (tls.alpn_protocols, tls.send_tls13_tickets) = (vec![NAME.into()], 0);
     let mut config =
         ServerConfig::with_crypto(Arc::new(QuicServerConfig::try_from(tls).map_err(io::Error::other)?));
-    config.transport_config(transport()).migration(false).time_source(Arc::new(MachineClock));
+    config.migration(false).time_source(Arc::new(MachineClock));
     config.max_incoming(INCOMING_MAX.0).incoming_buffer_size_total(INCOMING_MAX.1);
     Ok(config)
 }
@@ -67,16 +67,15 @@ pub(super) fn client() -> io::Result<ClientConfig> {
     let builder = builder.map_err(io::Error::other)?.dangerous();
     let mut tls = builder.with_custom_certificate_verifier(Arc::new(AnyServer)).with_no_client_auth();
     (tls.alpn_protocols, tls.resumption) = (vec![NAME.into()], rustls::client::Resumption::disabled());
-    let mut config = ClientConfig::new(Arc::new(QuicClientConfig::try_from(tls).map_err(io::Error::other)?));
-    config.transport_config(transport());
-    Ok(config)
+    Ok(ClientConfig::new(Arc::new(QuicClientConfig::try_from(tls).map_err(io::Error::other)?)))
 }
 
-fn transport() -> Arc<TransportConfig> {
+/// Returns the settings of a connection. Its first packets are ten times as long as the probes that have measured `delay`.
+pub(super) fn transport(delay: Duration) -> Arc<TransportConfig> {
     let (mut config, mut acks) = (TransportConfig::default(), AckFrequencyConfig::default());
     acks.max_ack_delay(Some(ACK_DELAY));
     config
-        .initial_rtt(FIRST_ROUND_TRIP)
+        .initial_rtt(FIRST_ROUND_TRIP.max(2 * delay))
         .ack_frequency_config(Some(acks))
         .max_idle_timeout(Some(IDLE_MAX_MS.into()));
     config.max_concurrent_bidi_streams(1_u8.into()).max_concurrent_uni_streams(0_u8.into());

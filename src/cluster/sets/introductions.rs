@@ -1,5 +1,5 @@
-//! Introduces peers to each other if gossip does not: a firewall may allow connections but no datagrams. A node with
-//! links to both tells each of them the address of the other. If heartbeats arrive, it tells them nothing.
+//! Introduces nodes of release 0.1.2 to each other where a firewall allows connections but no datagrams. Their membership does not
+//! use links. A node with links to two nodes tells each the address of the other. The file can go with that release.
 
 use std::collections::HashMap;
 use std::sync::Arc;

@@ -37,7 +37,6 @@ use crate::cluster::forward::Streams;
 use crate::cluster::line::Line;
 use crate::cluster::transport::ClusterTransport;
 use crate::cluster::wakeups::Condition;
-use crate::cluster::wire::head_key;
 use crate::machine::clock;
 pub use access::AccessWatermark;
 pub use claims::{Claim, ClaimValue, Claimed, Wanted};
@@ -145,23 +144,14 @@ impl Sets {
         replication.node.poll_line(to, is_urgent, now)
     }
 
-    /// Cuts [`Sets::wait_for_work`] short.
-    pub(super) fn wake(&self) {
-        self.due_earlier.notify_one();
-    }
-
     /// Waits until the sets have begun a new incarnation.
     pub(super) async fn restarted(&self) {
         self.restarted.notified().await;
     }
 
-    /// Notes whether all known changes have been applied. Returns the heads of this node's lanes, for the membership to
-    /// publish.
-    pub(super) fn handle_round(&self, now: Instant) -> Vec<(String, String)> {
-        let mut replication = self.replication.lock();
-        replication.note_convergence(now);
-        let heads = replication.node.heads().into_iter();
-        heads.map(|(set, head)| (head_key(SETS[usize::from(set.0)].name), head.to_string())).collect()
+    /// Returns the hash of all sets, unless they are locked.
+    pub(super) fn try_summary(&self) -> Option<u32> {
+        Some(self.replication.try_lock()?.node.summary())
     }
 
     /// Returns the sequence number of this node's last change of a set, or 0 if there is none.

@@ -25,7 +25,7 @@ use crate::cluster::config::ClusterConfig;
 use crate::cluster::context::ClusterContext;
 use crate::cluster::host::{Host, Receipt, RetainedSource, confirm_all};
 use crate::cluster::link::GossipEncoder;
-use crate::cluster::membership::{Peer, Peers};
+use crate::cluster::membership::{Link, Peer, Peers};
 use crate::cluster::observe::{EventSubject, News};
 use crate::cluster::sites::WaitFor;
 use crate::cluster::stamps::wall_clock_ms;
@@ -165,20 +165,15 @@ impl Replication {
 
     /// Notes that a link has opened. Publishes wait until `patience` for the routes that its peer knows. Returns
     /// `false` if the peer is not admitted.
-    pub fn handle_link_up(
-        &mut self,
-        peer: &ReplicaId,
-        hello: Digest,
-        patience: Instant,
-        now: Instant,
-    ) -> bool {
+    pub fn handle_link_up(&mut self, link: &Link, hello: Digest, patience: Instant, now: Instant) -> bool {
         let of_routes = |heads: &[(SetId, Head)]| {
             [ROUTES, LOCAL_ROUTES]
                 .map(|of| heads.iter().find(|(set, _)| *set == of).map_or(0, |(_, head)| head.seq))
         };
         let written: Vec<_> =
             hello.applied.iter().map(|(replica, heads)| (replica.clone(), of_routes(heads))).collect();
-        if !self.node.handle_link_up(peer.clone(), hello, now) {
+        let open = if link.is_quiet() { Node::handle_quiet_link_up } else { Node::handle_link_up };
+        if !open(&mut self.node, link.replica.clone(), hello, now) {
             return false;
         }
         // A session may have moved from the peer to a third node. Its route must be here before the peer's is gone.
@@ -230,14 +225,14 @@ impl Replication {
 
     /// Returns when to do the next periodic work, at the latest at `latest`.
     pub fn plan(&mut self, latest: Instant) -> Instant {
-        let due = self.node.poll_urgent_timeout().map_or(latest, |timeout| timeout.min(latest));
+        let due = self.node.poll_needed_timeout().map_or(latest, |timeout| timeout.min(latest));
         self.planned = Some(due);
         due
     }
 
     /// Returns whether work is due before the planned time.
     pub fn is_due_earlier(&mut self) -> bool {
-        let earlier = match (self.planned, self.node.poll_urgent_timeout()) {
+        let earlier = match (self.planned, self.node.poll_needed_timeout()) {
             (Some(planned), Some(timeout)) => timeout < planned,
             _ => false,
         };

@@ -1,6 +1,6 @@
 //! Sites: parts of one cluster between which there is a single line.
 //!
-//! Heartbeats, links and copies stay within a site. Each node writes what other sites need of it to a replicated set. From
+//! Probes, links and copies stay within a site. Each node writes what other sites need of it to a replicated set. From
 //! that, every node works out the same topology. Streams and handovers stay between their two nodes, whichever sites
 //! these are in: their frames are routed from hop to hop, and no hop answers for them.
 //!

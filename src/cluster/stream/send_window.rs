@@ -14,6 +14,13 @@ use crate::cluster::mesh::Delay;
 const START: usize = 64 << 10;
 /// The smallest window. A link that takes long for so few bytes is slow.
 const MIN: usize = 16 << 10;
+/// The smallest window while the network is full. All streams may share one channel.
+const STRAINED_MIN: usize = 1 << 10;
+/// The queue that the streams aim at on a thin network. With less, the channel is idle while they repair losses.
+const THIN_QUEUE: Duration = Duration::from_millis(250);
+/// The first window on a way that may be thin. A radio takes seconds for the usual one.
+const THIN_START: usize = 4 << 10;
+
 /// The largest window. It is enough for 40 MB/s at 100 ms.
 const MAX: usize = 4 << 20;
 /// The window grows while the stream causes less delay than this.
@@ -36,6 +43,8 @@ pub struct SendWindow {
     /// Whether the window has stopped more from being sent since. Otherwise the measured delay is no reason to let it
     /// grow.
     limited: bool,
+    /// Whether a full window has been acknowledged.
+    is_tried: bool,
     /// The time that an acknowledgement takes on the way, and whether that leads to another site.
     pub delay: Delay,
     pub is_far: bool,
@@ -48,6 +57,7 @@ impl Default for SendWindow {
             quickest: None,
             timed: None,
             limited: false,
+            is_tried: false,
             delay: Delay::default(),
             is_far: false,
         }
@@ -62,7 +72,11 @@ impl SendWindow {
 
     /// Returns how many bytes may be in flight. A single message may exceed this.
     pub fn window(&self) -> usize {
-        self.window
+        if !self.is_tried && !self.is_far && self.delay.may_be_thin() {
+            self.window.min(THIN_START)
+        } else {
+            self.window
+        }
     }
 
     /// Notes that the window is full and there is more to send.
@@ -83,14 +97,20 @@ impl SendWindow {
         self.quickest = Some(quickest);
         let limited = std::mem::take(&mut self.limited);
         // The time for repairs is no sign of a queue.
-        let Delay { round_trip, repair } = self.delay;
+        let Delay { round_trip, repair, queue, is_thin } = self.delay;
         let (grows_below, shrinks_above) = match self.is_far {
             true => (ON_LINE.0 + round_trip, ON_LINE.1 + 3 * round_trip),
             false => (GROWS_BELOW + repair, SHRINKS_ABOVE + 3 * repair),
         };
+        self.window = self.window();
+        self.is_tried |= limited;
         match took - quickest {
+            _ if queue > THIN_QUEUE => self.window = (self.window * 3 / 4).max(STRAINED_MIN),
+            caused if caused < grows_below + THIN_QUEUE && limited && is_thin => {
+                self.window = (self.window + self.window / 4).min(MAX)
+            }
             caused if caused < grows_below && limited => self.window = (2 * self.window).min(MAX),
-            caused if caused > shrinks_above => self.window = (self.window / 2).max(MIN),
+            caused if caused > shrinks_above => self.window = (self.window / 2).max(MIN).min(self.window),
             _ => {}
         }
     }

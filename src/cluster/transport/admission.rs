@@ -18,17 +18,23 @@ impl ClusterTransport {
         &self.handshakes
     }
 
-    /// Checks that no other node answers under this node's name. An answer is valid for a second, and this node may
-    /// have been restarted in that time. Therefore the peer is asked again after it.
-    pub(crate) fn check_name(&self, gossip: &Digest, me: &ReplicaId, now: Instant) -> Result<(), LinkError> {
-        const ASK_AGAIN_AFTER: Duration = Duration::from_millis(1200);
+    /// Checks that no other node answers under this node's name. The peer may not have noticed yet that an earlier start of this
+    /// node has ended. It tests its link now, and is asked again later. `handshake` is the time that this contact has taken.
+    pub(crate) fn check_name(
+        &self,
+        gossip: &Digest,
+        me: &ReplicaId,
+        handshake: Duration,
+        now: Instant,
+    ) -> Result<(), LinkError> {
+        const ASK_AGAIN_AFTER: Duration = Duration::from_millis(2500);
         // Answers of this node itself are those on a link that crosses this one, or on one from before this node took a
         // later incarnation.
         let own = [me.incarnation, self.context.config.replica.incarnation];
         let is_other = |peer: &&ReplicaId| peer.name == me.name && !own.contains(&peer.incarnation);
         let Some(holder) = gossip.links.iter().map(|link| &link.peer).find(is_other) else { return Ok(()) };
         let first = *self.life.name_contested.get_or_init(|| now);
-        match now.saturating_duration_since(first) < ASK_AGAIN_AFTER {
+        match now.saturating_duration_since(first) < ASK_AGAIN_AFTER + 8 * handshake {
             true => Err(LinkError::NameContested(holder.clone())),
             false => Err(LinkError::SameName(holder.clone())),
         }

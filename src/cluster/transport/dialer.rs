@@ -22,6 +22,8 @@ pub use connect::{DialPlan, connect_far};
 
 /// The node with the lower name dials at once. The other one waits for this time first.
 const COURTESY: Duration = Duration::from_millis(500);
+/// Attempts are not paced on a network whose pause is shorter than this.
+const UNPACED: Duration = Duration::from_millis(20);
 /// If no ping was answered on a link for this long, the peer is dialled again. A longer time makes an outage last
 /// longer after the network is back.
 const MUTE_AFTER: Duration = Duration::from_secs(2);
@@ -31,8 +33,7 @@ const QUIC_MUTE_AFTER: Duration = Duration::from_millis(1500);
 /// lost. TCP usually gets through sooner than a new connection would, and another path takes over meanwhile. After this
 /// time, the peer is dialled again, in case a firewall has forgotten the connection.
 const LOSSY_AFTER: Duration = Duration::from_secs(7);
-/// For this long a datagram shows that its sender can be reached. In a large cluster, a member sends one about every
-/// second.
+/// For this long a datagram shows that its sender can be reached.
 const DATAGRAM_SPEAKS: Duration = Duration::from_secs(2);
 /// For this long after a change of addresses, a silent link counts as broken, and the new addresses are tried often.
 const MOVE_LASTS: Duration = Duration::from_secs(10);
@@ -70,6 +71,8 @@ pub struct Dialer {
     targets: Mutex<BTreeMap<Target, Attempts>>,
     /// The result of the last attempt at each seed. It has its own lock, and no other lock is taken while that is held.
     outcomes: Mutex<BTreeMap<String, DialOutcome>>,
+    /// The least time between two attempts at members, and the time of the last one. No other lock is taken while this is held.
+    pace: Mutex<(Duration, Option<Instant>)>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -87,7 +90,7 @@ impl Dialer {
     pub fn new(seeds: &[String]) -> Dialer {
         let now = clock::now();
         let targets = seeds.iter().map(|seed| (Target::Seed(seed.clone()), Attempts::new(SEED, now)));
-        Dialer { targets: Mutex::new(targets.collect()), outcomes: Mutex::default() }
+        Dialer { targets: Mutex::new(targets.collect()), outcomes: Mutex::default(), pace: Mutex::default() }
     }
 
     /// Returns whether there is no other node to wait for: there are no seeds, or all of them are this node.
@@ -110,7 +113,35 @@ impl Dialer {
     pub(crate) fn begin(&self, target: &Target, status: TargetStatus, now: Instant) -> Option<usize> {
         let mut targets = self.targets.lock();
         let attempts = targets.entry(target.clone()).or_insert_with(|| Attempts::new(status, now));
-        attempts.begin(status, CONNECT_MAX, now)
+        let (pause, last) = &mut *self.pace.lock();
+        attempts.pause = *pause;
+        match target {
+            Target::Seed(_) => attempts.begin(status, CONNECT_MAX, now),
+            Target::Member(_) if last.is_some_and(|at| now < at + *pause) => None,
+            Target::Member(_) => attempts.begin(status, CONNECT_MAX, now).inspect(|_| *last = Some(now)),
+        }
+    }
+
+    /// Paces the attempts by the pause of the network. A fast network takes all at once.
+    pub(crate) fn set_pause(&self, pause: Duration) {
+        self.pace.lock().0 = 2 * pause.saturating_sub(UNPACED);
+    }
+
+    /// Returns the next time at which an attempt may become due.
+    pub(crate) fn poll_timeout(&self, now: Instant) -> Option<Instant> {
+        let (pause, last) = *self.pace.lock();
+        self.targets
+            .lock()
+            .values()
+            .map(Attempts::due)
+            .chain(last.map(|at| at + pause))
+            .filter(|at| *at > now)
+            .min()
+    }
+
+    /// Returns how many attempts at a member have failed in a row.
+    pub(crate) fn failures(&self, name: &NodeName) -> u32 {
+        self.targets.lock().get(&Target::Member(name.clone())).map_or(0, Attempts::failures)
     }
 
     pub(crate) fn end(&self, target: &Target, lasted: Duration, itself: bool) {
@@ -176,7 +207,10 @@ impl ClusterTransport {
         // The entries of members replace these.
         let mut found = Vec::from_iter(self.locator.book().found().cloned());
         found.retain(|name| self.context.peers.link_to(name).is_none());
-        let stranger = MemberTarget { address: None, status: SEED, plan: self.seed_plan() };
+        // mDNS remembers a node for an hour after it has gone.
+        let urgency = if self.context.has_links() { Urgency::Reached } else { Urgency::Seed };
+        let stranger =
+            MemberTarget { address: None, status: TargetStatus { urgency, ..SEED }, plan: self.seed_plan() };
         let mut members = BTreeMap::from_iter(found.into_iter().map(|name| (name, stranger)));
         let me = self.context.me();
         let addresses = self.context.members.addresses();
@@ -229,23 +263,36 @@ impl ClusterTransport {
     ) -> Option<MemberTarget> {
         let address = Some(address);
         let has_moved = self.locator.book().changed(&replica.name).is_some_and(|at| now < at + MOVE_LASTS);
-        let spell =
-            self.heard(replica).filter(|spell| now.saturating_duration_since(spell.last) < DATAGRAM_SPEAKS);
+        let spell = self
+            .heard(replica, now)
+            .filter(|spell| now.saturating_duration_since(spell.last) < DATAGRAM_SPEAKS);
         let (me, peer) = (&self.context.config.replica.name, self.context.peers.find(&replica.name));
         let link = peer.as_ref().and_then(|peer| peer.link());
-        let best = peer.as_ref().map_or(Transport::Tcp, |peer| peer.gauge.lock().best_transport(now));
-        let needs_link = |link: &Link| match link.transport {
-            Transport::Tcp if has_moved => now > link.worked() + MUTE_AFTER,
-            Transport::Tcp => is_mute(link.worked(), vouched, spell, now),
-            Transport::Quic => now > link.worked() + QUIC_MUTE_AFTER,
+        let best = peer.as_ref().map_or(Transport::Tcp, |peer| peer.gauge.lock().best_transport());
+        let network = self.conditions();
+        // On a full network, a new connection would wait in the same queue.
+        let silent_since = |link: &Link| link.pings.lock().silent_since().map(|at| at + 8 * network.delay);
+        let needs_link = |link: &Link| {
+            silent_since(link).is_some_and(|since| match link.transport {
+                Transport::Tcp if has_moved => now > since + MUTE_AFTER,
+                Transport::Tcp => is_mute(since, vouched, spell, now),
+                Transport::Quic => now > since + QUIC_MUTE_AFTER,
+            })
         };
         let held = link.as_ref().is_some_and(|link| link.dialled_by == *me);
-        let courtesy = if *me > replica.name { COURTESY } else { Duration::ZERO };
+        let courtesy = if *me > replica.name {
+            COURTESY + (8 * network.pause()).min(16 * COURTESY)
+        } else {
+            Duration::ZERO
+        };
         let (urgency, plan) = match &link {
             Some(link) if !needs_link(link) => {
                 // The node that has changed to QUIC changes back. It has seen the losses.
                 let wanted = link.forced.unwrap_or(best);
-                (wanted != link.transport && (wanted == Transport::Quic || held)).then_some(())?;
+                (wanted != link.transport
+                    && (!network.is_thin || link.forced.is_some())
+                    && (wanted == Transport::Quic || held))
+                    .then_some(())?;
                 let status = TargetStatus {
                     urgency: Urgency::Reached,
                     heard: spell.is_some(),
@@ -256,7 +303,7 @@ impl ClusterTransport {
             }
             _ if spell.is_some() => (Urgency::Live, self.plan_for(best)),
             _ if has_moved => (Urgency::Live, self.seed_plan()),
-            // Datagrams go to all members, and the first one that arrives tells that a link may work again.
+            // Probes go to such members in turn, and the first answer tells that a link may work again.
             None if beats && self.context.path_to(replica).is_some() => (Urgency::Reached, DialPlan::Tcp),
             _ if beats || vouched => (Urgency::Live, self.seed_plan()),
             _ => (Urgency::Dead, DialPlan::Tcp),
@@ -277,7 +324,7 @@ impl ClusterTransport {
     }
 }
 
-/// Returns whether to replace a link whose last answer came at `answered`. The system repeats lost packets at longer
+/// Returns whether to replace a link that has not answered since `answered`. The system repeats lost packets at longer
 /// and longer intervals, so after an outage a new connection is faster. If nothing suggests that the peer can be
 /// reached, the present link may as well wait.
 fn is_mute(answered: Instant, vouched: bool, spell: Option<Spell>, now: Instant) -> bool {

@@ -7,7 +7,7 @@ use std::sync::{Arc, OnceLock};
 use std::time::{Duration, Instant};
 
 use parking_lot::Mutex;
-use rumormq_gossip::chitchat::{Datagrams, Membership, MembershipConfig, StartError};
+use rumormq_gossip::chitchat::{Datagrams, Links, Membership, MembershipConfig, StartError};
 use rumormq_gossip::{LinkState, MemberState, MemberStatus, Node, ReplicaId, SetId};
 use tokio::sync::watch;
 use tokio::task::AbortHandle;
@@ -24,12 +24,6 @@ const SOON: Duration = Duration::from_secs(1);
 /// Longest time that a starting node waits for links to all members that its first peer can reach. One of them may
 /// never be reachable.
 const MEET_MAX: Duration = Duration::from_secs(2);
-
-/// Time between two rounds.
-pub(crate) const ROUND: Duration = Duration::from_millis(100);
-
-/// Time between two rounds of a node that is a cluster of one. It has only to notice new members.
-const ROUND_ALONE: Duration = Duration::from_millis(500);
 
 /// How far a node is in its life.
 #[derive(Debug, Default)]
@@ -66,6 +60,7 @@ impl ClusterTransport {
     pub(crate) async fn start_membership(
         &self,
         socket: Arc<dyn Datagrams>,
+        links: Arc<dyn Links>,
         keys: impl FnOnce() -> Vec<(String, String)>,
     ) -> Result<Observations, StartError> {
         self.stop_membership().await;
@@ -84,7 +79,7 @@ impl ClusterTransport {
             keys: self.secrets.read().keys.clone(),
             ..MembershipConfig::new(name, self.context.me(), self.context.config.advertise_socket, socket)
         };
-        let (membership, observations) = Membership::start(settings).await?;
+        let (membership, observations) = Membership::start_with_links(settings, links).await?;
         let keys = self.locator.published_keys().chain(self.context.config.published_keys()).chain(keys());
         *self.membership.write() = Some(membership);
         self.announced.lock().clear();
@@ -96,11 +91,6 @@ impl ClusterTransport {
             self.listen();
         }
         Ok(observations)
-    }
-
-    /// Returns the time until the next round of periodic work.
-    pub(crate) fn round(&self) -> Duration {
-        if self.is_cluster_of_one() { ROUND_ALONE } else { ROUND }
     }
 
     /// Returns whether clients may be let in.
@@ -179,7 +169,7 @@ impl ClusterTransport {
     }
 
     /// Announces the node to others. Call this only when no other node is known to have its name. Otherwise the other
-    /// nodes would take the heartbeats for those of a later start of the node with the name.
+    /// nodes would take it for a later start of the node with the name.
     pub(crate) fn speak(&self) {
         self.life.speaks.store(true, Ordering::Release);
         if let Some(membership) = &*self.membership.read() {

@@ -11,6 +11,7 @@ mod invited;
 mod life;
 mod link_demand;
 mod locator;
+mod probes;
 mod refusal_log;
 mod secrets;
 
@@ -20,7 +21,7 @@ use std::sync::{Arc, OnceLock, Weak};
 use std::time::Instant;
 
 use parking_lot::{Mutex, RwLock};
-use rumormq_gossip::chitchat::{GossipCounters, Membership, Spell};
+use rumormq_gossip::chitchat::{GossipCounters, Membership};
 use rumormq_gossip::seal::ClusterKeys;
 use rumormq_gossip::{NodeName, ReplicaId};
 use tokio::sync::Notify;
@@ -62,6 +63,7 @@ pub struct ClusterTransport {
     /// The members that this node has met. Only the lock of their sites is taken while this is held.
     known_peers: Mutex<KnownPeers>,
     identity_changed: Notify,
+    topology_due: Notify,
     /// The values that other sites are told, too. No other lock is taken while this is held.
     announced: Mutex<std::collections::BTreeMap<String, String>>,
     /// The UDP socket, from the start of the node on.
@@ -93,6 +95,7 @@ impl ClusterTransport {
             dialer: Dialer::new(&seeds(&context, &config.seeds, known_peers.addresses())),
             known_peers: Mutex::new(known_peers),
             identity_changed: Notify::new(),
+            topology_due: Notify::new(),
             demand: Demand::default(),
             secrets: RwLock::new(Secrets::new(&config.cluster, keys, tls)),
             handshakes: Handshakes::new(HANDSHAKES_MAX),
@@ -223,25 +226,19 @@ impl ClusterTransport {
         }
     }
 
+    /// Asks for a review of the paths and of the attempts to dial, after a change that concerns no other part yet.
+    pub(super) fn review_topology(&self) {
+        self.topology_due.notify_one();
+    }
+
+    /// Waits for [`ClusterTransport::review_topology`].
+    pub(super) async fn topology_due(&self) {
+        self.topology_due.notified().await;
+    }
+
     /// Keeps the UDP socket until the node ends, and returns it.
     pub(super) fn set_quic(&self, quic: QuicEndpoint) -> Arc<QuicEndpoint> {
         self.quic.get_or_init(|| Arc::new(quic)).clone()
-    }
-
-    /// Returns whether datagrams of a member have arrived within the last second.
-    pub(super) fn hears(&self, replica: &ReplicaId, now: Instant) -> bool {
-        self.heard(replica).is_some_and(|spell| now.saturating_duration_since(spell.last).as_secs() == 0)
-    }
-
-    fn heard(&self, replica: &ReplicaId) -> Option<Spell> {
-        let address = self.locator.sender(replica)?;
-        self.membership.read().as_ref()?.heard(address)
-    }
-
-    /// Has membership gossip go to these members above all, because it does not reach all others.
-    pub(super) fn gossip_with(&self, neighbours: &[&ReplicaId]) {
-        let addresses = neighbours.iter().filter_map(|it| self.context.members.address_of(it)).collect();
-        self.membership.read().as_ref().inspect(|membership| membership.set_neighbours(addresses));
     }
 
     /// Calls `read` with the counters of the membership. Returns `None` if it does not run.

@@ -8,6 +8,12 @@ use std::time::{Duration, Instant};
 
 /// The most bytes of a piece.
 const PIECE_MAX: usize = 256 << 10;
+/// The most bytes of a piece on a thin network, where other frames wait behind it.
+const THIN_PIECE_MAX: usize = 1200;
+/// The fewest pieces under way on a thin network.
+const THIN_WINDOW_MIN: u64 = 2;
+/// The further time that a keeper gets on a thin network while it answers.
+const THIN_SLACK: Duration = Duration::from_secs(10);
 /// The most parts under way while clients wait for the keeper. Otherwise it is one. Further batches share a part.
 const PARTS_MAX: usize = 4;
 /// The most bytes of changes that wait for a silent keeper. Beyond that, its copy begins anew.
@@ -20,6 +26,9 @@ const DOUBLINGS_MAX: u32 = 4;
 const TRANSFER_MAX: Duration = Duration::from_secs(8);
 /// A keeper that does not answer for this time is silent. Clients wait for their acknowledgements meanwhile.
 const SILENCE_MAX: Duration = Duration::from_millis(1500);
+
+/// The round trips that are added to that time. A link repairs its losses within them, so it gets no piece twice before.
+const ROUND_TRIPS: u32 = 8;
 
 /// The sending end of one copy.
 #[derive(Debug)]
@@ -48,6 +57,8 @@ pub struct CopyWindow {
     is_passing: bool,
     /// Whether the keeper had still to fetch a block at its last answer.
     lacks_blocks: bool,
+    /// The most pieces under way, if the network is thin, and whether it is full at present.
+    thin: Option<(u64, bool)>,
 }
 
 /// The state of a copy.
@@ -108,6 +119,7 @@ pub struct CopyPiece<'a> {
 struct Part {
     first_batch: u64,
     pieces: std::ops::Range<u64>,
+    piece_len: usize,
     bytes: Vec<u8>,
 }
 
@@ -152,6 +164,7 @@ impl CopyWindow {
             is_filled: false,
             is_passing: false,
             lacks_blocks: false,
+            thin: None,
         }
     }
 
@@ -178,7 +191,12 @@ impl CopyWindow {
 
     /// Returns whether a piece waits to be sent.
     pub fn has_piece(&self) -> bool {
-        self.sent < self.made
+        self.sent < self.made && self.thin.is_none_or(|(window, _)| self.sent < self.acknowledged + window)
+    }
+
+    /// Handles the state of the network. On a thin one, small pieces follow the acknowledgements, so that its queue stays short.
+    pub fn handle_network(&mut self, is_thin: bool, is_full: bool) {
+        self.thin = is_thin.then(|| (self.thin.map_or(THIN_WINDOW_MIN, |(window, _)| window), is_full));
     }
 
     /// Returns whether so much waits for a silent keeper that the copy has to begin anew.
@@ -228,6 +246,10 @@ impl CopyWindow {
         if !(self.acknowledged + 1..=self.made).contains(&pieces) {
             return;
         }
+        if let Some((window, is_full)) = &mut self.thin {
+            let grown = *window + u64::from(self.sent < self.made && pieces.is_multiple_of(4));
+            *window = if *is_full { THIN_WINDOW_MIN.max(*window - 1) } else { grown };
+        }
         (self.acknowledged, self.sent) = (pieces, self.sent.max(pieces));
         (self.heard_at, self.lacks_blocks, self.repeats) = (now, lacks_blocks, 0);
         let done = self.parts.partition_point(|part| part.pieces.end <= pieces);
@@ -263,12 +285,18 @@ impl CopyWindow {
         let crossing = way.line.map(|round_trip| 10 * RETRY + 8 * round_trip + transfer);
         let transfer = way.link.map_or(Duration::ZERO, |_| transfer.min(TRANSFER_MAX));
         // The next keeper would need all of the state, on a network that is already slow.
-        let slack = 2 * way.round_trip + if self.state.is_awaited() { Duration::ZERO } else { transfer };
+        let thin = self.thin.map_or(Duration::ZERO, |_| THIN_SLACK);
+        let slack = thin
+            + ROUND_TRIPS * way.round_trip
+            + if self.state.is_awaited() { Duration::ZERO } else { transfer };
         let patience = SILENCE_MAX + if way.answers { crossing.unwrap_or(slack) } else { Duration::ZERO };
         if !way.is_reachable || now >= self.heard_at + patience {
             self.state = KeeperState::Silent;
         }
-        let retry = crossing.unwrap_or((RETRY + 2 * way.round_trip + transfer) * (1 << self.repeats));
+        let retry = crossing.unwrap_or(
+            (RETRY + way.link.map_or(2 * way.round_trip, |_| thin + ROUND_TRIPS * way.round_trip) + transfer)
+                * (1 << self.repeats),
+        );
         if std::mem::replace(&mut self.link, way.link) != way.link || !way.is_reachable {
             (self.sent, self.repeats) = (self.acknowledged, 0);
         } else if self.sent > self.acknowledged && now >= self.heard_at.max(self.sent_at) + retry {
@@ -281,11 +309,11 @@ impl CopyWindow {
 
     /// Returns the next piece to send.
     pub fn poll_piece(&mut self, now: Instant) -> Option<CopyPiece<'_>> {
-        let number = self.sent;
+        let number = self.has_piece().then_some(self.sent)?;
         let part = self.parts.iter().find(|part| part.pieces.contains(&number))?;
         (self.sent, self.sent_at) = (number + 1, now);
-        let from = (number - part.pieces.start) as usize * PIECE_MAX;
-        let bytes = &part.bytes[from..part.bytes.len().min(from + PIECE_MAX)];
+        let from = (number - part.pieces.start) as usize * part.piece_len;
+        let bytes = &part.bytes[from..part.bytes.len().min(from + part.piece_len)];
         Some(CopyPiece { number, bytes, is_last: number + 1 == part.pieces.end })
     }
 
@@ -295,9 +323,10 @@ impl CopyWindow {
             if self.parts.is_empty() {
                 self.heard_at = now;
             }
-            let pieces = self.made..self.made + bytes.len().div_ceil(PIECE_MAX).max(1) as u64;
+            let piece_len = self.thin.map_or(PIECE_MAX, |_| THIN_PIECE_MAX);
+            let pieces = self.made..self.made + bytes.len().div_ceil(piece_len).max(1) as u64;
             self.made = pieces.end;
-            self.parts.push_back(Part { first_batch, pieces, bytes });
+            self.parts.push_back(Part { first_batch, pieces, piece_len, bytes });
         }
         assert!([self.acknowledged, self.sent, self.made].is_sorted(), "pieces are counted wrongly");
     }

@@ -2,13 +2,11 @@
 
 use std::io;
 use std::net::IpAddr;
-use std::os::fd::OwnedFd;
 use std::time::{Duration, Instant};
 
 use rustix::net::netlink::SocketAddrNetlink;
 use rustix::net::{AddressFamily, SocketFlags, SocketType};
-use tokio::io::Interest;
-use tokio::io::unix::AsyncFd;
+use tokio::net::UdpSocket;
 use tokio::time::sleep_until;
 
 use super::own_addresses;
@@ -22,7 +20,7 @@ const COMPARE_EVERY: Duration = Duration::from_millis(500);
 /// A subscription to changes of interfaces and their addresses. Create it before reading the addresses.
 pub struct InterfaceWatch {
     /// `None` on a simulated machine, and in a sandbox that refuses the subscription.
-    netlink: Option<AsyncFd<OwnedFd>>,
+    netlink: Option<UdpSocket>,
     compared: Instant,
 }
 
@@ -38,14 +36,12 @@ impl InterfaceWatch {
     /// Waits until an interface may have changed. `known` has the addresses that were read last. Cancelling loses no change.
     pub async fn changed(&mut self, known: &[IpAddr]) {
         if let Some(netlink) = &self.netlink {
-            let discard =
-                |socket: &OwnedFd| rustix::io::read(socket, &mut [0_u8; 1]).map_err(io::Error::from);
-            match netlink.async_io(Interest::READABLE, discard).await {
+            match netlink.recv(&mut [0]).await {
                 // An overflow of the socket's buffer also means that something has changed.
                 Err(error) if error.raw_os_error() != Some(rustix::io::Errno::NOBUFS.raw_os_error()) => {
                     self.netlink = None
                 }
-                _ => while discard(netlink.get_ref()).is_ok() {},
+                _ => while netlink.try_recv(&mut [0]).is_ok() {},
             }
             return;
         }
@@ -59,10 +55,11 @@ impl InterfaceWatch {
     }
 }
 
-fn subscribe() -> io::Result<AsyncFd<OwnedFd>> {
+fn subscribe() -> io::Result<UdpSocket> {
     let flags = SocketFlags::CLOEXEC | SocketFlags::NONBLOCK;
     // The default protocol is `NETLINK_ROUTE`.
     let socket = rustix::net::socket_with(AddressFamily::NETLINK, SocketType::RAW, flags, None)?;
     rustix::net::bind(&socket, &SocketAddrNetlink::new(0, GROUPS))?;
-    AsyncFd::with_interest(socket, Interest::READABLE)
+    // Tokio has no type for netlink. This one receives the datagrams of any socket.
+    UdpSocket::from_std(socket.into())
 }

@@ -49,6 +49,8 @@ pub(super) struct Driver {
     activity: ActivityWatch,
     /// When the last search for a keeper began.
     searched_at: Option<Instant>,
+    /// The round trip to a keeper in this site. It is zero on a LAN.
+    keeper_round_trip: Duration,
     /// The clocks at the last batch.
     clocks: Clocks,
     broker: Arc<Broker>,
@@ -78,6 +80,7 @@ impl Driver {
             is_asleep: false,
             activity: broker.context.activity.watch(),
             searched_at: None,
+            keeper_round_trip: Duration::ZERO,
             clocks,
             broker,
             cluster,
@@ -136,7 +139,7 @@ impl Driver {
     async fn step(&mut self, now: Instant) -> Instant {
         self.read_answer(now);
         let gate = &self.broker.storage.gate;
-        let turns_due = gate.poll_turns(now);
+        let turns_due = gate.poll_turns(self.keeper_round_trip, now);
         self.saver.promise = gate.promise();
         let is_tick = now >= self.tick_at;
         if is_tick {
@@ -194,6 +197,16 @@ impl Driver {
             self.write_all();
         }
         self.choose_keeper();
+        let delay = self
+            .copy
+            .as_ref()
+            .and_then(|(target, _)| self.cluster.copies.delay_to(target))
+            .unwrap_or_default();
+        self.keeper_round_trip = delay.round_trip;
+        self.saver
+            .copy
+            .iter_mut()
+            .for_each(|copy| copy.handle_network(delay.is_thin, !delay.queue.is_zero()));
         if !self.broker.storage.notes_unsaved() {
             return; // There is neither a disk nor a keeper, nor was there ever one.
         }

@@ -44,7 +44,7 @@ fn p6_death_and_leave_two_that_fall_together_are_both_dead() {
     println!("converged {took:?} after power came back");
 }
 
-/// A firewall allows connections and drops datagrams. No heartbeat arrives, but links show that the node lives.
+/// A firewall allows connections and drops datagrams. The probes then take the links.
 #[test]
 #[ignore = "needs root"]
 fn p6_death_and_leave_answers_over_links_are_evidence() {
@@ -52,13 +52,12 @@ fn p6_death_and_leave_answers_over_links_are_evidence() {
     let [(_, n1), (_, n2), (h3, n3)] = &nodes[..] else { panic!("three nodes") };
     let mut beyond = subscriber(n3, "beyond", &["a"], Q1);
     h3.block_datagrams();
-    awaits("it is suspect", NOTICED, || {
-        [n1, n2].iter().all(|node| node.state_of(n3.name()) == Some(MemberState::Suspect))
-    });
+    std::thread::sleep(NOTICED);
+    assert_eq!([n1, n2].map(|node| node.state_of(n3.name())), [Some(MemberState::Alive); 2]);
     assert_eq!(n1.routes().len(), 1, "its routes count");
     time_of_puback(&mut connect(n1, "p"), "a", "x");
     assert_eq!(message(&mut beyond), "x");
-    // Links alone show that as long as they carry data.
+
     for node in all(&nodes) {
         assert_eq!(deaths(node), 0.0, "on {}", node.name());
     }

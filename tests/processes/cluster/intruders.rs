@@ -111,12 +111,11 @@ fn is_closed(mut stream: TcpStream) {
 }
 
 /// Performs the handshake of a peer that has the cookie.
-fn sealed(address: SocketAddr, cluster: &str, cookie: &str) -> (TcpStream, SecureChannel) {
+fn sealed(address: SocketAddr, cluster: &str, keys: &ClusterKeys) -> (TcpStream, SecureChannel) {
     let mut stream = dial(address);
     stream.write_all(&Preamble::Sealed.bytes()).expect("the node reads");
-    let psks = keys(cluster, cookie).link_psks();
     let (initiator, first) =
-        Initiator::new(&prologue(Preamble::Sealed, cluster, &[]), &psks[0]).expect("a handshake");
+        Initiator::new(&prologue(Preamble::Sealed, cluster, &[]), &keys.link_psks()[0]).expect("a handshake");
     stream.write_all(&first).expect("the node reads");
     let mut reply = [0; Preamble::LEN + HANDSHAKE_LEN];
     stream.read_exact(&mut reply).expect("the node answers");
@@ -125,7 +124,7 @@ fn sealed(address: SocketAddr, cluster: &str, cookie: &str) -> (TcpStream, Secur
 }
 
 fn says_sealed(address: SocketAddr, frames: &[u8]) {
-    let (mut stream, mut channel) = sealed(address, CLUSTER, COOKIE);
+    let (mut stream, mut channel) = sealed(address, CLUSTER, &keys(CLUSTER, COOKIE));
     let mut records = Vec::new();
     channel.sealer.seal(frames, &mut records).expect("sealed");
     let _ = stream.write_all(&records);
@@ -187,7 +186,7 @@ fn p7_bounded_strangers_with_and_without_cookies() {
     );
     // A record that was changed on the way.
     let tampered = |address| {
-        let (mut stream, mut channel) = sealed(address, CLUSTER, COOKIE);
+        let (mut stream, mut channel) = sealed(address, CLUSTER, &keys(CLUSTER, COOKIE));
         let mut records = Vec::new();
         channel.sealer.seal(&hello_frame(&hello("x@127.0.0.1", CLUSTER)), &mut records).expect("sealed");
         let last = records.len() - 1;
@@ -269,8 +268,9 @@ fn p7_bounded_strangers_and_nonsense_over_quic() {
 fn p7_bounded_a_member_that_talks_nonsense_is_cut_off() {
     let fortress = Fortress::build(|launch| launch.cookie(COOKIE));
     let hello = hello_frame(&hello("mad@127.0.0.1", CLUSTER));
+    let keys = keys(CLUSTER, COOKIE);
     for kind in 0..=255_u8 {
-        let (mut stream, mut channel) = sealed(fortress.address(), CLUSTER, COOKIE);
+        let (mut stream, mut channel) = sealed(fortress.address(), CLUSTER, &keys);
         let mut frames = hello.clone();
         for length in [0, 1, 7, 40, 300] {
             let body: Vec<u8> =

@@ -13,6 +13,9 @@ use crate::world::{HostId, Millis};
 
 /// The time after a fault until all nodes have noticed it or its end, and have links again.
 pub const NOTICE: Millis = 5_000;
+/// The longest time between two pings on an idle link, and the time in which traffic then takes another path.
+const IDLE_PING: Millis = 40_000;
+const REROUTE: Millis = 2_400;
 /// The most recent changes that a node's disk may lack when its process ends, with a slow disk.
 const UNWRITTEN: Millis = 2_000;
 /// The longest time in which the copies of one session meet again after a split.
@@ -334,6 +337,13 @@ impl<'a> Excuses<'a> {
                 || incident.fault.ends_process() && overlap(&(end.saturating_sub(START)..end), time)
                 || [start, end].iter().chain(&incident.ended).any(|at| overlap(&(*at..at + NOTICE), time))
         })
+    }
+
+    /// Returns the time that a message may take to find that an idle link has broken. Its two nodes still answer probes.
+    pub fn time_to_reroute(&self, sent: Millis) -> Millis {
+        let mut breaks =
+            self.history.incidents.iter().filter(|it| matches!(it.fault, Fault::Rewire | Fault::CutFrom(_)));
+        if breaks.any(|it| (it.time.start..it.time.start + IDLE_PING).contains(&sent)) { REROUTE } else { 0 }
     }
 
     /// Returns whether a node's process has ended or stood still in this time.

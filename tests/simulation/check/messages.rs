@@ -8,6 +8,7 @@ use super::excuses::starts_empty;
 use super::{Broken, Judge};
 use crate::boxes::BALANCER;
 use crate::device::Habit;
+use crate::features::Feature;
 use crate::history::{DeviceId, Kind, MessageId};
 use crate::world::Millis;
 
@@ -129,8 +130,11 @@ impl Judge<'_> {
             let connection = &history.connections[on];
             // A new connection first gets what has waited for it.
             let is_timed = history.devices[message.from] != Habit::Slow && sent > connection.asked + 1000;
-            let is_lossy = history.wirings.iter().rfind(|(at, _)| *at <= sent).is_some_and(|it| it.1);
-            let time = sent..sent + if is_lossy { LOSSY_ACKNOWLEDGE_MAX } else { ACKNOWLEDGE_MAX };
+            let is_lossy = history.wirings.iter().rfind(|(at, _)| *at <= sent).is_some_and(|it| it.1)
+                || Feature::network(&history.features).is_some_and(|it| it.loss_percent > 0.0);
+            let time = sent..sent
+                + if is_lossy { LOSSY_ACKNOWLEDGE_MAX } else { ACKNOWLEDGE_MAX }
+                + self.excuses.time_to_reroute(sent);
             if is_timed && acknowledged > time.end && !self.excuses.may_stall(&time, connection.node) {
                 self.find(Broken::Stalled, message.from, history.message(id, message.from));
             }

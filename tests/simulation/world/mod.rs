@@ -191,6 +191,7 @@ impl World {
             let now = self.network().next_arrival().map_or(turn, |at| at.min(turn));
             self.network().now = now;
             PROGRESS.store(now, Ordering::Relaxed);
+            self.network().poll_emulator();
             let receivers = self.network().receivers();
             for (host, process) in &mut self.processes {
                 if now == turn || receivers.contains(host) {

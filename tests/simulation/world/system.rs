@@ -1,6 +1,7 @@
 //! A machine as its simulated process sees it.
 
 use std::fmt;
+use std::future::poll_fn;
 use std::io::{self, IoSlice};
 use std::net::{IpAddr, SocketAddr};
 use std::sync::atomic::{AtomicBool, AtomicI64, Ordering};
@@ -9,6 +10,7 @@ use std::task::{Context, Poll};
 use std::time::{Duration, Instant, SystemTime};
 
 use parking_lot::Mutex;
+use rumormq::emulation::EndId;
 use rumormq::machine::files::Files;
 use rumormq::machine::mdns::Service;
 use rumormq::machine::socket::{SimulatedDatagrams, SimulatedListener, SimulatedStream};
@@ -17,7 +19,7 @@ use tokio::io::ReadBuf;
 use tokio::time::sleep;
 
 use super::disk::{Disk, Mounted};
-use super::network::{EndId, Network, address_of};
+use super::network::{Network, address_of};
 use super::{HostId, Millis};
 
 /// The wall clock at the beginning, in milliseconds since 1970.
@@ -81,9 +83,11 @@ impl Simulated for System {
         Box::pin(async move {
             for attempt in 0..7 {
                 if let Some(Some((answer, after))) = system.with_network(|it| it.dial(system.host, address)) {
-                    let stream = answer.map(|end| Arc::new(TcpEnd(system, end)) as _);
+                    let stream = answer.map(|end| TcpEnd(system, end));
                     sleep(Duration::from_millis(after)).await;
-                    return stream;
+                    let stream = stream?;
+                    poll_fn(|cx| stream.0.network.lock().poll_opened(stream.1, cx.waker())).await?;
+                    return Ok(Arc::new(stream) as _);
                 }
                 sleep(Duration::from_secs(1 << attempt)).await;
             }

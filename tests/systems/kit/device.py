@@ -62,10 +62,13 @@ class Device:
         """Publishes without waiting for the acknowledgement."""
         with self.lock:
             self.packet_id = self.packet_id % 65534 + 1
-            body = text(topic) + (self.packet_id.to_bytes(2, "big") if qos else b"") + (b"%d" % number).ljust(size)
+            body = text(topic) + (self.packet_id.to_bytes(2, "big") if qos else b"") + self.payload(number, size)
             if qos:
                 self.in_flight[self.packet_id] = number, packet(PUBLISH | DUP | qos << 1, body)
             self.send(packet(PUBLISH | qos << 1, body))
+
+    def payload(self, number: int, size: int) -> bytes:
+        return (b"%d" % number).ljust(size)
 
     def numbers(self) -> list[int]:
         return [number for number, _ in self.arrivals]
@@ -120,8 +123,11 @@ class Device:
     def handle_publish(self, qos: int, after_topic: bytes) -> None:
         packet_id, payload = (after_topic[:2], after_topic[2:]) if qos else (b"", after_topic)
         if qos < 2 or packet_id not in self.unreleased:  # [MQTT-4.3.3-2]
-            self.arrivals.append((int(payload), time.monotonic()))
+            self.handle_payload(payload)
         if qos == 2:
             self.unreleased.add(packet_id)
         if qos:
             self.send(packet(PUBACK if qos == 1 else PUBREC, packet_id))
+
+    def handle_payload(self, payload: bytes) -> None:
+        self.arrivals.append((int(payload), time.monotonic()))

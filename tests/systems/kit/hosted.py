@@ -5,7 +5,7 @@ import secrets
 import subprocess
 from pathlib import Path
 
-from kit.network import Host, Network, end_with_parent
+from kit.network import Host, Topology, end_with_parent
 from kit.nodes import Node, poll
 
 
@@ -41,7 +41,7 @@ class HostedNode(Node):
 class HostedCluster:
     """A node on each host. Each node but the first joins one neighbour."""
 
-    def __init__(self, binary: Path, network: Network, directory: Path, *flags: str) -> None:
+    def __init__(self, binary: Path, network: Topology, directory: Path, *flags: str) -> None:
         flags = (f"--cookie-file={secret(directory / 'cookie')}", "--allow-anonymous=true", *flags)
         self.nodes = [HostedNode(binary, number, host, directory, *flags) for number, host in enumerate(network.hosts)]
         for number, node in enumerate(self.nodes[1:], 1):
@@ -69,7 +69,7 @@ class HostedCluster:
 
     def has_joined(self, node: HostedNode) -> bool:
         view = node.view("cluster")
-        # A member is suspect while its datagrams do not arrive, and is served all the same.
+        # A member is suspect while its answer to a probe is late, and is served all the same.
         live = [member for member in view.get("members", []) if member["state"] in ("alive", "suspect")]
         return len(live) == len(self.nodes) and view["converged"] and node.get("/readyz") is not None
 

@@ -18,6 +18,7 @@ import subprocess
 import sys
 import threading
 import time
+from abc import ABC, abstractmethod
 from collections.abc import Iterable, Iterator, Sequence
 from itertools import combinations, pairwise
 from pathlib import Path
@@ -74,14 +75,31 @@ class Namespace:
         os.close(self.descriptor)
 
 
-class Line:
-    """Carries the frames between two tap devices, in a process of its own."""
+class Carrier(ABC):
+    """A process that carries the frames between tap devices."""
+
+    def __init__(self, taps: Sequence[int]) -> None:
+        self.taps, self.process = taps, multiprocessing.get_context("fork").Process(target=self.carry, daemon=True)
+        self.process.start()
+
+    def close(self) -> None:
+        self.process.kill()
+        self.process.join()
+        for tap in self.taps:
+            os.close(tap)
+
+    @abstractmethod
+    def carry(self) -> None:
+        """Runs in the process until that is killed."""
+
+
+class Line(Carrier):
+    """A cable between two tap devices. It does little for each frame, so that benchmarks can measure high rates."""
 
     def __init__(self, taps: Sequence[int]) -> None:
         self.quality, self.bytes = multiprocessing.RawArray("d", 3), multiprocessing.RawArray("q", 2)
         self.set()
-        self.taps, self.process = taps, multiprocessing.get_context("fork").Process(target=self.carry, daemon=True)
-        self.process.start()
+        super().__init__(taps)
 
     def set(self, round_trip: float = 0.15, loss: float = 0.0, bits: float = 10e6) -> None:
         self.quality[:] = [round_trip / 2, loss, bits / 8]
@@ -89,12 +107,6 @@ class Line:
     def total(self) -> int:
         """Returns the bytes of all whole frames so far, in both directions."""
         return sum(self.bytes)
-
-    def close(self) -> None:
-        self.process.kill()
-        self.process.join()
-        for tap in self.taps:
-            os.close(tap)
 
     def carry(self) -> None:
         end_with_parent()
@@ -133,7 +145,18 @@ class Host(Namespace):
         return int(devices.partition(" net:")[2].split()[0])
 
 
-class Network:
+class Topology:
+    """Hosts, and the pairs of them that have a link."""
+
+    def __init__(self, links: Iterable[Link], has_ipv6: bool = False) -> None:
+        self.links = sorted(links)
+        self.hosts = [Host(number, has_ipv6) for number in range(1 + max(map(max, self.links)))]
+
+    def neighbours(self, number: int) -> list[int]:
+        return [other for link in self.links if number in link for other in link if other != number]
+
+
+class Network(Topology):
     """Hosts on one switch, whose TCP uses CUBIC. Only hosts with a link reach each other.
 
     The receiving host drops the packets, because a drop in the chain OUTPUT would tell the sender. No fault affects
@@ -148,8 +171,8 @@ class Network:
         mtu: int = 1500,
         has_offloads: bool = False,
     ) -> None:
-        self.links, self.iptables = sorted(links), "ip6tables" if has_ipv6 else "iptables"
-        self.hosts = [Host(number, has_ipv6) for number in range(1 + max(map(max, self.links)))]
+        super().__init__(links, has_ipv6)
+        self.iptables = "ip6tables" if has_ipv6 else "iptables"
         self.switch = Namespace()
         self.clients: list[Namespace] = []
         self.lines: list[Line] = []
@@ -173,9 +196,6 @@ class Network:
                 *(f"neighbour add {it.address} lladdr {it.mac} dev net nud permanent" for it in self.hosts if it is not host),
             )
         self.set()
-
-    def neighbours(self, number: int) -> list[int]:
-        return [other for link in self.links if number in link for other in link if other != number]
 
     def set(
         self,

@@ -99,6 +99,11 @@ class Node:
         lines = self.fetch("/metrics", timeout).decode().splitlines()
         return [float(line.split()[-1]) for line in lines if line.startswith(f"rumormq_{name} ")]
 
+    def deaths(self) -> int:
+        """Returns how often the running process has taken a member for dead."""
+        (count,) = self.samples('member_transitions_total{to="dead"}', 20)
+        return int(count)
+
 
 class Cluster:
     """Three nodes on loopback, each of which joins the other two."""

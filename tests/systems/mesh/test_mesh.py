@@ -18,7 +18,7 @@ from typing import Any
 
 import pytest
 from kit.device import Device
-from kit.hosted import HostedCluster
+from kit.hosted import HostedCluster, HostedNode
 from kit.mqtt import Client
 from kit.network import Link, Network, chain, full_mesh, grid, ring
 from kit.nodes import poll
@@ -26,8 +26,8 @@ from kit.stream import Stream
 
 pytestmark = [pytest.mark.timed, pytest.mark.needs("root", "ip", "iptables")]
 
-# The promises, in seconds: traffic takes another path, and a lossy link changes to QUIC.
-REROUTE, CHANGE_TO_QUIC = 5, 2
+# The promises, in seconds: traffic takes another path, a lossy link changes to QUIC, and a silent node is taken for dead.
+REROUTE, CHANGE_TO_QUIC, DEATH = 5, 2, 3
 # Seconds after which a message that is owed counts as lost.
 PATIENCE = 10
 # The messages that wait for a client while it moves.
@@ -324,19 +324,30 @@ def test_thin_link(case: Case) -> None:
     case.check_streams()
 
 
-def test_upgrade(case: Case, released: Path) -> None:
-    """Upgrades three nodes one after the other, while two of them reach each other only through the third."""
-    case.set_up(chain(3), released)
+@pytest.mark.parametrize("links", [full_mesh(3), chain(3)], ids=["full", "chain"])
+def test_upgrade(links: list[Link], case: Case, released: Path) -> None:
+    """Upgrades a cluster of the previous release node by node under traffic, with no loss and no false death."""
+    case.set_up(links, released)
     case.start([(0, 2), (2, 0), (1, 0)])
     for node in case.chance.sample(case.nodes, 3):
+        others = [other for other in case.nodes if other is not node]
+        before = deaths(others)
         node.process.terminate()
         status = node.process.wait(60)
         node.binary = case.binary
         node.start()
         case.cluster.await_formed()
+        if links == chain(3) and node is case.nodes[1]:
+            before = deaths(others)  # Without the middle node, the ends were in a partition.
         case.check(f"messages flow after the upgrade of {node.name}", case.await_flow() and not status, f"exit code {status}")
-        time.sleep(1)
+        time.sleep(DEATH)
+        false = deaths(case.nodes) - before
+        case.check("no node is taken for dead", not false, f"{false} deaths")
     case.check_streams()
+
+
+def deaths(nodes: list[HostedNode]) -> int:
+    return sum(node.deaths() for node in nodes)
 
 
 def issue_certificates(case: Case) -> None:

@@ -1,19 +1,20 @@
-//! Measures what a change, a join and a split cost in clusters of 10, 100 and 1,000 nodes, in time and in bytes for
-//! each node.
+//! Measures what a change, a join and a split cost in clusters of several sizes, in time and in bytes for each node.
 //!
-//! The nodes are real ([`rumormq_gossip::Node`], the code that brokers run). Everything else is a model: a queue of
-//! events instead of sockets, links with a round trip time of 1 ms on which some messages are delayed like lost TCP
-//! segments, and a membership that reports joins and deaths to every node after some time. The bytes are those of the
-//! frames on links, including handshakes, pings, digests and acknowledgements. They do not include sealing (18 bytes
-//! for up to 64 KiB), TCP and IP headers, and the membership's own gossip, which is chitchat's in a real cluster and
-//! costs additional bytes and time.
+//! The nodes are real ([`rumormq_gossip::Node`], the code that brokers run), and have quiet links. The rest is a model: a
+//! queue of events instead of sockets, links with a round trip time of 1 ms on which some messages are delayed like lost
+//! TCP segments, their pings, and a membership that reports joins and deaths to every node after some time. The bytes on
+//! links are those of the frames, without sealing (18 bytes for up to 64 KiB) and without TCP and IP headers.
+//!
+//! The bytes a second also have the `probes` of real failure detectors, as whole Ethernet frames. The membership's
+//! traffic for a join or a split is not counted.
 //!
 //! - `cargo test -p rumormq-gossip scale::` runs few nodes for a short time, and checks their limits;
 //! - `cargo test --release -p rumormq-gossip long_table -- --ignored --nocapture` runs all sizes, saves the
-//!   figures, prints the table of `docs/reference/performance.md` and draws `gossip/scale.svg`. A thousand nodes take 20 minutes
-//!   and 6 GB; `NODES=10,100` keeps their previous figures.
+//!   figures, prints the table of `docs/reference/performance.md` and draws `gossip/scale.svg`. It takes a minute.
+//!   `NODES=500` runs other sizes; the table has those of `SIZES`.
 
 mod plot;
+mod probes;
 mod scenario;
 mod sites;
 mod traffic;
@@ -22,6 +23,9 @@ mod world;
 use std::time::Duration;
 
 use scenario::{Figures, Plan, run};
+
+/// The numbers of nodes in the table.
+const SIZES: [usize; 2] = [10, 100];
 
 #[test]
 fn ten_nodes_stay_within_their_bounds() {
@@ -57,8 +61,8 @@ fn assert_bounds(figures: &Figures) {
     assert!(figures.one_change.bytes <= 500.0, "{} bytes a node for one change", figures.one_change.bytes);
     assert!(figures.one_change.acks <= 2.2, "{} acknowledgements a node", figures.one_change.acks);
     assert!(figures.busy.bytes_a_change <= 500.0, "{} bytes a node and change", figures.busy.bytes_a_change);
-    // In every round there is a digest on each link of a small cluster, and a beat on each link of a large one.
-    assert!(figures.idle_bytes_a_second <= 30_000.0, "{} bytes a second", figures.idle_bytes_a_second);
+    // An idle node sends a probe and an answer about once a second, in a cluster of any size.
+    assert!(figures.idle_bytes_a_second <= 400.0, "{} bytes a second", figures.idle_bytes_a_second);
     // The joining node gets data about each lane from two or three others, with the lane itself.
     assert!(figures.join.bytes_joiner <= 100_000.0 + 5_000.0 * nodes, "{} bytes", figures.join.bytes_joiner);
     assert!(
@@ -72,18 +76,20 @@ fn assert_bounds(figures: &Figures) {
 
 /// Runs the requested sizes, saves their figures, and makes the table and the picture of all saved figures.
 #[test]
-#[ignore = "long: takes minutes and gigabytes"]
+#[ignore = "long: takes a minute"]
 fn long_table() {
     let variable = |name: &str| std::env::var(name).ok();
-    let sizes = variable("NODES").unwrap_or_else(|| "10,100,1000".to_owned());
+    let sizes = variable("NODES").map_or(SIZES.to_vec(), |sizes| {
+        sizes.split(',').map(|size| size.parse().expect("NODES=10,100")).collect()
+    });
     let split = variable("SPLIT_SECS").and_then(|secs| secs.parse().ok()).unwrap_or(600);
-    for nodes in sizes.split(',').map(|size| size.parse().expect("NODES=10,100")) {
+    for nodes in sizes {
         let figures = run(&Plan::long(nodes, Duration::from_secs(split)));
         figures.print();
         let text = serde_json::to_string_pretty(&figures).expect("figures can be written");
         std::fs::write(kept(nodes), text + "\n").expect("there is room for figures");
     }
-    let all = [10, 100, 1000].map(|nodes| -> Figures {
+    let all = SIZES.map(|nodes| -> Figures {
         let text = std::fs::read_to_string(kept(nodes)).expect("figures of this size have been kept");
         serde_json::from_str(&text).expect("these are figures")
     });

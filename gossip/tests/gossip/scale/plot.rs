@@ -71,7 +71,8 @@ pub fn svg(all: &[Figures]) -> String {
 
 fn draw(panel: &Panel<'_>, left: f64) -> String {
     let (low, high) = panel.range;
-    let x = |nodes: f64| left + (nodes.log10() - 0.8) / 2.4 * WIDTH;
+    let sizes = super::SIZES.map(|nodes| nodes as f64);
+    let x = |nodes: f64| left + (nodes.log10() - 0.8) / (sizes[sizes.len() - 1].log10() - 0.6) * WIDTH;
     let y = |value: f64| {
         let share = (value.log10() - f64::from(low)) / f64::from(high - low);
         TOP + HEIGHT * (1.0 - share.clamp(0.0, 1.0))
@@ -92,7 +93,7 @@ fn draw(panel: &Panel<'_>, left: f64) -> String {
             (panel.label)(power)
         );
     }
-    for nodes in [10.0, 100.0, 1000.0] {
+    for nodes in sizes {
         let at = x(nodes);
         out += &format!(
             "<line class=\"grid\" x1=\"{at:.1}\" x2=\"{at:.1}\" y1=\"{TOP}\" y2=\"{bottom}\"/>\

@@ -5,6 +5,7 @@ use std::time::Duration;
 use rumormq_gossip::Config;
 use serde::{Deserialize, Serialize};
 
+use crate::scale::probes;
 use crate::scale::traffic::Traffic;
 use crate::scale::world::{Tracked, World};
 
@@ -46,10 +47,11 @@ impl Plan {
 
     /// Returns the plan for the table.
     pub fn long(nodes: usize, split: Duration) -> Plan {
-        // Most of the ten minutes would be pings and beats: 200 million for a thousand nodes.
-        let split_simulated = if nodes < 500 { split } else { split.min(Duration::from_secs(40)) };
+        // Reviews of the dead members would take most of the time of a large run.
+        let split_simulated = if nodes < 100 { split } else { split.min(Duration::from_secs(40)) };
         Plan {
-            idle: Duration::from_secs(16),
+            // Each link of a large cluster has one ping in this time.
+            idle: Duration::from_secs(105),
             alone: 20,
             rate: 1000,
             busy: Duration::from_secs(3),
@@ -70,6 +72,8 @@ pub struct Figures {
     pub links_mean: f64,
     pub links_most: usize,
     pub idle_bytes_a_second: f64,
+    /// The part of the idle bytes that the failure detector sends.
+    pub probe_bytes_a_second: f64,
     pub one_change: OneChange,
     pub busy: Busy,
     pub join: Join,
@@ -167,6 +171,7 @@ pub fn run(plan: &Plan) -> Figures {
     let idle = world.traffic().since(&before);
     let idle_bytes_a_second = idle.bytes() as f64 / nodes / plan.idle.as_secs_f64();
     assert_eq!(idle.change_bytes(), 0, "nothing changes: {idle:?}");
+    let probe_bytes_a_second = probes::idle_bytes_a_second(plan.nodes);
 
     let one_change = one_change(plan, &mut world);
     progress(&world, "has had single changes");
@@ -185,9 +190,10 @@ pub fn run(plan: &Plan) -> Figures {
         nodes: plan.nodes,
         links_mean: links.iter().sum::<usize>() as f64 / nodes,
         links_most,
-        idle_bytes_a_second,
+        idle_bytes_a_second: idle_bytes_a_second + probe_bytes_a_second,
+        probe_bytes_a_second,
         one_change,
-        busy,
+        busy: Busy { bytes_a_second: busy.bytes_a_second + probe_bytes_a_second, ..busy },
         join,
         heal,
         settle_timeouts,
@@ -317,9 +323,10 @@ impl Figures {
 /// Returns the table of `docs/reference/performance.md`.
 pub fn markdown(all: &[Figures]) -> String {
     type Row = (&'static str, fn(&Figures) -> String);
-    let rows: [Row; 14] = [
+    let rows: [Row; 15] = [
         ("links a node, mean (most)", |f| format!("{:.0} ({})", f.links_mean, f.links_most)),
         ("idle: bytes/s", |f| bytes(f.idle_bytes_a_second)),
+        ("idle: of these, probes", |f| bytes(f.probe_bytes_a_second)),
         ("one change: half of the nodes, all have it", |f| {
             format!("{}, {}", time(f.one_change.median), time(f.one_change.all))
         }),

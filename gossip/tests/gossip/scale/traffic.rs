@@ -70,7 +70,7 @@ impl Traffic {
     }
 }
 
-fn size(what: &impl serde::Serialize) -> usize {
+pub fn size(what: &impl serde::Serialize) -> usize {
     struct Count(usize);
     impl postcard::ser_flavors::Flavor for Count {
         type Output = usize;

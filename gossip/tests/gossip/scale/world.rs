@@ -6,6 +6,7 @@ use std::cmp::Reverse;
 use std::collections::{BTreeMap, BinaryHeap, HashMap};
 use std::time::{Duration, Instant};
 
+use rumormq_gossip::probe::Trickle;
 use rumormq_gossip::{
     Config, Event, Incarnation, Message, Node, NodeName, Observation, ReplicaId, SetId, SetSpec, Status,
 };
@@ -21,24 +22,24 @@ const LATENCY: (Duration, Duration) = (Duration::from_micros(450), Duration::fro
 const RETRANSMISSION: Duration = Duration::from_millis(200);
 /// The time from the first packet to the end of both greetings.
 const HANDSHAKE: Duration = Duration::from_millis(2);
-const PING_EVERY: Duration = Duration::from_millis(500);
+/// An idle link gets a ping after the first time for each peer of the node, and at most after the second, as in the broker.
+const PING_EVERY: (Duration, Duration) = (Duration::from_secs(8), Duration::from_secs(120));
+/// The time between two probes, whose answers have a summary.
+const PROBE_EVERY: Duration = Duration::from_millis(900);
 const DIAL_EVERY: Duration = Duration::from_millis(250);
-/// The time after which a silent link is closed.
-const SILENCE_MAX: Duration = Duration::from_secs(15);
-/// The time within which every node sees a death, as measured with chitchat at 3 to 50 nodes.
+/// The time within which every node sees a death, and closes its link to the dead node.
 const DEATH_SEEN: (Duration, Duration) = (Duration::from_millis(1000), Duration::from_millis(2800));
-/// Time between two rounds of the membership's gossip. For every doubling of the cluster, it takes one more round until
-/// every node hears of a join or a return.
+/// The assumed time, for every doubling of the cluster, until every node has heard of a join or a return.
 const GOSSIP_EVERY: Duration = Duration::from_millis(200);
 
 enum Happening {
     Tick { host: usize },
     Deliver { from: usize, to: usize, link: u64, message: Box<Message> },
     Cross { from: usize, to: usize, line: u64, message: Box<Message> },
-    PingRound { host: usize },
+    Ping { from: usize, to: usize, link: u64 },
+    Compare { host: usize },
     DialRound { host: usize },
     Open { from: usize, to: usize },
-    Cut { one: usize, other: usize, link: u64 },
     Observe { host: usize, about: usize, alive: bool },
     Change { host: usize, tracked: bool },
 }
@@ -74,6 +75,7 @@ pub struct Host {
     /// Bytes that were received.
     pub received: u64,
     keys: u64,
+    trickle: Trickle,
     /// How far the host's clock is ahead of the world's.
     ahead: Duration,
     /// The time that the host skips when its clock is read next.
@@ -162,6 +164,7 @@ impl World {
             traffic: Traffic::default(),
             received: 0,
             keys: 0,
+            trickle: Trickle::default(),
             ahead: Duration::ZERO,
             skips: Duration::ZERO,
         });
@@ -173,8 +176,8 @@ impl World {
     fn begin_rounds(&mut self, host: usize, after: Duration) {
         let dial = after + self.between(Duration::ZERO, DIAL_EVERY);
         self.at(dial, Happening::DialRound { host });
-        let ping = self.between(Duration::ZERO, PING_EVERY);
-        self.at(ping, Happening::PingRound { host });
+        let probe = self.between(Duration::ZERO, PROBE_EVERY);
+        self.at(probe, Happening::Compare { host });
     }
 
     // ---- Actions of a scenario ----
@@ -203,15 +206,6 @@ impl World {
             self.side[host] = (host % 2) as u8;
         }
         for host in 0..hosts {
-            let across: Vec<(usize, u64)> = self.hosts[host]
-                .links
-                .iter()
-                .filter(|(peer, _)| self.side[**peer] != self.side[host])
-                .map(|(peer, link)| (*peer, link.id))
-                .collect();
-            for (peer, link) in across {
-                self.at(SILENCE_MAX, Happening::Cut { one: host, other: peer, link });
-            }
             for about in (0..hosts).filter(|about| about % 2 != host % 2) {
                 let seen = self.between(DEATH_SEEN.0, DEATH_SEEN.1);
                 self.at(seen, Happening::Observe { host, about, alive: false });
@@ -381,17 +375,14 @@ impl World {
                 self.carry_out(to);
             }
             Happening::Cross { from, to, line, message } => self.cross(from, to, line, *message),
-            Happening::PingRound { host } => self.ping_round(host),
+            Happening::Ping { from, to, link } => self.ping(from, to, link),
+            Happening::Compare { host } => self.compare(host),
             Happening::DialRound { host } => self.dial_round(host),
             Happening::Open { from, to } => self.open(from, to),
-            Happening::Cut { one, other, link } => {
-                if self.is_cut(one, other)
-                    && self.hosts[one].links.get(&other).is_some_and(|known| known.id == link)
-                {
-                    self.close(one, other);
-                }
-            }
             Happening::Observe { host, about, alive } => {
+                if !alive {
+                    self.close(host, about);
+                }
                 self.observe(host, about, alive);
                 self.carry_out(host);
             }
@@ -404,7 +395,7 @@ impl World {
         let replica = self.hosts[about].node.me().clone();
         let observation =
             Observation { replica: replica.clone(), alive, status: Status::Running, heads: Vec::new() };
-        self.hosts[host].node.handle_observation(observation, now);
+        self.hosts[host].node.handle_verdict(observation, false, now);
         if self.lines.are_apart(host, about) {
             self.hosts[host].node.set_far(&replica);
         }
@@ -424,22 +415,34 @@ impl World {
         self.carry_out(host);
     }
 
-    /// Lets every peer answer, unless it is cut off.
-    fn ping_round(&mut self, host: usize) {
-        let now = self.instant(host);
-        let peers: Vec<usize> = self.hosts[host].links.keys().copied().collect();
-        for peer in peers {
-            self.hosts[host].traffic.ping_bytes += PING;
-            if !self.is_cut(host, peer) {
-                self.hosts[peer].traffic.ping_bytes += PING;
-                self.hosts[peer].received += PING;
-                self.hosts[host].received += PING;
-                let replica = self.hosts[peer].node.me().clone();
-                self.hosts[host].node.handle_pong(&replica, 2 * LATENCY.0, now);
-            }
+    /// Lets a peer answer, unless it is cut off.
+    fn ping(&mut self, from: usize, to: usize, link: u64) {
+        if self.hosts[from].links.get(&to).is_none_or(|known| known.id != link) || self.is_cut(from, to) {
+            return;
         }
-        self.carry_out(host);
-        self.at(PING_EVERY, Happening::PingRound { host });
+        for host in [from, to] {
+            self.hosts[host].traffic.ping_bytes += PING;
+            self.hosts[host].received += PING;
+        }
+        let (replica, now) = (self.hosts[to].node.me().clone(), self.instant(from));
+        self.hosts[from].node.handle_pong(&replica, 2 * LATENCY.0, now);
+        self.carry_out(from);
+        let longest = (PING_EVERY.0 * (self.hosts.len() as u32 - 1)).min(PING_EVERY.1);
+        let next = self.between(longest * 3 / 4, longest);
+        self.at(next, Happening::Ping { from, to, link });
+    }
+
+    /// Compares a node's summary with that of one peer, as the answer to a probe does.
+    fn compare(&mut self, host: usize) {
+        self.at(PROBE_EVERY, Happening::Compare { host });
+        let peers = self.hosts[host].links.keys().copied().filter(|peer| !self.is_cut(host, *peer));
+        let Some(peer) = peers.min_by_key(|peer| peer.wrapping_sub(host)) else { return };
+        let difference = self.hosts[host].node.summary() ^ self.hosts[peer].node.summary();
+        let (replica, now) = (self.hosts[peer].node.me().clone(), self.instant(host));
+        if self.hosts[host].trickle.handle_difference(difference, PROBE_EVERY / 2, now) {
+            self.hosts[host].node.compare_with(&replica, now);
+            self.carry_out(host);
+        }
     }
 
     /// Opens missing links, which the node with the lower name dials, and closes links that are not needed.
@@ -484,7 +487,8 @@ impl World {
             let (replica, now) = (self.hosts[peer].node.me().clone(), self.instant(host));
             self.hosts[host].links.insert(peer, Link { id, clear_at });
             let entry = &mut self.hosts[host];
-            assert!(entry.node.handle_link_up(replica.clone(), hellos[theirs].clone(), now));
+            assert!(entry.node.handle_quiet_link_up(replica.clone(), hellos[theirs].clone(), now));
+            self.at(2 * LATENCY.0, Happening::Ping { from: host, to: peer, link: id });
         }
         for (host, _) in ends {
             self.carry_out(host);
@@ -509,7 +513,7 @@ impl World {
             self.send(host, to, message);
         }
         self.write_lines(host);
-        let Some(due) = self.hosts[host].node.poll_timeout() else { return };
+        let Some(due) = self.hosts[host].node.poll_needed_timeout() else { return };
         let at = due.saturating_duration_since(self.epoch + self.hosts[host].ahead).max(self.now);
         if self.hosts[host].tick_at.is_none_or(|before| before > at) {
             self.hosts[host].tick_at = Some(at);

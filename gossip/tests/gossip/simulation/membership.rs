@@ -27,6 +27,7 @@ pub struct Membership {
     table: Table,
     heard: BTreeMap<NodeName, Duration>,
     superseded: Vec<ReplicaId>,
+    reported: Vec<Observation>,
 }
 
 impl Membership {
@@ -39,6 +40,7 @@ impl Membership {
     /// Continues the node under another incarnation.
     pub fn restart(&mut self, me: &ReplicaId) {
         self.table.remove(&me.name);
+        self.reported.clear();
     }
 
     pub fn table(&self) -> &Table {
@@ -61,6 +63,13 @@ impl Membership {
                 self.superseded.push(ReplicaId { name: name.clone(), incarnation: old.incarnation });
             }
         }
+    }
+
+    /// Returns the observations that have changed since the last call.
+    pub fn news(&mut self, me: &ReplicaId, now: Duration) -> Vec<Observation> {
+        let all = self.observations(me, now);
+        let former = std::mem::replace(&mut self.reported, all.clone());
+        all.into_iter().filter(|observation| !former.contains(observation)).collect()
     }
 
     pub fn observations(&mut self, me: &ReplicaId, now: Duration) -> Vec<Observation> {

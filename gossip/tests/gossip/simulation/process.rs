@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
 
+use rumormq_gossip::probe::Trickle;
 use rumormq_gossip::{
     Change, Config, Element, Node, NodeName, Orphans, ReplicaId, SetId, SetKind, SetSpec, Stamp, Status,
     Winner,
@@ -64,6 +65,7 @@ pub struct Connection {
     pub peer: ReplicaId,
     pub since: Duration,
     pub last_pong: Duration,
+    pub trickle: Trickle,
 }
 
 impl Process {

@@ -1,10 +1,11 @@
 //! The simulated cluster: the hosts, the network between them, the faults, and the conditions that must hold.
 //!
 //! Links are worse than those of TCP: single messages are lost, repeated and overtake each other while the link stays
-//! up. A seed always gives the same run.
+//! up. Half of the seeds have `quiet` links instead, between all hosts or some. A seed always gives the same run.
 
 mod checks;
 mod network;
+mod quiet;
 mod trouble;
 
 use std::collections::BTreeMap;
@@ -22,6 +23,8 @@ use crate::simulation::process::{Content, Kept, Process, SETS, Seen};
 #[derive(Clone, Debug)]
 pub struct Profile {
     pub hosts: usize,
+    /// The links between the first so many hosts are quiet.
+    pub quiet_hosts: usize,
     /// Percentage of messages that are lost, and of those that are repeated.
     pub loss: usize,
     pub duplication: usize,
@@ -36,7 +39,7 @@ pub struct Profile {
 }
 
 impl Profile {
-    pub fn of(random: &mut Random) -> Profile {
+    pub fn of(seed: u64, random: &mut Random) -> Profile {
         // Small clusters may be grids, too. Then they are more so than large ones.
         let full_mesh_up_to = random.pick(&[64, 64, 4, 1]);
         let config = Config {
@@ -49,8 +52,10 @@ impl Profile {
             spare_link_after: Duration::from_millis(random.pick(&[300, 3_000])),
             ..Config::default()
         };
+        let hosts = random.below(3..11);
         Profile {
-            hosts: random.below(3..11),
+            hosts,
+            quiet_hosts: [0, hosts, 0, hosts, 0, hosts / 2 + 1][seed as usize % 6],
             loss: random.pick(&[0, 10, 30, 30, 30]),
             duplication: random.pick(&[0, 5, 20]),
             reorder: random.chance(80),
@@ -85,6 +90,7 @@ enum Happening {
     PingRound { host: usize, life: u64 },
     Ping { from: usize, to: usize, connection: u64, sent: Duration, is_pong: bool },
     Deliver { from: usize, to: usize, connection: u64, bytes: Vec<u8> },
+    Flow(quiet::StreamId),
     Churn,
     Trouble,
     Start { host: usize },
@@ -115,6 +121,7 @@ pub struct World {
     hosts: Vec<Host>,
     /// `blocked[from][to]` is the number of overlapping cuts.
     blocked: Vec<Vec<u32>>,
+    streams: BTreeMap<quiet::StreamId, quiet::Stream>,
     troubled: bool,
     sabotage: Sabotage,
     sabotaged: bool,
@@ -138,7 +145,7 @@ pub struct World {
 impl World {
     pub fn new(seed: u64, sabotage: Sabotage) -> World {
         let mut random = Random::new(seed);
-        let profile = Profile::of(&mut random);
+        let profile = Profile::of(seed, &mut random);
         let name = |host| NodeName::parse(&format!("node{host}@sim")).expect("is a name");
         let hosts = (0..profile.hosts).map(|host| Host {
             name: name(host),
@@ -156,6 +163,7 @@ impl World {
             now: Duration::ZERO,
             queue: BTreeMap::new(),
             counter: 0,
+            streams: BTreeMap::new(),
             troubled: true,
             sabotage,
             sabotaged: false,
@@ -280,6 +288,7 @@ impl World {
                 self.ping(from, to, connection, sent, is_pong);
             }
             Happening::Deliver { from, to, connection, bytes } => self.deliver(from, to, connection, &bytes),
+            Happening::Flow(stream) => self.flow(stream),
             Happening::Churn => self.churn(),
             Happening::Trouble => self.trouble(),
             Happening::Start { host } => self.start(host),
@@ -382,7 +391,11 @@ impl World {
         self.record_applied(host);
         let Some(process) = &mut self.hosts[host].process else { return };
         let messages: Vec<_> = std::iter::from_fn(|| process.node.poll_transmit()).collect();
-        let (life, tick_at) = (process.life, process.node.poll_timeout());
+        let life = process.life;
+        let tick_at = match host < self.profile.quiet_hosts {
+            true => process.node.poll_needed_timeout(),
+            false => process.node.poll_timeout(),
+        };
         for (peer, message) in messages {
             self.send(host, &peer, &message);
         }

@@ -10,11 +10,15 @@ use tokio::sync::Notify;
 
 use super::Peer;
 use crate::cluster::hop::HopQueue;
+use crate::cluster::link::{Pings, QUIET_PROTOCOL};
 use crate::cluster::mesh::{LinkProof, Transport};
 use crate::cluster::observe::{Congestion, SentBytes};
 use crate::cluster::wire::relay::RoutedHead;
 use crate::machine::socket::PacketCount;
 use crate::pki::revocation::CertificateId;
+
+/// A link counts as full for this long after a sign of it, and if its answers are this late.
+const FULL_FOR: Duration = Duration::from_millis(600);
 
 /// A link that is up.
 #[derive(Debug)]
@@ -43,14 +47,20 @@ pub struct Link {
     pub closed: Notify,
     /// When the link came up. The times in pings are relative to it.
     pub started: Instant,
+    /// The time that its handshake has taken.
+    pub handshake: Duration,
     /// The last answer to a ping.
     pub proof: Mutex<LinkProof>,
     /// The shortest round trip so far, in microseconds. `u64::MAX` if there was none.
     pub shortest_round_trip: AtomicU64,
     /// When something last arrived, in microseconds since the link came up.
     pub heard_micros: AtomicU64,
-    /// When it last carried much data, in the same unit. Pings and their answers wait behind that.
-    pub moved_micros: AtomicU64,
+    /// When a read last ended within a frame, in the same unit.
+    pub partial_micros: AtomicU64,
+    /// No other lock is taken while this is held.
+    pub pings: Mutex<Pings>,
+    /// Wakes the task that runs the timers of `pings`.
+    pub wake_watch: Notify,
     /// Other peers that are reached through this one.
     pub carried: Carried,
     /// The routed frames that wait for the writer. No other lock is taken while this is held.
@@ -84,13 +94,13 @@ impl Link {
         *self.proof.lock() = LinkProof { answered: now, asked };
         let round_trip = now.saturating_duration_since(asked);
         self.shortest_round_trip.fetch_min(round_trip.as_micros() as u64, Ordering::Relaxed);
-        let delay = self.queueing_delay(now);
+        let delay = self.queueing_delay();
         self.congestion.lock().handle_answer(delay, self.sent.totals(), now);
         round_trip
     }
 
     /// Returns the time that frames spend in queues: the latest round trip of a ping minus the shortest.
-    pub fn queueing_delay(&self, _now: Instant) -> Duration {
+    pub fn queueing_delay(&self) -> Duration {
         let LinkProof { answered, asked } = *self.proof.lock();
         answered.saturating_duration_since(asked).saturating_sub(self.round_trip())
     }
@@ -115,16 +125,52 @@ impl Link {
         self.started.checked_add(heard).unwrap_or(self.started)
     }
 
-    /// Notes that more data has passed than a transport sends without hearing from the other end.
-    pub fn note_moved(&self, now: Instant) {
-        let micros = now.saturating_duration_since(self.started).as_micros() as u64;
-        self.moved_micros.store(micros, Ordering::Relaxed);
+    /// Handles the arrival of bytes, which may end within a frame. Returns whether the link was silent.
+    pub fn handle_read(&self, is_partial: bool, now: Instant) -> bool {
+        self.note_heard(now);
+        if is_partial {
+            self.partial_micros.store(self.heard_micros.load(Ordering::Relaxed), Ordering::Relaxed);
+        }
+        self.with_pings(|pings| pings.handle_read(is_partial, now))
     }
 
-    /// Returns when the link was last known to work in both directions.
-    pub fn worked(&self) -> Instant {
-        let moved = Duration::from_micros(self.moved_micros.load(Ordering::Relaxed));
-        self.started.checked_add(moved).unwrap_or(self.started).max(self.answered())
+    /// Returns whether frames wait behind other data, in either direction.
+    pub fn is_full(&self, now: Instant) -> bool {
+        let partial = Duration::from_micros(self.partial_micros.load(Ordering::Relaxed));
+        let is_late = now < self.heard() + FULL_FOR && self.queueing_delay() > FULL_FOR;
+        is_late || !partial.is_zero() && now < self.started + partial + FULL_FOR
+    }
+
+    /// Changes the pings, and wakes the writer if one is due.
+    pub fn with_pings<R>(&self, change: impl FnOnce(&mut Pings) -> R) -> R {
+        let mut pings = self.pings.lock();
+        let result = change(&mut pings);
+        if pings.is_wanted() {
+            self.wake.notify_one();
+        }
+        result
+    }
+
+    /// Finds out whether the link works.
+    pub fn test(&self, now: Instant) {
+        self.with_pings(|pings| pings.test(now));
+        self.wake_watch.notify_one();
+    }
+
+    /// Lets the link count as silent until anything arrives.
+    pub fn give_up(&self, now: Instant) {
+        self.with_pings(|pings| pings.give_up(now));
+        self.wake_watch.notify_one();
+    }
+
+    /// Returns whether a ping has got no answer in time.
+    pub fn is_silent(&self) -> bool {
+        self.pings.lock().silent_since().is_some()
+    }
+
+    /// Returns whether the peer does without periodic pings and digests. One of release 0.1.2 needs them.
+    pub fn is_quiet(&self) -> bool {
+        self.protocol >= QUIET_PROTOCOL
     }
 
     /// Returns when the peer last answered.

@@ -52,8 +52,11 @@ impl ForwardStream {
 
     /// Notes whether the accepted forwards are to be stored, because their destination does not release them.
     pub fn review_accepted(&mut self, is_reachable: bool, now: Instant) {
+        // On a thin network, the destination's replica is only behind. A further one would slow it down.
+        let patience = RELEASED_WITHIN * if self.delay().is_thin { 600 } else { 1 }
+            + 8 * self.delay().total() * u32::from(!self.pace.is_far);
         let oldest = self.unsaved_accepted().next().map(|forward| forward.since);
-        self.is_overdue |= oldest.is_some_and(|since| !is_reachable || now >= since + RELEASED_WITHIN);
+        self.is_overdue |= oldest.is_some_and(|since| !is_reachable || now >= since + patience);
     }
 
     /// Returns whether a publisher waits, or a forward is on its way or may soon have to be stored.

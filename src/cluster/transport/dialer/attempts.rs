@@ -12,7 +12,7 @@ const GOOD_LIFE: Duration = Duration::from_secs(5);
 pub enum Urgency {
     /// The node is reached already: through others, or over the less suitable transport.
     Reached,
-    /// Nothing suggests that the node is there. But a network may block heartbeats and still allow links.
+    /// Nothing suggests that the node is there. But a network may block datagrams and still allow links.
     Dead,
     /// An operator gave this address, and this node has no link at all.
     Seed,
@@ -41,6 +41,8 @@ pub struct Attempts {
     failures: u32,
     /// A random factor of the waiting time. It spreads the next attempts of nodes that failed together.
     jitter: f64,
+    /// The pause of the network. It is added to the waiting time, and doubles with each failure, too.
+    pub pause: Duration,
     urgency: Urgency,
     /// Whether datagrams arrived from the target when it was last checked.
     heard: bool,
@@ -73,6 +75,7 @@ impl Attempts {
             ended: None,
             failures: 0,
             jitter: 1.0,
+            pause: Duration::ZERO,
             urgency: status.urgency,
             heard: status.heard,
             running: 0,
@@ -91,8 +94,8 @@ impl Attempts {
             self.not_before = now + status.courtesy;
         }
         (self.urgency, self.heard) = (status.urgency, status.heard);
-        let rested = self.ended.is_none_or(|at| now >= at + self.rest());
-        if self.running > u32::from(status.held) || now < self.not_before || !rested {
+
+        if self.running > u32::from(status.held) || now < self.due() {
             return None;
         }
         self.running += 1;
@@ -122,9 +125,20 @@ impl Attempts {
         self.running > 0
     }
 
+    /// Returns the number of failures in a row.
+    pub fn failures(&self) -> u32 {
+        self.failures
+    }
+
+    /// Returns the earliest time for the next attempt.
+    pub fn due(&self) -> Instant {
+        self.ended.map_or(self.not_before, |at| self.not_before.max(at + self.rest()))
+    }
+
     fn rest(&self) -> Duration {
         let doubled = FIRST_REST * (1 << self.failures.saturating_sub(1).min(10));
-        doubled.min(self.urgency.longest_rest()).mul_f64(self.jitter)
+        (doubled.min(self.urgency.longest_rest()) + self.pause * (1 << self.failures.min(5)))
+            .mul_f64(self.jitter)
     }
 }
 

@@ -16,6 +16,8 @@ use crate::machine::spawn_in;
 
 /// Longest time for a connection to open.
 pub const CONNECT_MAX: Duration = Duration::from_millis(1500);
+/// The measured round trips that are added to that time.
+const CONNECT_ROUND_TRIPS: u32 = 8;
 /// The system repeats a lost SYN after a second, and then after two more. Therefore another connection is started at
 /// this interval while none has opened. The first one that opens is used.
 const ANOTHER_AFTER: Duration = Duration::from_millis(250);
@@ -52,7 +54,12 @@ impl ClusterTransport {
             DialPlan::Prefer(first) => first,
         };
         let after_turn = async |transport| {
-            sleep(if transport == first { Duration::ZERO } else { ANOTHER_AFTER }).await;
+            sleep(if transport == first {
+                Duration::ZERO
+            } else {
+                ANOTHER_AFTER + 4 * self.conditions().delay
+            })
+            .await;
             self.connect_by(transport, address).await
         };
         let (mut tcp, mut quic) = (pin!(after_turn(Transport::Tcp)), pin!(after_turn(Transport::Quic)));
@@ -70,9 +77,13 @@ impl ClusterTransport {
     }
 
     async fn connect_by(&self, transport: Transport, address: SocketAddr) -> io::Result<Connection> {
+        let delay = self.conditions().delay;
         match (transport, self.quic.get()) {
-            (Transport::Tcp, _) => Ok(connect_tcp(address).await?.into()),
-            (Transport::Quic, Some(quic)) => Ok(timeout(CONNECT_MAX, quic.connect(address)).await??.into()),
+            (Transport::Tcp, _) => Ok(connect_tcp(address, delay).await?.into()),
+            (Transport::Quic, Some(quic)) => Ok(self
+                .within(CONNECT_MAX, 2 * CONNECT_ROUND_TRIPS, quic.connect(address, delay))
+                .await??
+                .into()),
             (Transport::Quic, None) => Err(io::ErrorKind::NotConnected.into()),
         }
     }
@@ -83,13 +94,13 @@ pub async fn connect_far(address: SocketAddr) -> io::Result<Connection> {
     Ok(timeout(FAR_CONNECT_MAX, socket::connect(address)).await??.into())
 }
 
-async fn connect_tcp(address: SocketAddr) -> io::Result<SocketStream> {
-    let deadline = Instant::now() + CONNECT_MAX;
+async fn connect_tcp(address: SocketAddr, delay: Duration) -> io::Result<SocketStream> {
+    let deadline = Instant::now() + CONNECT_MAX + CONNECT_ROUND_TRIPS * delay;
     let mut attempts = JoinSet::new();
     let mut failure = io::Error::from(io::ErrorKind::TimedOut);
     loop {
         spawn_in(&mut attempts, socket::connect(address));
-        let another = Instant::now() + ANOTHER_AFTER;
+        let another = Instant::now() + ANOTHER_AFTER + 4 * delay;
         loop {
             tokio::select! {
                 opened = attempts.join_next() => match opened {

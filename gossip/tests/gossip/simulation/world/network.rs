@@ -2,13 +2,14 @@
 
 use std::time::Duration;
 
-use rumormq_gossip::{Hello, MemberState, Message, ReplicaId};
+use rumormq_gossip::{Hello, MemberState, Message, Node, ReplicaId};
 
 use super::{Happening, Sabotage, World};
 use crate::simulation::process::Connection;
 
 const GOSSIP_EVERY: Duration = Duration::from_millis(200);
 const PING_EVERY: Duration = Duration::from_millis(500);
+const SILENT_AFTER: Duration = Duration::from_secs(1);
 const SILENT_LINK_CUT_AFTER: Duration = Duration::from_secs(3);
 const DIAL_EVERY: Duration = Duration::from_millis(300);
 
@@ -18,6 +19,14 @@ impl World {
         let times = 1 + usize::from(self.random.chance(self.profile.duplication));
         for _ in 0..times {
             self.travel_once(from, to, make());
+        }
+    }
+
+    /// Sends a message on a link of either kind.
+    fn travel_on(&mut self, from: usize, to: usize, connection: u64, make: impl Fn() -> Happening) {
+        match self.is_quiet(from, to) {
+            true => self.write_stream((from, to, connection), make()),
+            false => self.travel(from, to, make),
         }
     }
 
@@ -36,14 +45,20 @@ impl World {
 
     pub(super) fn gossip_round(&mut self, host: usize, life: u64) {
         let now = self.now;
-        let instant = self.instant();
+        let (instant, is_quiet) = (self.instant(), host < self.profile.quiet_hosts);
         let Some(process) = self.process(host, life) else { return };
         let (me, heads) = (process.node.me().clone(), process.node.heads());
         let status = process.status;
-        process.membership.beat(&me, status, heads);
+        process.membership.beat(&me, status, if is_quiet { Vec::new() } else { heads });
         let table = process.membership.table().clone();
-        for observation in process.membership.observations(&me, now) {
-            process.node.handle_observation(observation, instant);
+        if is_quiet {
+            for observation in process.membership.news(&me, now) {
+                process.node.handle_verdict(observation, false, instant);
+            }
+        } else {
+            for observation in process.membership.observations(&me, now) {
+                process.node.handle_observation(observation, instant);
+            }
         }
         self.drain(host);
         for _ in 0..3 {
@@ -109,8 +124,12 @@ impl World {
         let now = self.instant();
         let Some(process) = &self.hosts[from].process else { return };
         let (peer, hello) = (process.node.me().clone(), Box::new(process.node.hello(now)));
-        // Sent twice, it would open two connections.
-        self.travel_once(from, to, Happening::Greeting { from, to, connection, peer, hello, is_reply });
+        let greeting = Happening::Greeting { from, to, connection, peer, hello, is_reply };
+        match is_reply && self.is_quiet(from, to) {
+            true => self.write_stream((from, to, connection), greeting),
+            // Sent twice, it would open two connections.
+            false => self.travel_once(from, to, greeting),
+        }
     }
 
     pub(super) fn greeting(
@@ -136,9 +155,12 @@ impl World {
         if !is_reply {
             self.greet(to, from, id, true);
         }
+        let open = if self.is_quiet(from, to) { Node::handle_quiet_link_up } else { Node::handle_link_up };
         let Some(process) = &mut self.hosts[to].process else { return };
-        assert!(process.node.handle_link_up(peer.clone(), hello, instant), "there is room for all");
-        process.connections.insert(from, Connection { id, peer, since: now, last_pong: now });
+        assert!(open(&mut process.node, peer.clone(), hello, instant), "there is room for all");
+        process
+            .connections
+            .insert(from, Connection { id, peer, since: now, last_pong: now, trickle: Default::default() });
         self.drain(to);
     }
 
@@ -153,9 +175,13 @@ impl World {
                 self.close(host, to);
             } else {
                 let ping = || Happening::Ping { from: host, to, connection, sent, is_pong: false };
-                self.travel(host, to, ping);
+                self.travel_on(host, to, connection, ping);
+                if self.is_quiet(host, to) && sent - last_pong > SILENT_AFTER {
+                    self.report_silence(host, to);
+                }
             }
         }
+        self.compare_summaries(host);
         self.at(PING_EVERY, Happening::PingRound { host, life });
     }
 
@@ -170,7 +196,7 @@ impl World {
             self.drain(to);
         } else {
             let pong = || Happening::Ping { from: to, to: from, connection: id, sent, is_pong: true };
-            self.travel(to, from, pong);
+            self.travel_on(to, from, id, pong);
         }
     }
 
@@ -194,7 +220,12 @@ impl World {
                 self.violations.push(format!("{} bytes in a delta, {limit} allowed", bytes.len()));
             }
         }
-        self.travel(from, to, || Happening::Deliver { from, to, connection, bytes: bytes.clone() });
+        self.travel_on(from, to, connection, || Happening::Deliver {
+            from,
+            to,
+            connection,
+            bytes: bytes.clone(),
+        });
     }
 
     pub(super) fn deliver(&mut self, from: usize, to: usize, id: u64, bytes: &[u8]) {

@@ -2,6 +2,10 @@
 //!
 //! TCP repeats what a cut or a loss has kept from arriving, with pauses that grow, and gives up after 15 minutes. So a
 //! connection outlives a short cut, and a machine that has lost its power closes none.
+//!
+//! Each way is a [`Line`] of its own, unless the nodes are on a [`named`] network.
+
+mod named;
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::hash::{DefaultHasher, Hash, Hasher};
@@ -9,6 +13,7 @@ use std::io;
 use std::net::{IpAddr, SocketAddr};
 use std::task::{Poll, Waker};
 
+use rumormq::emulation::{self, Emulator, EndId, StreamEvent};
 use rumormq::machine::mdns::Service;
 use support::random::Random;
 
@@ -38,14 +43,15 @@ impl Line {
     pub const LAN: Line = Line { delay: 1, loss: 0.0, rate: 125_000 };
 }
 
-/// One end of a connection. The ends `2 * n` and `2 * n + 1` belong together.
-pub type EndId = usize;
-
 #[derive(Default)]
 struct End {
     host: HostId,
     /// The [leased](Network::leases) address of this end, if the connection uses one.
     lease: Option<IpAddr>,
+    /// Whether the connection is on the named network.
+    is_emulated: bool,
+    /// The port that was dialled, during a handshake on the named network.
+    dialled_port: Option<u16>,
     /// The pieces that this end has written and the other has not got, with the earliest time of arrival. An empty
     /// piece is the end of the stream.
     unsent: VecDeque<(Millis, Vec<u8>)>,
@@ -80,6 +86,7 @@ enum Arrival {
     /// The pieces that this end has written arrive at the other end.
     Pieces(EndId),
     Reset(EndId),
+    Emulated(EndId, StreamEvent),
     Connection(u16, EndId),
     Datagram(u16, SocketAddr, Vec<u8>),
 }
@@ -90,6 +97,9 @@ pub struct Network {
     arrivals: BTreeMap<(Millis, u64), (HostId, Arrival)>,
     count: u64,
     ends: Vec<End>,
+    emulator: Option<Emulator<(HostId, Arrival)>>,
+    /// The machines of the cluster's nodes. Only the traffic between them is on the named network.
+    pub nodes: BTreeSet<HostId>,
     listeners: BTreeMap<(HostId, u16), Inbox<EndId>>,
     datagrams: BTreeMap<(HostId, u16), Inbox<Datagram>>,
     /// When each way has sent what it has been given, in microseconds.
@@ -103,7 +113,7 @@ pub struct Network {
     pub without_power: BTreeSet<HostId>,
     /// The ways on which no connection opens and no datagram passes, as towards a machine behind NAT.
     pub walls: BTreeSet<(HostId, HostId)>,
-    /// The bytes that were sent on each way, with the heads of their packets and of the acknowledgements of these.
+    /// The bytes that were sent on each line, with the heads of their packets and of the acknowledgements of these.
     pub carried: BTreeMap<(HostId, HostId), u64>,
     /// The addresses of machines on a second network, which may change. A connection falls silent when an end loses its address.
     pub leases: BTreeMap<HostId, IpAddr>,
@@ -162,6 +172,8 @@ impl Network {
             arrivals: BTreeMap::new(),
             count: 0,
             ends: Vec::new(),
+            emulator: None,
+            nodes: BTreeSet::new(),
             listeners: BTreeMap::new(),
             datagrams: BTreeMap::new(),
             busy_until: BTreeMap::new(),
@@ -182,9 +194,11 @@ impl Network {
         self.traffic.finish()
     }
 
-    /// Returns when something arrives next.
+    /// Returns when something arrives next, or the named network has work.
     pub fn next_arrival(&self) -> Option<Millis> {
-        self.arrivals.first_key_value().map(|((at, _), _)| *at)
+        let timeout = self.emulator.as_ref().and_then(Emulator::poll_timeout);
+        let timeout = timeout.map(|at| (at.as_nanos().div_ceil(1_000_000) as Millis).max(self.now + 1));
+        self.arrivals.first_key_value().map(|((at, _), _)| *at).into_iter().chain(timeout).min()
     }
 
     /// Returns the machines at which something arrives now.
@@ -199,6 +213,7 @@ impl Network {
             match arrival {
                 Arrival::Pieces(from) => self.transmit(from),
                 Arrival::Reset(end) => self.reset(end),
+                Arrival::Emulated(end, event) => self.handle_stream_event(end, event),
                 Arrival::Connection(port, end) => match self.listeners.get_mut(&(host, port)) {
                     Some(listener) if !self.ends[end].is_closed => listener.push(end),
                     _ => self.close(end),
@@ -221,7 +236,10 @@ impl Network {
         for end in 0..self.ends.len() {
             if self.ends[end].host == host {
                 match self.without_power.contains(&host) {
-                    true => self.ends[end] = End { host, is_closed: true, is_reset: true, ..End::default() },
+                    true => {
+                        self.emulator.iter_mut().for_each(|emulator| emulator.forget(end));
+                        self.ends[end] = End { host, is_closed: true, is_reset: true, ..End::default() };
+                    }
                     false => self.close(end),
                 }
             }
@@ -290,22 +308,24 @@ impl Network {
     }
 
     pub fn send_datagram(&mut self, from: (HostId, u16), to: SocketAddr, bytes: &[u8]) {
-        let is_open = |way| !self.walls.contains(&way) && !self.without_udp.contains(&way);
-        let route = self.route(from.0, to).filter(|(host, _)| is_open((from.0, *host)));
-        if let Some((host, lease)) = route.filter(|(host, _)| self.passes(from.0, *host)) {
-            // The keys of QUIC do not follow from the seed.
-            let is_quic = !bytes.starts_with(b"RMQ");
-            let at = if is_quic {
-                self.send(from.0, host, &vec![0; bytes.len()])
-            } else {
-                self.send(from.0, host, bytes)
-            };
-            self.schedule(
-                at,
-                host,
-                Arrival::Datagram(to.port(), source(from.0, lease, from.1), bytes.to_vec()),
-            );
+        let Some((host, lease)) = self.route(from.0, to) else { return };
+        let way = (from.0, host);
+        let arrival = Arrival::Datagram(to.port(), source(from.0, lease, from.1), bytes.to_vec());
+        // The keys of QUIC do not follow from the seed.
+        let hashed = if bytes.starts_with(b"RMQ") { bytes } else { &vec![0; bytes.len()] };
+        if self.is_emulated(from.0, host) {
+            (self.now, way, hashed).hash(&mut self.traffic);
+            self.with_emulator(|emulator, now| {
+                emulator.send_datagram(now, way, bytes.len(), (host, arrival))
+            });
+        } else if self.has_udp(way) && self.passes(from.0, host) {
+            let at = self.send(from.0, host, hashed);
+            self.schedule(at, host, arrival);
         }
+    }
+
+    fn has_udp(&self, way: (HostId, HostId)) -> bool {
+        !self.walls.contains(&way) && !self.without_udp.contains(&way)
     }
 
     pub fn poll_datagram(&mut self, at: (HostId, u16), waker: &Waker) -> Poll<Datagram> {
@@ -334,18 +354,32 @@ impl Network {
         })
     }
 
-    /// Sends a SYN. Returns the answer and the time until it arrives, unless there is none.
+    /// Sends a SYN. Returns the answer and the time until it arrives, unless there is none. On the named network, the answer
+    /// comes from [`Network::poll_opened`].
     pub fn dial(&mut self, from: HostId, address: SocketAddr) -> Option<(io::Result<EndId>, Millis)> {
         let (to, lease) = self.route(from, address)?;
+        let end = self.ends.len();
+        let ends = [(from, lease), (to, lease.map(|_| address.ip()))].map(|(host, lease)| End {
+            host,
+            lease,
+            ..End::default()
+        });
+        if self.is_emulated(from, to) {
+            self.ends.extend(ends.map(|end| End {
+                is_emulated: true,
+                dialled_port: Some(address.port()),
+                ..end
+            }));
+            self.with_emulator(|emulator, now| emulator.connect(now, (from, to), end));
+            return Some((Ok(end), 0));
+        }
         *self.carried.entry((from, to)).or_default() += HEADS as u64;
         (!self.walls.contains(&(from, to)) && self.passes(from, to) && self.passes(to, from)).then_some(())?;
         let round_trip = self.line(from, to).delay + self.line(to, from).delay;
         if !self.listeners.contains_key(&(to, address.port())) {
             return Some((Err(io::ErrorKind::ConnectionRefused.into()), round_trip));
         }
-        let end = self.ends.len();
-        let ends = [(from, lease), (to, lease.map(|_| address.ip()))];
-        self.ends.extend(ends.map(|(host, lease)| End { host, lease, ..End::default() }));
+        self.ends.extend(ends);
         self.schedule(self.now + round_trip, to, Arrival::Connection(address.port(), end + 1));
         Some((Ok(end), round_trip))
     }
@@ -375,11 +409,12 @@ impl Network {
     }
 
     pub fn packets(&self, id: EndId) -> (u64, u64) {
-        self.ends[id].packets
+        self.emulator.as_ref().and_then(|emulator| emulator.packets(id)).unwrap_or(self.ends[id].packets)
     }
 
     fn room(&self, id: EndId) -> usize {
-        WINDOW.saturating_sub(self.ends[id].unsent_bytes + self.ends[id ^ 1].received.len())
+        let window = if self.ends[id].is_emulated { emulation::WINDOW } else { WINDOW };
+        window.saturating_sub(self.ends[id].unsent_bytes + self.ends[id ^ 1].received.len())
     }
 
     pub fn poll_writable(&mut self, id: EndId, waker: &Waker) -> Poll<()> {
@@ -417,8 +452,14 @@ impl Network {
             return;
         }
         (self.ends[id].reader, self.ends[id].peeker, self.ends[id].writer) = (None, None, None);
+        if self.ends[id].dialled_port.is_some() {
+            return self.with_emulator(|emulator, _| emulator.forget(id));
+        }
         if std::mem::take(&mut self.ends[id].received).is_empty() {
             return self.shut_down(id);
+        }
+        if self.ends[id].is_emulated {
+            return self.abort(id);
         }
         // Bytes that are on their way still arrive.
         let last = self.ends[id].unsent.back().map_or(self.now, |(at, _)| *at);
@@ -443,15 +484,30 @@ impl Network {
     }
 
     fn enqueue(&mut self, id: EndId, bytes: Vec<u8>) {
+        self.ends[id].unsent_bytes += bytes.len();
+        if self.ends[id].is_emulated {
+            (self.now, id, &bytes).hash(&mut self.traffic);
+            return self.with_emulator(|emulator, now| emulator.write(now, id, &bytes));
+        }
         let to = self.ends[id ^ 1].host;
         let at = self.send(self.ends[id].host, to, &bytes);
         let end = &mut self.ends[id];
-        end.unsent_bytes += bytes.len();
         end.packets.0 += bytes.len().div_ceil(1400) as u64;
         end.unsent.push_back((at, bytes));
         if end.unsent.len() == 1 {
             self.schedule(at, to, Arrival::Pieces(id));
         }
+    }
+
+    /// Gives an end the next piece.
+    fn receive(&mut self, id: EndId, bytes: Vec<u8>) {
+        // The sender may have been reset while the piece was under way.
+        self.ends[id ^ 1].unsent_bytes = self.ends[id ^ 1].unsent_bytes.saturating_sub(bytes.len());
+        let end = &mut self.ends[id];
+        end.has_received_all |= bytes.is_empty();
+        end.received.extend(bytes);
+        wake(&mut end.reader);
+        wake(&mut end.peeker);
     }
 
     /// Gives the other end the pieces that are due, or plans the next attempt.
@@ -476,12 +532,7 @@ impl Network {
             return self.schedule(now + self.line(to, from).delay, from, Arrival::Reset(id));
         }
         while let Some((_, bytes)) = self.ends[id].unsent.pop_front_if(|(at, _)| *at <= now) {
-            self.ends[id].unsent_bytes -= bytes.len();
-            let other = &mut self.ends[id ^ 1];
-            other.has_received_all |= bytes.is_empty();
-            other.received.extend(bytes);
-            wake(&mut other.reader);
-            wake(&mut other.peeker);
+            self.receive(id ^ 1, bytes);
         }
         if let Some((at, _)) = self.ends[id].unsent.front() {
             self.schedule(*at, to, Arrival::Pieces(id));

@@ -1,0 +1,142 @@
+//! Keeps the members in step: chitchat says which exist, the detector which are alive, and the observer reports both.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::net::SocketAddr;
+use std::time::Instant;
+
+use ::chitchat::{Chitchat, ChitchatId, NodeState};
+
+use super::{Driver, Known};
+use crate::ReplicaId;
+use crate::chitchat::observer::{Liveness, Sighting};
+use crate::chitchat::{generation, session};
+use crate::probe::{Health, MemberId, WayKind};
+
+impl Driver {
+    /// Takes over the application's present ways.
+    pub(super) fn read_ways(&mut self, now: Instant) {
+        let ways =
+            self.links.ways().into_iter().map(|(replica, way)| (MemberId::of(&replica), (replica, way)));
+        let former = std::mem::replace(&mut self.ways, ways.collect());
+        for id in former.keys().chain(self.ways.keys()) {
+            self.shared.detector().handle_way(*id, self.ways.get(id).map(|(_, way)| *way), now);
+        }
+        let new = self.ways.iter().filter(|(id, _)| !former.contains_key(id));
+        for (id, kind) in Vec::from_iter(new.map(|(id, (_, way))| (*id, way.kind))) {
+            self.shared.codec().admission.readmit(id);
+            // The first peer tells of the other members.
+            if kind == WayKind::Link && former.is_empty() {
+                self.want_exchange(id);
+            }
+        }
+        self.is_stale = true;
+    }
+
+    /// Reads chitchat's state, and reports what has changed.
+    pub(super) fn review(&mut self, chitchat: &mut Chitchat, now: Instant) {
+        self.remove_long_dead(chitchat, now);
+        self.version = chitchat.self_node_state().max_version();
+        self.shared.codec().admission.retain_known(chitchat.node_states().keys());
+        let named =
+            chitchat.node_states().iter().filter_map(|(id, state)| Some((generation::replica(id)?, state)));
+        let states: Vec<_> = named.map(|(replica, state)| (MemberId::of(&replica), replica, state)).collect();
+        self.add_members(&states, now);
+        self.follow_detector(None, now);
+        self.is_stale = false;
+        let sightings = states.into_iter().map(|(id, replica, state)| Sighting {
+            replica,
+            generation: state.chitchat_id().generation_id,
+            health: self.health(id),
+            cluster_addr: state.chitchat_id().gossip_advertise_addr,
+            version: state.max_version(),
+            keys: state,
+        });
+        let sightings = Vec::from_iter(sightings);
+        let hash = |it: &Sighting| {
+            MemberId::of(&it.replica).hash_with(it.version << 1 | u64::from(it.health.is_live()))
+        };
+        self.hash = sightings.iter().fold(0, |all, sighting| all ^ hash(sighting) as u32);
+        self.observer.handle_state(now, sightings.into_iter());
+        self.report();
+
+        let running =
+            self.members.keys().filter(|id| self.health(**id) != Health::Dead).chain(self.ways.keys());
+        let receivers = running.filter(|id| self.heartbeats.health(**id).is_none());
+        self.pushes
+            .handle_receivers(receivers.map(|id| (*id, self.ways.get(id).map(|(_, way)| *way))).collect());
+        let contacted =
+            self.members.iter().filter(|(id, _)| self.heartbeats.health(**id) != Some(Health::Dead));
+        let is_alone = self.ways.is_empty() && self.members.keys().all(|id| self.health(*id) == Health::Dead);
+        self.seeds.handle_members(&contacted.map(|(_, member)| member.address).collect(), is_alone, now);
+    }
+
+    fn add_members(&mut self, states: &[(MemberId, ReplicaId, &NodeState)], now: Instant) {
+        let mut detector = self.shared.detector();
+        // chitchat orders the starts of a node by their generation.
+        let newest: BTreeMap<_, _> = states.iter().map(|(id, replica, _)| (&replica.name, *id)).collect();
+        for (id, replica, state) in states.iter().filter(|(id, ..)| *id != self.me) {
+            let ChitchatId { generation_id, gossip_advertise_addr: address, .. } = *state.chitchat_id();
+            self.members.entry(*id).or_insert_with(|| Known {
+                replica: replica.clone(),
+                address,
+                trickles: Default::default(),
+            });
+            if !generation::answers_probes(generation_id) {
+                self.heartbeats.handle_heartbeat(*id, (generation_id, state.heartbeat().into()), now);
+                continue;
+            }
+            detector.handle_member(*id, now);
+            detector.handle_way(*id, self.ways.get(id).map(|(_, way)| *way), now);
+            if newest.get(&replica.name) != Some(id) {
+                detector.handle_superseded(*id, now);
+            }
+        }
+    }
+
+    /// Stops telling other nodes of members that have been dead for long. Newcomers would otherwise pass them on for ever.
+    fn remove_long_dead(&mut self, chitchat: &mut Chitchat, now: Instant) {
+        let long_dead = self.observer.long_dead(now).map(MemberId::of);
+        let gone: BTreeSet<_> = long_dead.filter(|id| !self.health(*id).is_live()).collect();
+        if !gone.is_empty() {
+            gone.iter().for_each(|id| self.shared.codec().admission.exclude(*id));
+            let goes =
+                |id: &ChitchatId| generation::replica(id).is_some_and(|it| gone.contains(&MemberId::of(&it)));
+            session::remove_members(chitchat, goes);
+        }
+    }
+
+    fn report(&mut self) {
+        self.is_blocked = true;
+        while let Ok(permit) = self.observations.try_reserve() {
+            let Some(observation) = self.observer.poll_observation() else {
+                self.is_blocked = false;
+                return;
+            };
+            if observation.liveness == Liveness::Forgotten {
+                let id = MemberId::of(&observation.replica);
+                self.members.remove(&id);
+                self.heartbeats.forget(id);
+                self.shared.detector().forget(id);
+            }
+            permit.send(observation);
+        }
+    }
+
+    fn health(&self, id: MemberId) -> Health {
+        let own = (id == self.me).then_some(Health::Alive);
+        own.or(self.shared.detector().health(id)).or(self.heartbeats.health(id)).unwrap_or_default()
+    }
+
+    /// Returns the addresses for a round of [heartbeats](crate::chitchat::heartbeats). Each node has its own order.
+    pub(super) fn heartbeat_partners(&mut self, now: Instant) -> Vec<SocketAddr> {
+        let running = self.members.iter().filter(|(id, _)| self.health(**id) != Health::Dead);
+        let ordered: BTreeMap<_, _> =
+            running.map(|(id, it)| (id.hash_with(self.me.number()), it.address)).collect();
+        self.is_stale = true;
+        self.heartbeats.handle_round(
+            &Vec::from_iter(ordered.into_values()),
+            &self.shared.neighbours.borrow(),
+            now,
+        )
+    }
+}

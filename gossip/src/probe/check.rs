@@ -1,0 +1,261 @@
+//! The check of a member, from the first probe to the verdict.
+
+use std::time::{Duration, Instant};
+
+use super::detector::{Detector, DetectorEvent, Hop};
+use super::member::{Health, MISSES_MAX, Member, WayKind};
+use super::packet::{Body, MemberId};
+
+/// The probes within the patience. At 30 % loss, all of them fail once in ten million checks.
+const PROBES: u32 = 24;
+/// Above this loss, a verdict waits for all of them, also in a check that a rumour has shortened.
+const HEAVY_LOSS: f64 = 0.35;
+/// The probes of a member that is dead already, unless another node says that it lives.
+const PROBES_OF_DEAD: u32 = 3;
+/// The probes that may be sent at once, however slow the network is.
+const BURST: u32 = 3;
+/// A member that does not answer datagrams gets one with every so many probes on its link.
+const DATAGRAM_EVERY: u32 = 8;
+/// A queue can fill faster than it is measured. The patience allows for one of so many shortest round trips, up to this time.
+const SUDDEN_QUEUE: (u32, Duration) = (150, Duration::from_secs(2));
+/// A network with round trips up to this is too fast to hold such a queue.
+const FAST: Duration = Duration::from_millis(10);
+
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Check {
+    /// When this node began it. Only later traffic ends it.
+    pub opened: Instant,
+    /// The time from which the patience counts. It is earlier if another node has begun, and later after a pause.
+    pub since: Instant,
+    pub stage: Stage,
+    probes: u32,
+    probed: Instant,
+    /// The way on which a probe has gone.
+    probed_way: Option<u64>,
+    /// Whether it is a watcher's regular probe.
+    pub is_regular: bool,
+    /// A node that takes the member for alive.
+    pub witness: Option<MemberId>,
+}
+
+/// The last step that a check has taken.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Stage {
+    Probing,
+    Suspicion,
+    RollCall,
+    Suspect,
+    /// The time is over, and the verdict waits for the roll call.
+    Overdue,
+}
+
+impl Stage {
+    /// Returns the next stage, with the twelfths of the patience and the number of probes that come before it.
+    fn next(self) -> Option<(Stage, u32, u32)> {
+        match self {
+            Stage::Probing => Some((Stage::Suspicion, 4, 4)),
+            Stage::Suspicion => Some((Stage::RollCall, 6, 4)),
+            Stage::RollCall => Some((Stage::Suspect, 9, 6)),
+            Stage::Suspect => Some((Stage::Overdue, 12, 10)),
+            Stage::Overdue => None,
+        }
+    }
+}
+
+impl Member {
+    /// Begins a check unless one is running, and returns it.
+    pub fn begin_check(&mut self, now: Instant) -> &mut Check {
+        self.check.get_or_insert(Check {
+            opened: now,
+            since: now,
+            stage: Stage::Probing,
+            probes: 0,
+            probed: now,
+            probed_way: None,
+            is_regular: false,
+            witness: None,
+        })
+    }
+}
+
+impl Detector {
+    /// Returns how long an answer of a member may take.
+    fn round_trip(&self, member: &Member) -> Duration {
+        // Only a member that is probed regularly has recent answers of its own.
+        let measured = match member.check.is_some_and(|check| check.is_regular) {
+            true => member.round_trips.longest,
+            false => self.meter.longest().unwrap_or_default(),
+        };
+        let on_path = member.way.map(|way| way.round_trip).unwrap_or_default();
+        // A process that has stood still answers late once. That must not delay the next verdict for long.
+        measured
+            .min(self.horizon / 18 + 8 * self.conditions().delay)
+            .max(member.round_trips.shortest().unwrap_or_default())
+            .max(on_path)
+            .max(self.conditions().delay)
+    }
+
+    /// Returns the time from the first unanswered probe to the verdict.
+    pub(super) fn patience(&self, member: &Member) -> Duration {
+        let queue = (self.conditions().shortest().saturating_sub(FAST) * SUDDEN_QUEUE.0).min(SUDDEN_QUEUE.1);
+        let is_unmeasured = self.meter.longest().is_none() && member.heard.is_none();
+        self.horizon * 2 / 3 + if is_unmeasured { self.horizon } else { queue } + 4 * self.round_trip(member)
+    }
+
+    /// Returns when the next probe of a check is due, if the pace allows it.
+    fn probe_due(&self, member: &Member, check: &Check) -> Instant {
+        let (round_trip, even) = (self.round_trip(member), self.patience(member) / PROBES);
+        match check.probes {
+            0 => check.probed,
+            1 => check.probed + even.max(round_trip * 3 / 2),
+            2..PROBES => check.probed + even.max(round_trip),
+            _ => check.probed + (4 * even).max(round_trip),
+        }
+    }
+
+    fn stage_due(&self, member: &Member, check: &Check) -> Option<(Stage, Instant)> {
+        let (stage, twelfths, _) = check.stage.next().filter(|(.., probes)| check.probes >= *probes)?;
+        if stage == Stage::Overdue && check.probes < PROBES && self.conditions().loss > HEAVY_LOSS {
+            return None;
+        }
+        // A path ends when the member's neighbours lose it, and they can judge that better.
+        let times = if stage >= Stage::RollCall && member.has_way(WayKind::Path) { 4 } else { 1 };
+        Some((stage, check.since + self.patience(member) * times * twelfths / 12))
+    }
+
+    /// Returns when a check has its next work.
+    pub(super) fn check_due(&self, member: &Member) -> Option<Instant> {
+        let check = member.check.as_ref()?;
+        let probe = self.probe_due(member, check).max(self.paced_until);
+        Some(self.stage_due(member, check).map_or(probe, |(_, at)| at.min(probe)))
+    }
+
+    /// Takes the due steps of all checks.
+    pub(super) fn run_checks(&mut self, now: Instant) {
+        for id in Vec::from_iter(self.checked()) {
+            self.advance(id, now);
+        }
+        self.give_verdicts(now);
+        let due =
+            |(id, member): (&MemberId, &Member)| Some((self.probe_due(member, member.check.as_ref()?), *id));
+        let mut due: Vec<_> = self.members.iter().filter_map(due).filter(|(at, _)| *at <= now).collect();
+        due.sort_unstable();
+        let gap = self.conditions().delay.saturating_sub(FAST);
+        for (_, id) in due {
+            if self.paced_until > now {
+                break;
+            }
+            self.paced_until = self.paced_until.max(now.checked_sub(gap * BURST).unwrap_or(now)) + gap;
+            self.probe(id, now);
+        }
+    }
+
+    fn advance(&mut self, id: MemberId, now: Instant) -> Option<()> {
+        let member = self.members.get(&id)?;
+        let (check, is_live) = (member.check?, member.health.is_live());
+        let (stage, _) = self.stage_due(member, &check).filter(|(_, at)| *at <= now)?;
+        self.members.get_mut(&id)?.check.as_mut()?.stage = stage;
+        match stage {
+            Stage::Suspicion if is_live || check.witness.is_some() => self.accuse(id, now),
+            Stage::RollCall if is_live => {
+                self.accuse(id, now);
+                let is_due = |it: &&mut Member| {
+                    it.health.is_live() && !it.has_way(WayKind::Path) && it.heard < Some(check.opened)
+                };
+                self.members.values_mut().filter(is_due).for_each(|it| _ = it.begin_check(now));
+            }
+            Stage::Suspect if is_live => {
+                // A node that first hears of it with the verdict needs most of the patience again.
+                if !self.conditions().is_strained() {
+                    self.accuse(id, now);
+                }
+                self.set_health(id, Health::Suspect, now);
+            }
+            _ => {}
+        }
+        Some(())
+    }
+
+    /// Ends the checks whose time is over. A node that is cut off loses all members at once, so that it never believes to be with
+    /// the majority while it takes one of them for dead.
+    pub(super) fn give_verdicts(&mut self, now: Instant) {
+        let judged = self.members.values().filter(|it| it.health.is_live() && !it.has_way(WayKind::Path));
+        let open =
+            judged.filter_map(|it| it.check).filter(|it| it.stage < Stage::Overdue).map(|it| it.opened).min();
+        let end =
+            |it: &Member| Some(it.check.filter(|it| it.stage == Stage::Overdue)?.since + self.patience(it));
+        let Some(last) = self.members.values().filter_map(end).max() else { return };
+        // Each verdict waits for the same checks as the last one, but a series of deaths does not delay it for ever.
+        let is_over = |member: &Member| {
+            end(member).is_some_and(|end| {
+                !member.health.is_live() || open.is_none_or(|at| at > last.min(end + self.patience(member)))
+            })
+        };
+        let over = self.members.iter().filter(|(_, member)| is_over(member));
+        for (id, was_live) in Vec::from_iter(over.map(|(id, member)| (*id, member.health.is_live()))) {
+            if was_live {
+                self.accuse(id, now);
+            }
+            self.set_health(id, Health::Dead, now);
+        }
+    }
+
+    /// Sends the next probe of a check.
+    fn probe(&mut self, id: MemberId, now: Instant) -> Option<()> {
+        let next_within = self.period() + self.horizon / 18 + 2 * self.round_trip(self.members.get(&id)?);
+        let member = self.members.get_mut(&id)?;
+        let mut check = member.check?;
+        (check.probes, check.probed) = (check.probes + 1, now);
+        let is_dead = member.health == Health::Dead;
+        let body = Body::Probe {
+            next_within: if check.is_regular {
+                next_within.as_millis().try_into().unwrap_or(u32::MAX)
+            } else {
+                0
+            },
+            suspected: (is_dead || member.health.is_live() && check.stage > Stage::Probing)
+                .then_some(member.epoch),
+        };
+        // A link repeats the probe by itself.
+        let way = member.way.filter(|way| {
+            let is_due =
+                check.probed_way != Some(way.id) || way.kind != WayKind::Link && check.probes % 4 == 0;
+            is_due && (member.misses >= MISSES_MAX || !member.health.is_live())
+        });
+        check.probed_way = way.map(|way| way.id).or(check.probed_way);
+        let is_spared =
+            way.is_some() && member.misses >= PROBES / 2 && member.spared_datagrams < DATAGRAM_EVERY;
+        member.spared_datagrams = if is_spared { member.spared_datagrams + 1 } else { 0 };
+        let is_last =
+            is_dead && check.witness.is_none() && member.way.is_none() && check.probes >= PROBES_OF_DEAD;
+        member.check = (!is_last).then_some(check);
+        // Once the suspicion has spread, the other nodes try by themselves.
+        let asks_others =
+            check.probes > MISSES_MAX && (check.stage == Stage::Probing || check.probes % 4 == 0);
+        if way.is_some() {
+            self.send(Hop::Way(id), id, None, body.clone(), now);
+        }
+        if asks_others
+            && !self.conditions().is_strained()
+            && let Some(via) = check.witness.or_else(|| self.some_neighbours(1, id, now).pop())
+        {
+            self.send(self.hop_to(via), id, Some(via), body.clone(), now);
+        }
+        if !is_spared {
+            self.probe_directly(id, body, now);
+        }
+        Some(())
+    }
+
+    /// Sends a probe in a datagram, and counts it as missed until an answer comes.
+    pub(super) fn probe_directly(&mut self, id: MemberId, body: Body, now: Instant) {
+        let stamp = self.stamp(now);
+        let Some(member) = self.members.get_mut(&id) else { return };
+        if member.misses == MISSES_MAX {
+            member.answers_since = None;
+            self.events.push_back(DetectorEvent::Doubt(id));
+        }
+        (member.misses, member.last_datagram) = (member.misses.saturating_add(1), stamp);
+        self.send(Hop::Datagram(id), id, None, body, now);
+    }
+}

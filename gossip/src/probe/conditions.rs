@@ -1,0 +1,158 @@
+//! The state of the network, as the answers to probes show it.
+//!
+//! A datagram is never sent again and waits in no socket. Its round trip therefore shows the queue of the network, which the
+//! round trip of a link cannot tell from loss or from the link's own backlog.
+
+use std::collections::VecDeque;
+use std::time::{Duration, Instant};
+
+/// A delay counts once this many answers in a row have had it. A single one may come from a busy processor.
+const STANDING: usize = 3;
+/// The shortest round trip is that of the last one or two periods of this many answers.
+const ANSWERS_A_PERIOD: u32 = 1024;
+/// So many round trips in a row within a tenth of each other are those of a longer way. A queue is never that steady.
+const STEADY: u32 = 24;
+/// The number of probes that the estimate of the loss rests on.
+const PROBES: f64 = 32.0;
+/// The network is strained if its queue is longer than half of its shortest round trip and this time.
+const QUEUE_MAX: Duration = Duration::from_millis(100);
+/// With a shortest round trip below the first time, a delay below the second is that of busy processors, and is left out.
+const LAN: (Duration, Duration) = (Duration::from_millis(10), Duration::from_millis(400));
+/// The time for which a network counts as thin after its last queue. Except on a LAN, it is four times as long for each
+/// time that the network has become thin, up to about an hour.
+const THIN_FOR: Duration = Duration::from_secs(15);
+const RELAPSES_MAX: u32 = 4;
+/// The longest round trip that is taken into account.
+pub(super) const ROUND_TRIP_MAX: Duration = Duration::from_secs(4);
+
+/// The measured state of the network around a node. All values are zero before the first answer.
+#[derive(Clone, Copy, Debug, Default, PartialEq)]
+pub struct Conditions {
+    /// The round trip at present, with the time in queues.
+    pub delay: Duration,
+    /// The part of `delay` that is spent in queues.
+    pub queueing: Duration,
+    /// The share of datagrams that are lost in one direction, from 0 to 1.
+    pub loss: f64,
+    /// Whether the network has been [strained](Conditions::is_strained) and has not been without a queue for long since.
+    pub is_thin: bool,
+}
+
+impl Conditions {
+    /// Returns the round trip without queues.
+    pub fn shortest(&self) -> Duration {
+        self.delay.saturating_sub(self.queueing)
+    }
+
+    /// Returns whether the network is full, so that all traffic which can wait should.
+    pub fn is_strained(&self) -> bool {
+        self.queueing > self.shortest() / 2 + QUEUE_MAX
+    }
+
+    /// Returns the least time between two pieces of background work of one kind. All nodes see the queue of a shared channel,
+    /// so together they slow down until it is short.
+    pub fn pause(&self) -> Duration {
+        2 * self.delay + 6 * self.queueing
+    }
+}
+
+/// The round trips to one member.
+#[derive(Debug, Default)]
+pub(super) struct RoundTrips {
+    answers: u32,
+    /// The shortest of this period, and of the one before.
+    shortest: [Option<Duration>; 2],
+    /// The longest, which fades with each answer.
+    pub longest: Duration,
+    /// The first of the last round trips that are about equal, and their number.
+    steady: (Duration, u32),
+    /// Whether they have ever been steady.
+    is_known: bool,
+}
+
+impl RoundTrips {
+    pub fn handle_answer(&mut self, took: Duration) {
+        self.answers = self.answers.wrapping_add(1);
+        let [present, former] = self.shortest;
+        self.shortest = match self.answers.is_multiple_of(ANSWERS_A_PERIOD) {
+            true => [Some(took), present],
+            false => [Some(present.map_or(took, |present| present.min(took))), former],
+        };
+        self.steady = if took.abs_diff(self.steady.0) <= took / 10 {
+            (self.steady.0, self.steady.1.saturating_add(1))
+        } else {
+            (took, 1)
+        };
+        if self.steady.1 == STEADY {
+            self.is_known = true;
+            self.shortest = [Some(took.min(self.steady.0)), None];
+        }
+        self.longest = took.max(self.longest / 2);
+    }
+
+    /// Returns the shortest round trip, if it is known not to include a queue.
+    pub fn shortest(&self) -> Option<Duration> {
+        self.least().filter(|_| self.is_known)
+    }
+
+    fn least(&self) -> Option<Duration> {
+        self.shortest.into_iter().flatten().min()
+    }
+}
+
+/// Turns answers into [`Conditions`].
+#[derive(Debug, Default)]
+pub(super) struct Meter {
+    all: RoundTrips,
+    /// The last round trips, each with its time in queues.
+    recent: VecDeque<(Duration, Duration)>,
+    /// The share of probes without an answer.
+    unanswered: f64,
+    /// The answers since the last loss.
+    clean: f64,
+    /// The time of the last answer, and of the last one on a strained network.
+    pub measured: Option<Instant>,
+    strained: Option<Instant>,
+    /// How often the network has become thin.
+    relapses: u32,
+    pub conditions: Conditions,
+}
+
+impl Meter {
+    /// Handles a round trip. `shortest` is the shortest one to the same member.
+    pub fn handle_answer(&mut self, took: Duration, shortest: Option<Duration>, now: Instant) {
+        self.all.handle_answer(took);
+        self.recent.truncate(STANDING - 1);
+        self.recent.push_front((took, took.saturating_sub(shortest.or(self.all.least()).unwrap_or(took))));
+        (self.conditions.delay, self.conditions.queueing) =
+            self.recent.iter().copied().min().unwrap_or_default();
+        if self.conditions.shortest() < LAN.0 && self.conditions.queueing < LAN.1 {
+            (self.conditions.delay, self.conditions.queueing) = (self.conditions.shortest(), Duration::ZERO);
+        }
+        self.measured = Some(now);
+        let has_queue = self.conditions.is_strained()
+            || self.conditions.is_thin && self.conditions.queueing > QUEUE_MAX / 4;
+        self.relapses = (self.relapses + u32::from(has_queue && !self.conditions.is_thin)).min(RELAPSES_MAX);
+        let thin_for =
+            if self.conditions.shortest() < LAN.0 { THIN_FOR } else { THIN_FOR * 4_u32.pow(self.relapses) };
+        self.strained = has_queue.then_some(now).or(self.strained.filter(|at| now < *at + thin_for));
+        self.conditions.is_thin = self.strained.is_some();
+    }
+
+    /// Handles an answer that has come after this many lost probes.
+    pub fn handle_losses(&mut self, lost: u32) {
+        self.clean = if lost == 0 { self.clean + 1.0 } else { 0.0 };
+        if self.clean >= PROBES {
+            self.unanswered = 0.0;
+        }
+        for value in (0..lost).map(|_| 1.0).chain([0.0]) {
+            self.unanswered += (value - self.unanswered) / PROBES;
+        }
+        self.conditions.loss = 1.0 - (1.0 - self.unanswered).sqrt();
+    }
+
+    /// Returns the longest recent round trip to any member, if there was an answer.
+    pub fn longest(&self) -> Option<Duration> {
+        self.all.least().map(|_| self.all.longest)
+    }
+}

@@ -1,0 +1,461 @@
+//! The state machine of the failure detector.
+
+use std::collections::{BTreeMap, VecDeque};
+use std::ops::Bound::{Excluded, Unbounded};
+use std::time::{Duration, Instant};
+
+use super::check::Stage;
+use super::conditions::{Conditions, Meter, ROUND_TRIP_MAX};
+use super::member::{Health, Member, Way, WayKind};
+use super::packet::{Body, MemberId, Packet, Rumour, Summary};
+
+/// The most relays that are probed regularly, besides the successor.
+const RELAYS_MAX: usize = 3;
+/// If a timeout is handled this much too late, the process did not run. That time does not count against any member.
+const PAUSE: Duration = Duration::from_millis(100);
+/// Members that are out of reach get one probe in each round, in turn. This long after the last change, they get one in so many.
+const SCOUTING: (Duration, u64) = (Duration::from_secs(60), 3);
+/// A member without a way is out of direct reach after this many unanswered datagrams. Its own neighbours watch it then, and this
+/// node checks it only after this time without a sign of life.
+const OUT_OF_REACH: (u32, Duration) = (24, Duration::from_secs(60));
+/// On a fast network, the first rounds follow each other quickly. The first answers come from nodes that are busy with their start.
+const EARLY_ROUNDS: u64 = 8;
+/// More lost probes in a row are an outage, and say nothing about the loss.
+const LOSSES_MAX: u32 = 8;
+
+/// Decides which members are alive.
+///
+/// `handle_*` takes input. After each input, call [`poll_transmit`](Detector::poll_transmit) and
+/// [`poll_event`](Detector::poll_event) until they return `None`, and then [`poll_timeout`](Detector::poll_timeout).
+#[derive(Debug)]
+pub struct Detector {
+    pub(super) me: MemberId,
+    /// The usual time from a silent death to the verdict, on a fast network.
+    pub(super) horizon: Duration,
+    pub(super) epoch: u64,
+    pub(super) members: BTreeMap<MemberId, Member>,
+    pub(super) meter: Meter,
+    /// No check sends a probe before this time.
+    pub(super) paced_until: Instant,
+    /// The rumours to spread.
+    pub(super) rumours: BTreeMap<MemberId, Rumour>,
+    pub(super) events: VecDeque<DetectorEvent>,
+    outbox: VecDeque<(Hop, Packet)>,
+    started: Instant,
+    rounds: u64,
+    next_round: Instant,
+    next_rumours: Instant,
+    /// The last member out of reach that was probed.
+    scouted: MemberId,
+    /// When the health of a member or the kind of its way last changed.
+    changed: Instant,
+    /// When all dead members were last checked.
+    searched: Option<Instant>,
+    /// The time of the last input, and the timeout that was last named.
+    ran: Instant,
+    due: Option<Instant>,
+    /// The end of the last pause.
+    resumed: Instant,
+}
+
+/// The first step of a packet.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Hop {
+    /// A datagram to the address of this member.
+    Datagram(MemberId),
+    /// The application's way to this member.
+    Way(MemberId),
+    /// Back to where the last handled packet came from.
+    Back,
+}
+
+/// News for the detector's driver.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum DetectorEvent {
+    /// The health of a member has changed from the first value to the second.
+    Health(MemberId, Health, Health),
+    /// A member does not answer, so the link to it should be tested.
+    Doubt(MemberId),
+    /// A member has begun to answer datagrams.
+    Reached(MemberId),
+    /// A member has answered with its summary.
+    Summary(MemberId, Summary),
+    /// The sender of the last handled packet is not known.
+    Stranger,
+}
+
+impl Detector {
+    /// Creates a detector without members. On a fast network, it probes twice in `horizon`, and waits for two thirds of it.
+    pub fn new(me: MemberId, horizon: Duration, now: Instant) -> Detector {
+        Detector {
+            me,
+            horizon,
+            epoch: 0,
+            members: BTreeMap::new(),
+            meter: Meter::default(),
+            paced_until: now,
+            rumours: BTreeMap::new(),
+            events: VecDeque::new(),
+            outbox: VecDeque::new(),
+            started: now,
+            rounds: 0,
+            next_round: now,
+            next_rumours: now,
+            scouted: me,
+            changed: now,
+            searched: None,
+            ran: now,
+            due: None,
+            resumed: now,
+        }
+    }
+
+    /// Handles the news that a member exists. A new one is checked.
+    pub fn handle_member(&mut self, id: MemberId, now: Instant) {
+        if self.members.is_empty() {
+            // Nodes that start together must not probe together.
+            self.next_round = now + self.period() / 4 * (self.me.hash_with(0) % 256) as u32 / 256;
+        }
+        if id != self.me && !self.members.contains_key(&id) {
+            self.members.entry(id).or_default().begin_check(now);
+        }
+    }
+
+    /// Handles the news that a later start of a member's node exists. The member is dead unless it proves otherwise.
+    pub fn handle_superseded(&mut self, id: MemberId, now: Instant) {
+        if self.members.get_mut(&id).is_some_and(|member| !std::mem::replace(&mut member.is_superseded, true))
+        {
+            self.set_health(id, Health::Dead, now);
+            self.handle_doubt(id, now);
+        }
+    }
+
+    /// Removes a member.
+    pub fn forget(&mut self, id: MemberId) {
+        self.members.remove(&id);
+    }
+
+    /// Handles the application's present way to a member.
+    pub fn handle_way(&mut self, id: MemberId, way: Option<Way>, now: Instant) {
+        let Some(member) = self.members.get_mut(&id) else { return };
+        let former = std::mem::replace(&mut member.way, way);
+        if former.map(|way| (way.id, way.kind)) == way.map(|way| (way.id, way.kind)) {
+            return;
+        }
+        self.changed = now;
+        match way.map(|way| way.kind) {
+            Some(WayKind::Link) => {
+                let is_new = member.last_datagram == 0;
+                self.set_health(id, Health::Alive, now);
+                if is_new {
+                    self.probe_directly(id, Body::Probe { next_within: 0, suspected: None }, now);
+                }
+            }
+            Some(_) if member.health.is_live() && former.is_none_or(|way| way.kind != WayKind::Link) => {}
+            None if !member.health.is_live() => {}
+            // A link that was closed or silent has taken the place of the first probes.
+            None | Some(WayKind::Path) if former.is_some_and(|way| way.kind == WayKind::Link) => {
+                let check = member.begin_check(now);
+                check.since = check.since.min(now.checked_sub(self.horizon / 6).unwrap_or(now));
+            }
+            _ => _ = member.begin_check(now),
+        }
+    }
+
+    /// Handles a reason to check a member at once, such as a frame without an answer.
+    pub fn handle_doubt(&mut self, id: MemberId, now: Instant) {
+        self.members.get_mut(&id).map(|member| member.begin_check(now));
+    }
+
+    /// Handles the time at which other traffic last came from a [checked](Detector::checked) member.
+    pub fn handle_traffic(&mut self, id: MemberId, at: Instant, now: Instant) {
+        let Some(member) = self.members.get(&id) else { return };
+        if member.health.is_live() && member.check.is_some_and(|check| at > check.opened) {
+            self.set_health(id, Health::Alive, now);
+        }
+    }
+
+    /// Handles a packet. `summary` returns that of this node.
+    pub fn handle_packet(
+        &mut self,
+        packet: Packet,
+        is_datagram: bool,
+        summary: &dyn Fn() -> Summary,
+        now: Instant,
+    ) {
+        self.note_time(now);
+        let Packet { from, to, via, sent, epoch, .. } = packet;
+        if from == self.me {
+            return;
+        }
+        // The receiver's address may be this node's by now, so a packet is passed on only once.
+        if via == Some((self.me, false)) && self.members.contains_key(&to) {
+            return self.outbox.push_back((self.hop_to(to), Packet { via: Some((self.me, true)), ..packet }));
+        }
+        let via = via.map(|(via, _)| via);
+        if !self.members.contains_key(&from) && via.is_none() {
+            self.events.push_back(DetectorEvent::Stranger);
+        }
+        if to != self.me {
+            return;
+        }
+        let is_fresh = self.handle_sender(from, sent, epoch, now);
+        match packet.body {
+            Body::Probe { next_within, suspected } => {
+                if let Some(member) = self.members.get_mut(&from).filter(|member| member.health.is_live()) {
+                    if is_fresh && next_within > 0 && via.is_none() {
+                        member.expected = Some(now + Duration::from_millis(next_within.into()));
+                    }
+                    suspected.into_iter().for_each(|epoch| self.refute(epoch));
+                }
+                self.send(Hop::Back, from, via, Body::Answer { echo: sent, summary: summary() }, now);
+            }
+            Body::Answer { echo, summary } => {
+                if self.handle_answer(from, echo, via.is_none().then_some(is_datagram), now).is_some() {
+                    self.events.push_back(DetectorEvent::Summary(from, summary));
+                }
+            }
+            Body::Rumours(rumours) => self.handle_rumours(from, &rumours, now),
+            Body::Living(living) => self.handle_living(from, &living, now),
+        }
+        self.give_verdicts(now);
+    }
+
+    /// Handles a packet as a sign of life. Returns whether it is newer than all others of its sender.
+    fn handle_sender(&mut self, id: MemberId, sent: u64, epoch: u64, now: Instant) -> bool {
+        let Some(member) = self.members.get_mut(&id).filter(|member| sent > member.last_sent) else {
+            return false;
+        };
+        member.last_sent = sent;
+        if epoch > member.epoch {
+            member.epoch = epoch;
+            if member.accused.take().is_some() {
+                self.rumours.insert(id, Rumour { about: id, epoch, is_alive: true });
+            }
+        }
+        // Only an answer shows that a dead member hears this node, and that the packet is not an old one.
+        match member.health.is_live() {
+            true => self.set_health(id, Health::Alive, now),
+            false => _ = member.begin_check(now),
+        }
+        true
+    }
+
+    /// Handles an answer. `is_datagram` is `None` if another member has passed it on. Returns `None` if it is outdated.
+    fn handle_answer(
+        &mut self,
+        id: MemberId,
+        echo: u64,
+        is_datagram: Option<bool>,
+        now: Instant,
+    ) -> Option<()> {
+        let took = Duration::from_millis(self.stamp(now).checked_sub(echo)?).min(ROUND_TRIP_MAX);
+        let is_timed = echo >= self.stamp(self.resumed);
+        let ends_check = self.members.get(&id)?.check.is_some_and(|check| echo >= self.stamp(check.opened));
+        let member = self.members.get_mut(&id)?;
+        if is_datagram == Some(true) {
+            // An answer that is too late for the verdict still shows the queue. A replayed one does not.
+            member.last_echo = Some(echo).filter(|echo| *echo > member.last_echo)?;
+            if is_timed {
+                member.round_trips.handle_answer(took);
+                self.meter.handle_answer(took, member.round_trips.shortest(), now);
+            }
+        } else if is_timed
+            && is_datagram.is_some()
+            && member.misses > LOSSES_MAX
+            && member.has_way(WayKind::Link)
+        {
+            member.round_trips.handle_answer(took);
+        }
+        (echo >= member.died).then_some(())?;
+        if is_datagram == Some(true) {
+            let lost = std::mem::take(&mut member.misses).saturating_sub(1);
+            if echo == member.last_datagram && lost <= LOSSES_MAX && member.health.is_live() {
+                self.meter.handle_losses(lost);
+            }
+            if member.answers_since.is_none() {
+                member.answers_since = Some(now);
+                self.events.push_back(DetectorEvent::Reached(id));
+            }
+        }
+        if ends_check || !member.health.is_live() {
+            self.set_health(id, Health::Alive, now);
+        }
+        Some(())
+    }
+
+    /// Handles a round trip that the application has measured on a link. It counts only while no datagram comes back: at the
+    /// start, without UDP, and on a network that drops most packets.
+    pub fn handle_round_trip(&mut self, took: Duration, now: Instant) {
+        let is_timed = self.meter.measured.is_none() || now >= self.resumed + took;
+        if is_timed && self.meter.measured.is_none_or(|at| now >= at + took.max(self.horizon)) {
+            self.meter.handle_answer(took.min(ROUND_TRIP_MAX), None, now);
+        }
+    }
+
+    /// Does the work that is due.
+    pub fn handle_timeout(&mut self, now: Instant) {
+        self.note_time(now);
+        if now >= self.next_round {
+            self.begin_round(now);
+        }
+        for member in self.members.values_mut() {
+            if member.expected.take_if(|at| *at <= now).is_some() {
+                member.begin_check(now);
+            }
+        }
+        self.run_checks(now);
+        if !self.rumours.is_empty() && now >= self.next_rumours {
+            self.next_rumours = now + self.horizon / 90 + self.conditions().delay;
+            self.spread_rumours(now);
+        }
+    }
+
+    fn begin_round(&mut self, now: Instant) {
+        let early = (self.rounds < EARLY_ROUNDS).then(|| self.horizon / 24 + 4 * self.conditions().delay);
+        (self.rounds, self.next_round) =
+            (self.rounds + 1, now + early.into_iter().fold(self.period(), Ord::min));
+        for id in self.watched() {
+            self.members.entry(id).and_modify(|member| member.begin_check(now).is_regular = true);
+        }
+        if now < self.changed + SCOUTING.0 || self.rounds.is_multiple_of(SCOUTING.1) {
+            self.scout(now);
+        }
+    }
+
+    /// Probes the next member that is dead or no neighbour, to notice the end of a partition.
+    fn scout(&mut self, now: Instant) {
+        let is_wanted = |it: &Member| {
+            !it.is_neighbour() && it.check.is_none() && (!it.is_superseded || it.has_way(WayKind::Link))
+        };
+        let Some((&id, member)) = self.ring_after(self.scouted).find(|(_, it)| is_wanted(it)) else { return };
+        let is_dead = member.health == Health::Dead;
+        if !is_dead && member.way.is_none() && member.heard.is_some_and(|at| now >= at + OUT_OF_REACH.1) {
+            return self.handle_doubt(id, now);
+        }
+        let body = Body::Probe { next_within: 0, suspected: is_dead.then_some(member.epoch) };
+        if is_dead && member.way.is_some() {
+            self.send(Hop::Way(id), id, None, body.clone(), now);
+        }
+        self.scouted = id;
+        self.probe_directly(id, body, now);
+    }
+
+    fn note_time(&mut self, now: Instant) {
+        let ran = std::mem::replace(&mut self.ran, now);
+        let late = self.due.map_or(Duration::ZERO, |due| now.saturating_duration_since(due.max(ran)));
+        if late > PAUSE {
+            self.resumed = now;
+            let checks = self.members.values_mut().filter_map(|member| member.check.as_mut());
+            checks.for_each(|check| check.since = (check.since + late).min(now));
+        }
+    }
+
+    /// Returns when to call [`handle_timeout`](Detector::handle_timeout). A detector without members has no timeout.
+    pub fn poll_timeout(&mut self) -> Option<Instant> {
+        let of_member = |it: &Member| {
+            [self.check_due(it), it.expected].into_iter().flatten().fold(self.next_round, Ord::min)
+        };
+        let rumours = (!self.rumours.is_empty()).then_some(self.next_rumours);
+        self.due = self.members.values().map(of_member).chain(rumours).min();
+        self.due
+    }
+
+    /// Returns the next packet to send.
+    pub fn poll_transmit(&mut self) -> Option<(Hop, Packet)> {
+        self.outbox.pop_front()
+    }
+
+    /// Returns the next event.
+    pub fn poll_event(&mut self) -> Option<DetectorEvent> {
+        self.events.pop_front()
+    }
+
+    /// Returns the verdict on a member.
+    pub fn health(&self, id: MemberId) -> Option<Health> {
+        Some(self.members.get(&id)?.health)
+    }
+
+    /// Returns the time since which a member answers datagrams directly, unless the last ones were unanswered.
+    pub fn answers_since(&self, id: MemberId) -> Option<Instant> {
+        self.members.get(&id)?.answers_since
+    }
+
+    /// Returns the members from which an answer is awaited.
+    pub fn checked(&self) -> impl Iterator<Item = MemberId> {
+        self.members.iter().filter(|(_, member)| member.check.is_some()).map(|(id, _)| *id)
+    }
+
+    /// Returns whether a member is probably about to be taken for dead.
+    pub fn expects_death(&self) -> bool {
+        self.members
+            .values()
+            .any(|it| it.health.is_live() && it.check.is_some_and(|it| it.stage >= Stage::RollCall))
+    }
+
+    /// Returns the measured state of the network.
+    pub fn conditions(&self) -> Conditions {
+        self.meter.conditions
+    }
+
+    /// Returns the time between two regular probes.
+    pub fn period(&self) -> Duration {
+        self.horizon / 2 + 2 * self.conditions().delay
+    }
+
+    /// Returns the members that get regular probes.
+    pub(super) fn watched(&self) -> Vec<MemberId> {
+        let live = || self.ring_after(self.me).filter(|(_, member)| member.health.is_live());
+        let successor = live().find(|(_, member)| member.is_neighbour()).or_else(|| live().next());
+        let relays = live().filter(|(_, member)| member.way.is_some_and(|way| way.is_relay)).take(RELAYS_MAX);
+        // After a few lost datagrams the next member is no neighbour, but it may have no other watcher.
+        let next = live().next().filter(|(_, it)| it.way.is_none() && it.misses < OUT_OF_REACH.0);
+        successor.into_iter().chain(next).chain(relays).map(|(id, _)| *id).collect()
+    }
+
+    fn ring_after(&self, id: MemberId) -> impl Iterator<Item = (&MemberId, &Member)> {
+        self.members.range((Excluded(id), Unbounded)).chain(self.members.range(..=id))
+    }
+
+    pub(super) fn set_health(&mut self, id: MemberId, health: Health, now: Instant) {
+        let (stamp, period) = (self.stamp(now), self.period());
+        let Some(member) = self.members.get_mut(&id) else { return };
+        let former = std::mem::replace(&mut member.health, health);
+        match health {
+            Health::Alive => (member.check, member.heard) = (None, Some(now)),
+            Health::Dead => {
+                (member.check, member.expected, member.answers_since, member.accused) =
+                    (None, None, None, None);
+                member.died = stamp;
+            }
+            Health::Suspect | Health::Unknown => {}
+        }
+        if former != health {
+            self.changed = now;
+            self.events.push_back(DetectorEvent::Health(id, former, health));
+        }
+        // A partition may have ended.
+        if (former, health) == (Health::Dead, Health::Alive)
+            && self.searched.is_none_or(|at| now >= at + period)
+        {
+            self.searched = Some(now);
+            let dead = self.members.values_mut().filter(|it| it.health == Health::Dead && !it.is_superseded);
+            dead.for_each(|member| _ = member.begin_check(now));
+        }
+    }
+
+    pub(super) fn hop_to(&self, id: MemberId) -> Hop {
+        if self.members.get(&id).is_some_and(Member::prefers_way) { Hop::Way(id) } else { Hop::Datagram(id) }
+    }
+
+    pub(super) fn send(&mut self, hop: Hop, to: MemberId, via: Option<MemberId>, body: Body, now: Instant) {
+        let via = via.map(|via| (via, false));
+        let packet = Packet { from: self.me, to, via, sent: self.stamp(now), epoch: self.epoch, body };
+        self.outbox.push_back((hop, packet));
+    }
+
+    /// Returns a time as [`Packet::sent`] has it, which is never 0.
+    pub(super) fn stamp(&self, at: Instant) -> u64 {
+        at.saturating_duration_since(self.started).as_millis() as u64 + 1
+    }
+}

@@ -1,0 +1,101 @@
+//! The failure detector's knowledge of one member.
+
+use std::time::{Duration, Instant};
+
+use super::check::Check;
+use super::conditions::RoundTrips;
+
+/// After this many unanswered datagrams in a row, a member does not count as reached by datagrams.
+pub(super) const MISSES_MAX: u32 = 3;
+
+/// The verdict on a member.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum Health {
+    /// Its first check has not ended.
+    #[default]
+    Unknown,
+    /// It answers.
+    Alive,
+    /// It has neither answered nor refuted a suspicion, and its time is nearly over.
+    Suspect,
+    /// It has not answered in time.
+    Dead,
+}
+
+/// The application's working connection to a member.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Way {
+    /// A number that changes whenever messages may have been lost.
+    pub id: u64,
+    /// The kind of connection.
+    pub kind: WayKind,
+    /// Whether other members are reached through this one. It is then probed regularly.
+    pub is_relay: bool,
+    /// The time that a question and its answer take on a path. Zero for a link.
+    pub round_trip: Duration,
+}
+
+/// The kinds of [`Way`].
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum WayKind {
+    /// A direct link, which loses nothing.
+    Link,
+    /// A path through other nodes, because the direct link is silent.
+    Detour,
+    /// A path through other nodes to a member without a link. The last of those nodes watches it.
+    Path,
+}
+
+#[derive(Debug, Default)]
+pub(super) struct Member {
+    pub health: Health,
+    pub check: Option<Check>,
+    pub way: Option<Way>,
+    /// Its highest known epoch.
+    pub epoch: u64,
+    /// The highest [`Packet::sent`](super::Packet::sent) that has arrived from it.
+    pub last_sent: u64,
+    /// The time of its last sign of life.
+    pub heard: Option<Instant>,
+    /// When its next probe is overdue.
+    pub expected: Option<Instant>,
+    /// The time since which it answers datagrams.
+    pub answers_since: Option<Instant>,
+    /// The datagrams since its last answer to one, and [`Packet::sent`](super::Packet::sent) of the last of them.
+    pub misses: u32,
+    pub last_datagram: u64,
+    /// The regular probes that have gone on its link only, since the last datagram.
+    pub spared_datagrams: u32,
+    /// The same for the last datagram that it has answered, and for the time of its last death. Only the answer to a later probe
+    /// brings it back.
+    pub last_echo: u64,
+    pub died: u64,
+    pub round_trips: RoundTrips,
+    /// When this node last spread a suspicion of the present epoch.
+    pub accused: Option<Instant>,
+    /// Whether a later start of its node is known.
+    pub is_superseded: bool,
+}
+
+impl Health {
+    /// Returns whether the member counts as running.
+    pub fn is_live(self) -> bool {
+        matches!(self, Health::Alive | Health::Suspect)
+    }
+}
+
+impl Member {
+    pub fn has_way(&self, kind: WayKind) -> bool {
+        self.way.is_some_and(|way| way.kind == kind)
+    }
+
+    /// Returns whether it is alive and reached without another node.
+    pub fn is_neighbour(&self) -> bool {
+        self.health.is_live() && (self.has_way(WayKind::Link) || self.answers_since.is_some())
+    }
+
+    /// Returns whether a message for it should take its way, and not a datagram.
+    pub fn prefers_way(&self) -> bool {
+        self.way.is_some() && self.answers_since.is_none()
+    }
+}

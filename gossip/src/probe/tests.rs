@@ -1,0 +1,173 @@
+//! Tests of clusters of detectors.
+
+mod network;
+
+use std::collections::BTreeSet;
+use std::ops::Range;
+use std::time::Duration;
+
+use network::Network;
+
+use super::packet::{Body, Packet};
+
+const SEEDS: Range<u64> = 0..20;
+
+/// Returns the most packets that a node sends in the next 90 s.
+fn load(network: &mut Network) -> usize {
+    network.sent.clear();
+    network.run(90_000);
+    let sent_by = |node| network.sent.iter().filter(|(from, ..)| *from == node).count();
+    (0..network.nodes.len()).map(sent_by).max().unwrap()
+}
+
+#[test]
+fn the_idle_load_does_not_depend_on_the_size() {
+    let loads = [2, 3, 16, 60].map(|size| load(&mut Network::settled(size, 1)));
+    assert!(loads.iter().all(|load| (195..=201).contains(load)), "{loads:?}");
+}
+
+#[test]
+fn a_longer_delay_makes_fewer_probes() {
+    let mut network = Network::settled(8, 1);
+    let loads = [1, 50, 300, 800].map(|millis| {
+        network.delay = Duration::from_millis(millis);
+        network.run(20_000);
+        load(&mut network)
+    });
+    assert!(loads.is_sorted_by(|before, after| before > after) && loads[3] < loads[0] / 3, "{loads:?}");
+    assert_eq!(network.deaths, []);
+}
+
+#[test]
+fn all_nodes_see_a_death_in_time() {
+    for (loss_percent, millis) in [(0, 3000), (30, 5000)] {
+        for (seed, size) in SEEDS.zip([2, 3, 8, 30].into_iter().cycle()) {
+            let mut network = Network::settled(size, seed);
+            network.loss_percent = loss_percent;
+            network.run(20_000);
+            network.cut_where(|one, _| one == 0);
+            network.run(millis);
+            assert!((1..size).all(|judge| !network.is_live(judge, 0)));
+            assert!(network.deaths.iter().all(|(_, judge, dead)| *judge == 0 || *dead == 0));
+        }
+    }
+}
+
+#[test]
+fn a_partition_gives_all_verdicts_together() {
+    for (loss_percent, millis) in [(0, 3000), (30, 5000)] {
+        for seed in 0..100 {
+            let mut network = Network::settled(10, seed);
+            network.loss_percent = loss_percent;
+            network.run(2000);
+            network.cut_where(|one, other| one < 5 && other >= 5);
+            network.run(millis);
+            for node in 0..10 {
+                let times = network.deaths.iter().filter(|it| it.1 == node).map(|it| network.now - it.0);
+                let times = Vec::from_iter(times);
+                assert_eq!(
+                    (times.len(), BTreeSet::from_iter(&times).len()),
+                    (5, 1),
+                    "{loss_percent} %: {times:?}"
+                );
+            }
+        }
+    }
+}
+
+#[test]
+fn a_partition_heals_without_false_deaths() {
+    for seed in SEEDS {
+        let mut network = Network::settled(10, seed);
+        network.cut_where(|one, other| one < 5 && other >= 5);
+        // The short partitions end while suspicions spread.
+        network.run(500 + 200 * seed);
+        network.cut.clear();
+        network.run(2000);
+        assert!(network.is_whole());
+        network.run(10_000);
+        assert!(network.deaths.iter().all(|(_, judge, dead)| (*judge < 5) != (*dead < 5)));
+    }
+}
+
+#[test]
+fn a_refutation_goes_around_a_ring_with_a_broken_edge() {
+    for seed in SEEDS {
+        let mut network = Network::ring(8, seed);
+        network.cut_where(|one, other| (one, other) == (0, 1));
+        network.run(15_000);
+        assert_eq!(network.deaths, []);
+        assert!(network.nodes[0].epoch > 0 && network.nodes[1].epoch > 0);
+    }
+}
+
+#[test]
+fn a_node_that_has_stood_still_takes_no_member_for_dead() {
+    for seed in SEEDS {
+        let mut network = Network::settled(4, seed);
+        // The pause begins in the middle of a check.
+        network.cut_where(|one, _| one == 0);
+        network.run(1100);
+        network.paused[0] = network.now + Duration::from_secs(10);
+        network.run(10_000);
+        network.cut.clear();
+        network.run(3000);
+        assert!(network.deaths.iter().all(|(.., dead)| *dead == 0) && network.is_whole());
+    }
+}
+
+#[test]
+fn replays_keep_no_dead_node_alive_and_revive_none() {
+    for seed in SEEDS {
+        let mut network = Network::settled(4, seed);
+        network.nodes[1].accuse(network.ids[0], network.now);
+        network.run(3000);
+        let recorded = std::mem::take(&mut network.sent);
+        let has = |is: fn(&Body) -> bool| recorded.iter().any(|(from, _, it)| *from == 0 && is(&it.body));
+        assert!(has(|it| matches!(it, Body::Probe { .. })) && has(|it| matches!(it, Body::Answer { .. })));
+        assert!(has(|it| matches!(it, Body::Rumours(rumours) if rumours[0].is_alive)));
+        network.cut_where(|one, _| one == 0);
+        for tenths in 0..80 {
+            for (from, to, packet) in recorded.iter().filter(|(_, to, _)| *to != 0).cloned() {
+                network.deliver(from, to, tenths % 2 == 0, packet);
+                assert!(tenths < 30 || !network.is_live(to, 0));
+            }
+            network.run(100);
+        }
+    }
+}
+
+fn probe(network: &Network, from: usize, to: usize) -> Packet {
+    let body = Body::Probe { next_within: 0, suspected: None };
+    Packet { from: network.ids[from], to: network.ids[to], via: None, sent: 1, epoch: 0, body }
+}
+
+#[test]
+fn a_packet_that_returns_to_its_relay_is_dropped() {
+    let mut network = Network::settled(3, 1);
+    network.deliver(0, 1, true, Packet { via: Some((network.ids[1], false)), ..probe(&network, 0, 2) });
+    let (.., relayed) = network.sent.pop().unwrap();
+    network.deliver(1, 1, true, relayed);
+    assert_eq!(network.sent, []);
+}
+
+#[test]
+fn a_packet_with_a_wrong_time_does_not_make_its_sender_dead() {
+    let mut network = Network::settled(2, 1);
+    network.deliver(0, 1, true, Packet { sent: u64::MAX, epoch: u64::MAX, ..probe(&network, 0, 1) });
+    network.run(10_000);
+    assert_eq!(network.deaths, []);
+}
+
+#[test]
+fn the_death_of_a_member_that_has_answered_only_through_others_is_seen() {
+    for (misses, millis) in [(4, 3000), (100, 70_000)] {
+        let mut network = Network::settled(3, 1);
+        for member in network.nodes.iter_mut().filter_map(|node| node.members.get_mut(&network.ids[0])) {
+            (member.misses, member.answers_since, member.expected) = (misses, None, None);
+        }
+        network.cut_where(|one, _| one == 0);
+        network.run(millis);
+        assert!(!network.is_live(1, 0) && !network.is_live(2, 0));
+    }
+}

@@ -1,0 +1,85 @@
+//! Runs the timers of one link: it asks for pings, notices silence, and has the link judged.
+
+use std::time::Duration;
+
+use rumormq_gossip::probe::Conditions;
+
+use crate::cluster::Cluster;
+use crate::cluster::link::{Answering, LinkError};
+use crate::cluster::membership::{Link, Peer};
+use crate::cluster::mesh::{FAST, Transport};
+use crate::machine::clock;
+
+/// The time between two pings while their answers are needed.
+const BUSY_INTERVAL: Duration = Duration::from_millis(550);
+/// An idle link gets a ping after this time for each peer of the node. So all links together cost the same in any cluster.
+const IDLE_INTERVAL: Duration = Duration::from_secs(4);
+/// The longest such time. Firewalls forget an idle TCP connection after some minutes.
+const IDLE_INTERVAL_MAX: Duration = Duration::from_secs(120);
+/// The longest such time for QUIC through NAT, which forgets an idle UDP flow after about 30 s.
+const NAT_INTERVAL: Duration = Duration::from_secs(20);
+
+/// On a thin network, and on a slow and lossy one while its peer answers probes,
+/// a link gets so many further round trips, up to this time. It is most likely
+/// repeating a packet, and a detour would burden the network twice.
+const SLOW_SLACK: (u32, Duration) = (200, Duration::from_secs(10));
+
+/// Watches a link until it has been silent for too long. `is_translated` says that the peer is behind NAT.
+pub async fn watch(cluster: &Cluster, peer: &Peer, link: &Link, is_translated: bool) -> LinkError {
+    let (mut answering, mut judged) = (Answering::Yes, None);
+    loop {
+        let (network, now) = (cluster.transport.conditions(), clock::now());
+        let interval = match interval_in_use(peer, link, network) {
+            Some(interval) => interval,
+            None => idle_interval(cluster, link, network, is_translated),
+        };
+        let is_only_slow = network.is_thin
+            || network.loss > 0.0 && network.shortest() > FAST && cluster.transport.hears(&link.replica, now);
+        let slack = peer.gauge.lock().slack()
+            + if is_only_slow { (SLOW_SLACK.0 * network.delay).min(SLOW_SLACK.1) } else { Duration::ZERO };
+        // Publishers wait for a peer that holds its acknowledgement back, but only while it is heard.
+        let is_awaited = peer.first_hop().is_none() && peer.stream().waiting_since().is_some();
+        let state = link.with_pings(|pings| {
+            if is_awaited {
+                pings.expect_answer(now);
+            }
+            pings.network = network;
+            pings.handle_timeout(interval, slack, now)
+        });
+        match (std::mem::replace(&mut answering, state), state) {
+            (_, Answering::Never) => return LinkError::Silent,
+            (Answering::Yes, Answering::Late) => cluster.transport.doubt(&link.replica),
+            _ => {}
+        }
+        let entry = cluster.paths.judge(peer, network, now).map(|(_, entry)| entry);
+        // The waits for other nodes follow the queue whenever it has doubled or halved.
+        let queue = network.is_strained().then(|| network.queueing.as_millis().ilog2());
+        let present = (entry, peer.gauge.lock().best_transport(), queue, network.is_thin);
+        if judged.replace(present) != Some(present) {
+            cluster.transport.review_topology();
+        }
+        if link.is_full(now) {
+            cluster.sets.with_replication(now, |it| it.node.handle_full_link(&link.replica, now));
+        }
+        let due = link.pings.lock().poll_timeout();
+        let _ = tokio::time::timeout_at(due.into(), link.wake_watch.notified()).await;
+    }
+}
+
+/// Returns the time between two pings, if anything depends on their answers.
+fn interval_in_use(peer: &Peer, link: &Link, network: Conditions) -> Option<Duration> {
+    if !link.is_quiet() {
+        return Some(BUSY_INTERVAL);
+    }
+    let is_avoided = peer.first_hop().is_some();
+    peer.gauge.lock().needs_samples(is_avoided).then(|| BUSY_INTERVAL + 16 * network.pause())
+}
+
+fn idle_interval(cluster: &Cluster, link: &Link, network: Conditions, is_translated: bool) -> Duration {
+    // Each end sends its own pings, so each waits twice as long.
+    let for_all = 2 * (IDLE_INTERVAL + 4 * network.pause()) * cluster.context.peers.count().max(1) as u32;
+    let longest =
+        if is_translated && link.transport == Transport::Quic { NAT_INTERVAL } else { IDLE_INTERVAL_MAX };
+    // Links that have opened together must not ping together.
+    for_all.min(longest) / 256 * (192 + ((link.origin ^ link.id) % 64) as u32)
+}

@@ -1,0 +1,75 @@
+//! Lets the membership use the links and paths of the cluster.
+
+use std::sync::atomic::{AtomicU32, Ordering};
+use std::sync::{Arc, Weak};
+use std::time::Instant;
+
+use rumormq_gossip::ReplicaId;
+use rumormq_gossip::chitchat::{LinkNews, Links};
+use rumormq_gossip::probe::Way;
+
+use crate::cluster::Cluster;
+use crate::cluster::membership::Link;
+use crate::cluster::wire::{frame, kind};
+use crate::machine::{clock, spawn};
+
+/// No method waits for the lock of the replicated sets, which a large merge holds for long.
+pub struct MembershipLinks {
+    cluster: Weak<Cluster>,
+    /// The summary of the sets when they were last free.
+    summary: AtomicU32,
+}
+
+impl MembershipLinks {
+    pub fn of(cluster: &Arc<Cluster>) -> Arc<dyn Links> {
+        Arc::new(MembershipLinks { cluster: Arc::downgrade(cluster), summary: AtomicU32::new(0) })
+    }
+
+    fn link(&self, to: &ReplicaId) -> Option<Arc<Link>> {
+        self.cluster.upgrade()?.context.peers.link_to(&to.name).filter(|link| link.replica == *to)
+    }
+}
+
+impl Links for MembershipLinks {
+    fn ways(&self) -> Vec<(ReplicaId, Way)> {
+        self.cluster.upgrade().map(|cluster| cluster.paths.ways()).unwrap_or_default()
+    }
+
+    fn send(&self, to: &ReplicaId, message: &[u8]) {
+        if let Some(peer) = self.cluster.upgrade().and_then(|cluster| cluster.context.peers.find(&to.name)) {
+            // A message has at most 64 KiB, and fits.
+            peer.send(to, |out| {
+                _ = frame::append(out, kind::MEMBERSHIP, true, |out| out.extend_from_slice(message))
+            });
+        }
+    }
+
+    fn heard(&self, from: &ReplicaId) -> Option<Instant> {
+        Some(self.link(from)?.heard())
+    }
+
+    fn summary(&self) -> u32 {
+        if let Some(summary) = self.cluster.upgrade().and_then(|cluster| cluster.sets.try_summary()) {
+            self.summary.store(summary, Ordering::Relaxed);
+        }
+        self.summary.load(Ordering::Relaxed)
+    }
+
+    fn handle_news(&self, of: &ReplicaId, news: LinkNews) {
+        let Some(cluster) = self.cluster.upgrade() else { return };
+        match (news, self.link(of)) {
+            (LinkNews::Reached, link) if link.as_ref().is_none_or(|link| link.is_silent()) => {
+                cluster.transport.review_topology()
+            }
+            (LinkNews::Doubt, Some(link)) => link.test(clock::now()),
+            (LinkNews::Dead, Some(link)) => link.give_up(clock::now()),
+            (LinkNews::Differs, Some(link)) => {
+                spawn(async move {
+                    let now = clock::now();
+                    cluster.sets.with_replication(now, |it| it.node.compare_with(&link.replica, now));
+                });
+            }
+            _ => {}
+        }
+    }
+}

@@ -1,0 +1,54 @@
+//! Follows changes of members and links: it brings the paths up to date, dials, and lets clients in when the node has joined.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use super::dialing::Dialing;
+use crate::cluster::sets::Introduced;
+use crate::cluster::wakeups::{ROUND, earliest, next_round, next_slow_round};
+use crate::cluster::{Cluster, wakeups};
+use crate::machine::clock;
+
+/// The longest time after which the present members are noted as met again.
+const NOTE_EVERY: Duration = Duration::from_secs(10);
+/// The shortest time between two reviews, for each peer. Changes come in bursts.
+const REST: Duration = Duration::from_millis(2);
+
+/// Reviews the topology whenever it changes, until the node ends.
+pub async fn follow_topology(cluster: Arc<Cluster>) {
+    let Cluster { context, transport, sets, paths, .. } = &*cluster;
+    let (mut changes, mut dialing, mut introduced) =
+        (context.changes.subscribe(), Dialing::default(), Introduced::default());
+    let note_every = (context.config.gossip.forget_after / 4).clamp(ROUND, NOTE_EVERY);
+    loop {
+        changes.mark_unchanged();
+        let now = clock::now();
+        let next_publication = paths.review(now);
+        transport.serve_if_synced(&sets.node(), now);
+        transport.note_present(now);
+        let has_former_release = context.peers.links().any(|link| !link.is_quiet());
+        if has_former_release {
+            sets.introduce(&mut introduced, now);
+        }
+        let next_dial = if transport.has_ended() { None } else { dialing.review(&cluster, now) };
+        let due = earliest([
+            next_publication,
+            next_dial,
+            (!transport.is_ready()).then(|| wakeups::next(now, ROUND / 4)),
+            context.peers.links().any(|link| link.is_silent()).then(|| next_round(now)),
+            // In a large cluster, links come and go with the traffic.
+            (has_former_release || !sets.node().is_full_mesh()).then(|| next_slow_round(now)),
+        ]);
+        let due = due.into_iter().fold(wakeups::next(now, note_every), Ord::min);
+        let rested = clock::now() + (REST * context.peers.count().max(1) as u32).min(ROUND);
+        tokio::select! {
+            biased;
+            _ = changes.changed() => {}
+            () = transport.topology_due() => {}
+            () = tokio::time::sleep_until(due.into()) => {}
+        }
+        if clock::now() < rested {
+            tokio::time::sleep_until(rested.into()).await;
+        }
+    }
+}

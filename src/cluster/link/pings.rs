@@ -1,0 +1,234 @@
+//! Decides when a link is pinged, and when it is silent. The module does no I/O.
+//!
+//! Anything that arrives proves that the link works, so a ping may wait behind data. If only one direction is broken, the end that
+//! receives nothing notices, and publishes it for both.
+
+use std::time::{Duration, Instant};
+
+use rumormq_gossip::probe::Conditions;
+
+/// A frame that has got no answer for this time and four round trips is followed by a ping.
+const PING_AFTER: Duration = Duration::from_millis(200);
+/// A link is silent if nothing arrives for this time and its slack after a ping.
+const SILENT_AFTER: Duration = Duration::from_millis(600);
+/// A silent link is closed after this time. Other paths are used sooner.
+const CLOSED_AFTER: Duration = Duration::from_secs(15);
+/// The shortest and the longest time after which a ping goes along with other frames, to measure the link.
+const ALONG_AFTER: (Duration, Duration) = (Duration::from_millis(400), Duration::from_secs(4));
+/// If a timeout is handled this much too late, the process did not run, and answers may wait in its sockets.
+const PAUSE_FROM: Duration = Duration::from_millis(200);
+
+/// The pings of one link. Its reader and writer call `handle_*`; its watch calls [`Pings::handle_timeout`].
+#[derive(Debug)]
+pub struct Pings {
+    /// The state of the network at the last timeout.
+    pub network: Conditions,
+    pinged: Instant,
+    written: Instant,
+    /// The first frame that expects an answer, and the first ping, since anything has arrived.
+    asked: Option<Instant>,
+    waiting_since: Option<Instant>,
+    /// Whether the next write is to have a ping.
+    is_wanted: bool,
+    is_silent: bool,
+    due: Instant,
+}
+
+/// The state of a link after a timeout.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Answering {
+    Yes,
+    /// An answer is late, so the peer should be probed.
+    Late,
+    Silent,
+    /// The link has been silent for so long that it is to be closed.
+    Never,
+}
+
+impl Pings {
+    /// Creates the state of a new link, which begins with a ping.
+    pub fn new(network: Conditions, now: Instant) -> Pings {
+        Pings {
+            network,
+            pinged: now,
+            written: now,
+            asked: None,
+            waiting_since: None,
+            is_wanted: true,
+            is_silent: false,
+            due: now,
+        }
+    }
+
+    /// Handles a write, and returns whether to add a ping.
+    pub fn handle_write(&mut self, is_question: bool, is_probe: bool, now: Instant) -> bool {
+        let pings = std::mem::take(&mut self.is_wanted)
+            || is_probe
+            || is_question && now >= self.pinged + self.along_after();
+        if pings {
+            self.pinged = now;
+            self.waiting_since.get_or_insert(now);
+        }
+        if pings || is_question {
+            self.asked.get_or_insert(now);
+        }
+        self.written = now;
+        pings
+    }
+
+    /// Handles the arrival of bytes. `is_partial` says that they end within a frame. Returns whether the link was silent.
+    pub fn handle_read(&mut self, is_partial: bool, now: Instant) -> bool {
+        (self.asked, self.waiting_since) = (None, None);
+        // The peer's ping waits behind the long frame, so the peer needs another sign.
+        self.is_wanted |= is_partial && now >= self.written + SILENT_AFTER / 2 + 2 * self.network.delay;
+        std::mem::take(&mut self.is_silent)
+    }
+
+    /// Handles that the peer has made room in a full transport.
+    pub fn handle_progress(&mut self, now: Instant) {
+        self.waiting_since = self.waiting_since.map(|_| now);
+    }
+
+    /// Notes that an answer to an earlier frame is still missing.
+    pub fn expect_answer(&mut self, now: Instant) {
+        self.asked.get_or_insert(now);
+    }
+
+    /// Asks for a ping, unless one is unanswered.
+    pub fn test(&mut self, now: Instant) {
+        self.is_wanted |= self.waiting_since.is_none();
+        self.waiting_since.get_or_insert(now);
+    }
+
+    /// Lets the link count as silent until anything arrives, because the peer answers no probes.
+    pub fn give_up(&mut self, now: Instant) {
+        self.test(now);
+        self.is_silent = true;
+    }
+
+    /// Does the due work. The link gets a ping at least once in `interval`, and its answers may be late by `slack`.
+    pub fn handle_timeout(&mut self, interval: Duration, slack: Duration, now: Instant) -> Answering {
+        if now > self.due + PAUSE_FROM {
+            self.handle_progress(now);
+        }
+        let next_ping =
+            self.asked.map(|at| at + self.ping_after()).into_iter().fold(self.pinged + interval, Ord::min);
+        if now >= next_ping {
+            self.test(now);
+        }
+        let Some(since) = self.waiting_since else {
+            self.due = next_ping;
+            return Answering::Yes;
+        };
+
+        let patience = SILENT_AFTER + slack + 8 * self.network.delay;
+        let steps = [
+            ((patience - slack) / 2 + slack.min(SILENT_AFTER), Answering::Yes),
+            (patience, Answering::Late),
+            (patience + CLOSED_AFTER, Answering::Silent),
+        ];
+        let Some((until, state)) = steps.into_iter().find(|(until, _)| now < since + *until) else {
+            return Answering::Never;
+        };
+        self.due = (since + until).min(now + SILENT_AFTER);
+        self.is_silent |= state == Answering::Silent;
+        if self.is_silent { Answering::Silent } else { state }
+    }
+
+    /// Returns when to call [`Pings::handle_timeout`].
+    pub fn poll_timeout(&self) -> Instant {
+        self.due
+    }
+
+    /// Returns whether a write has made that time earlier.
+    pub fn poll_earlier(&mut self) -> bool {
+        let due =
+            self.asked.map(|at| at + self.ping_after()).filter(|due| (self.written..self.due).contains(due));
+        due.inspect(|due| self.due = *due).is_some()
+    }
+
+    /// Returns whether the writer has to send a ping.
+    pub fn is_wanted(&self) -> bool {
+        self.is_wanted
+    }
+
+    /// Returns the time of the first unanswered ping, if the link is silent.
+    pub fn silent_since(&self) -> Option<Instant> {
+        self.waiting_since.filter(|_| self.is_silent)
+    }
+
+    /// Returns how long the writer may wait for the peer to read.
+    pub fn write_patience(&self) -> Duration {
+        CLOSED_AFTER + 100 * self.network.delay
+    }
+
+    fn ping_after(&self) -> Duration {
+        PING_AFTER + 4 * self.network.delay
+    }
+
+    fn along_after(&self) -> Duration {
+        (ALONG_AFTER.0 + 64 * self.network.delay).min(ALONG_AFTER.1)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const IDLE: Duration = Duration::from_secs(60);
+
+    fn ms(count: u64) -> Duration {
+        Duration::from_millis(count)
+    }
+
+    /// Returns a link whose first ping was answered, and that has then sent a frame.
+    fn after_question(delay: Duration, start: Instant) -> Pings {
+        let mut pings = Pings::new(Conditions { delay, ..Conditions::default() }, start);
+        assert!(pings.handle_write(false, false, start));
+        pings.handle_read(false, start);
+        pings.handle_timeout(IDLE, Duration::ZERO, start);
+        assert_eq!(pings.poll_timeout(), start + IDLE);
+        assert!(!pings.handle_write(true, false, start) && pings.poll_earlier());
+        pings
+    }
+
+    fn run_until(pings: &mut Pings, wanted: Answering) -> Instant {
+        loop {
+            let now = pings.poll_timeout();
+            if pings.handle_timeout(IDLE, Duration::ZERO, now) == wanted {
+                return now;
+            }
+        }
+    }
+
+    #[test]
+    fn an_unanswered_frame_makes_the_link_silent_later_on_a_slow_network() {
+        let start = Instant::now();
+        for (delay, times) in [(0, [500, 800, 15_800]), (1000, [8500, 12_800, 27_800])] {
+            let pings = &mut after_question(ms(delay), start);
+            assert_eq!(
+                [Answering::Late, Answering::Silent, Answering::Never].map(|it| run_until(pings, it) - start),
+                times.map(ms)
+            );
+        }
+    }
+
+    #[test]
+    fn any_data_is_an_answer() {
+        let start = Instant::now();
+        let pings = &mut after_question(ms(0), start);
+        let now = run_until(pings, Answering::Silent);
+        assert!(pings.handle_write(false, false, now) && pings.handle_read(false, now));
+        assert_eq!((pings.silent_since(), pings.is_wanted()), (None, false));
+        pings.handle_read(true, now + ms(300));
+        assert!(pings.is_wanted(), "the sender of a long frame gets a sign");
+    }
+
+    #[test]
+    fn a_pause_of_this_node_is_no_silence_of_the_link() {
+        let pings = &mut after_question(ms(0), Instant::now());
+        let resumed = run_until(pings, Answering::Late) + ms(10_000);
+        assert_eq!(pings.handle_timeout(IDLE, Duration::ZERO, resumed), Answering::Yes);
+        assert_eq!(run_until(pings, Answering::Silent), resumed + SILENT_AFTER);
+    }
+}
