@@ -1,0 +1,98 @@
+"""Checks that a cluster is quiet when idle, and works on thin networks. The long variants need an optimised build."""
+
+import math
+import time
+from collections.abc import Callable
+from contextlib import ExitStack, closing
+from dataclasses import dataclass
+from pathlib import Path
+from typing import Any
+
+import pytest
+from kit import scenarios
+from kit.contenders import RumorMq, Serf
+from kit.emulation import Layout
+from kit.scenarios import Figures
+
+pytestmark = [pytest.mark.timed, pytest.mark.needs("root", "ip", "iptables")]
+
+# The seconds within which new nodes have converged.
+CONVERGENCE = 60
+
+
+@dataclass
+class Case:
+    binary: Path
+    directory: Path
+    stack: ExitStack
+    check: Callable[[str, bool, str], None]
+
+    def start(self, network: str, settle: float = 0) -> RumorMq:
+        cluster = self.stack.enter_context(closing(RumorMq(Layout.parse(network), self.directory, self.binary)))
+        figures = scenarios.start(cluster, CONVERGENCE)
+        assert figures["converged_after"] < math.inf, f"the nodes have not converged after {CONVERGENCE} s"
+        self.at_most(figures, converged_after=CONVERGENCE, start_deaths=0)
+        time.sleep(settle)
+        return cluster
+
+    def at_most(self, figures: Figures, **limits: float) -> None:
+        for name, limit in limits.items():
+            self.check(f"{name} is at most {limit:g}", figures[name] <= limit, f"{figures[name]:g}")
+
+    def all_arrive(self, figures: Figures) -> None:
+        self.check("all messages arrive", figures["arrived"] == figures["published"], f"{figures['arrived']} of {figures['published']}")
+        self.at_most(figures, false_deaths=0, false_wills=0, disconnected=0)
+
+
+@pytest.fixture
+def case(binary: Path, directory: Path, stack: ExitStack, check: Callable[[str, bool, str], None]) -> Case:
+    return Case(binary, directory, stack, check)
+
+
+def long(*values: object) -> Any:
+    return pytest.param(*values, marks=[pytest.mark.long, pytest.mark.timeout(1500)])
+
+
+def test_idle_nodes_are_quiet_and_see_a_death(case: Case) -> None:
+    cluster = case.start("lan", settle=5)
+    case.at_most(scenarios.idle(cluster, 15), bytes=400, wakeups=20)
+    case.at_most(scenarios.death(cluster, 10), all_see_after=3, false_deaths=0)
+
+
+def test_death_under_loss(case: Case) -> None:
+    case.at_most(scenarios.death(case.start("lan:30%", settle=3), 10), all_see_after=5, false_deaths=0)
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("network", ["lan", "lan:16", "lan:30", "wifi", "radio", "narrow"])
+def test_idle_bytes(case: Case, network: str) -> None:
+    cluster = case.start(network, settle=30)
+    bits, nodes = cluster.network.profile.bits_per_second, len(cluster.nodes)
+    limit = bits / 8 / 5 / nodes if bits else 400 if nodes <= 16 else 600
+    case.at_most(scenarios.idle(cluster, 120), busiest_bytes=limit, false_deaths=0)
+
+
+@pytest.mark.long
+@pytest.mark.needs("serf")
+def test_idle_processor_time(case: Case, tmp_path: Path) -> None:
+    serf = case.stack.enter_context(closing(Serf(Layout.parse("lan"), tmp_path)))
+    assert scenarios.start(serf, CONVERGENCE)["converged_after"] < math.inf
+    cluster = case.start("lan", settle=30)
+    case.at_most(scenarios.idle(cluster, 120), wakeups=20, processor_us=scenarios.idle(serf, 120)["processor_us"])
+
+
+@pytest.mark.parametrize(("network", "seconds"), [("radio", 10), ("narrow", 10), *(long(it, 600) for it in ("wifi", "radio", "narrow"))])
+def test_readings_and_an_invitation(case: Case, network: str, seconds: int) -> None:
+    cluster = case.start(network, settle=3)
+    case.all_arrive(figures := scenarios.readings(cluster, seconds, 30))
+    # In a short run, one packet that is lost a few times delays more than 5 % of the readings.
+    case.at_most(figures, **{"p95" if seconds >= 60 else "p50": 2})
+    if network == "radio":
+        case.at_most(scenarios.invite(cluster, CONVERGENCE), joined_after=CONVERGENCE)
+
+
+@pytest.mark.parametrize(("network", "seconds"), [("radio:3", 4), long("radio", 60)])
+def test_overload(case: Case, network: str, seconds: int) -> None:
+    patience = 20 * seconds
+    case.all_arrive(figures := scenarios.overload(case.start(network), seconds, patience))
+    case.at_most(figures, recovered_after=patience, local_slowest=1)
