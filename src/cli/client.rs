@@ -62,6 +62,8 @@ impl AskedNodes {
 
 /// Longest time for an answer.
 const ANSWER_MAX: Duration = Duration::from_secs(10);
+/// The least further time for a change. The node answers when all others have confirmed it, and waits longer on a slow network.
+const CONFIRMATION_MAX: Duration = Duration::from_secs(50);
 /// Longest answer, in bytes.
 const MAX_BODY: usize = 512 << 20;
 /// Longest parameters of a request, in bytes. A URL has less than 64 KiB.
@@ -124,7 +126,7 @@ impl AskedNode {
 
     /// Requests changes of some fields. Returns the answer unchanged.
     pub(super) fn patch(&self, path: &str, body: &str) -> Result<String, Failure> {
-        self.request(Method::PATCH, path, body, ANSWER_MAX)
+        self.request(Method::PATCH, path, body, Duration::ZERO)
     }
 
     /// Requests an answer that comes as a stream. This needs permission to make changes.
@@ -144,6 +146,7 @@ impl AskedNode {
     }
 
     fn request(&self, method: Method, path: &str, body: &str, time: Duration) -> Result<String, Failure> {
+        let time = if method == Method::GET { time } else { time.max(CONFIRMATION_MAX) };
         self.wait(ANSWER_MAX + time, async { self.text(self.accepted(method, path, body).await?).await })
     }
 
