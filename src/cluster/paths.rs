@@ -241,7 +241,9 @@ impl Paths {
                 log_way(replica, path);
             }
             if path.is_sound && is_alive {
-                longest = longest.max(delay.total());
+                // Idle links are pinged rarely, so probes show first that hops have become slower.
+                let relayed = network.measured * path.through.len() as u32;
+                longest = longest.max(delay.total()).max(relayed);
                 has_routed |= !path.through.is_empty();
                 has_direct.extend(path.through.is_empty().then_some(replica));
             }

@@ -246,6 +246,7 @@ fn nodes_back_off_from_members_that_they_reach_only_through_others() {
         let attempts = (carried(&mut script, (1, 4)) - before) / 66;
         assert!(attempts < 40, "{attempts} SYNs");
         script.separate(&[1], &[4], false);
-        script.awaits("they link", 2_000, |it| it.nodes.labelled(1, "link_transport", "n4") == Some(1.0));
+        // A node probes the members that it reaches only through others in turn, one in about two seconds.
+        script.awaits("they link", 6_000, |it| it.nodes.labelled(1, "link_transport", "n4") == Some(1.0));
     });
 }

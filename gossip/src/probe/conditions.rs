@@ -32,6 +32,8 @@ pub struct Conditions {
     pub delay: Duration,
     /// The part of `delay` that is spent in queues.
     pub queueing: Duration,
+    /// The round trip as it was measured. On a LAN, `delay` leaves out as much as busy processors can explain.
+    pub measured: Duration,
     /// The share of datagrams that are lost in one direction, from 0 to 1.
     pub loss: f64,
     /// Whether the network has been [strained](Conditions::is_strained) and has not been without a queue for long since.
@@ -126,6 +128,7 @@ impl Meter {
         self.recent.push_front((took, took.saturating_sub(shortest.or(self.all.least()).unwrap_or(took))));
         (self.conditions.delay, self.conditions.queueing) =
             self.recent.iter().copied().min().unwrap_or_default();
+        self.conditions.measured = self.conditions.delay;
         if self.conditions.shortest() < LAN.0 && self.conditions.queueing < LAN.1 {
             (self.conditions.delay, self.conditions.queueing) = (self.conditions.shortest(), Duration::ZERO);
         }

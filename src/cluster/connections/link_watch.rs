@@ -52,9 +52,10 @@ pub async fn watch(cluster: &Cluster, peer: &Peer, link: &Link, is_translated: b
             _ => {}
         }
         let entry = cluster.paths.judge(peer, network, now).map(|(_, entry)| entry);
-        // The waits for other nodes follow the queue whenever it has doubled or halved.
+        // The waits for other nodes follow the queue and the round trip whenever one has doubled or halved.
         let queue = network.is_strained().then(|| network.queueing.as_millis().ilog2());
-        let present = (entry, peer.gauge.lock().best_transport(), queue, network.is_thin);
+        let round_trip = (network.measured.as_millis() / 100).checked_ilog2();
+        let present = (entry, peer.gauge.lock().best_transport(), queue, round_trip, network.is_thin);
         if judged.replace(present) != Some(present) {
             cluster.transport.review_topology();
         }

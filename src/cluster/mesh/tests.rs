@@ -207,9 +207,9 @@ fn jitter_changes_nothing_that_is_published() {
 #[test]
 fn on_a_slow_network_a_few_losses_and_those_of_a_full_queue_cause_no_detour() {
     let (mut bench, delay) = (Bench::new(), Duration::from_millis(50));
-    bench.network = Conditions { delay, queueing: Duration::ZERO, loss: 0.1, is_thin: false };
+    bench.network = Conditions { delay, loss: 0.1, ..Conditions::default() };
     assert_eq!(bench.run(500, true, (4, 1)), Grade::Lossy);
-    bench.network = Conditions { delay: 20 * delay, queueing: 19 * delay, loss: 0.1, is_thin: true };
+    bench.network = Conditions { delay: 20 * delay, queueing: 19 * delay, is_thin: true, ..bench.network };
     assert_eq!(
         (bench.run(10_000, true, (10, 5)), bench.gauge.best_transport()),
         (Grade::Good, Transport::Tcp)
