@@ -244,5 +244,5 @@ fn repeats_on_a_link_back_off_until_it_is_replaced() {
         );
         window.poll_piece(now).is_some()
     };
-    assert_eq!(Vec::from_iter((0..22).filter(sends)), [0, 1, 3, 7, 15, 20, 21]);
+    assert_eq!(Vec::from_iter((0..22).filter(sends)), [0, 3, 8, 18, 20]);
 }
