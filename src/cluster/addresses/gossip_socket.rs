@@ -7,9 +7,8 @@ use std::sync::Arc;
 
 use async_trait::async_trait;
 use parking_lot::Mutex;
+use prometheus::IntCounter;
 use rumormq_gossip::chitchat::Datagrams;
-
-use crate::cluster::observe::SentBytes;
 
 /// The flow label that marks an address as the sender of a datagram. It never leaves the process.
 const SENDER: u32 = u32::MAX;
@@ -24,8 +23,8 @@ pub struct GossipSocket {
     pub socket: Arc<dyn Datagrams>,
     /// The redirections.
     pub redirections: Arc<Redirections>,
-    /// The counters of the bytes that the node sends.
-    pub sent: SentBytes,
+    /// The counter of the bytes that the socket sends.
+    pub sent: IntCounter,
 }
 
 impl Redirections {
@@ -69,7 +68,7 @@ impl Datagrams for GossipSocket {
 
     fn try_send_to(&self, datagram: &[u8], to: SocketAddr) -> io::Result<()> {
         let sent = self.redirections.destinations(to).into_iter().map(|to| {
-            self.socket.try_send_to(datagram, to).inspect(|()| self.sent.add_membership(datagram.len()))
+            self.socket.try_send_to(datagram, to).inspect(|()| self.sent.inc_by(datagram.len() as u64))
         });
         sent.reduce(Result::or).unwrap_or(Ok(()))
     }

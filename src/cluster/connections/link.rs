@@ -75,9 +75,9 @@ pub async fn run(
             () = place.lost() => return Err(LinkError::CrowdedOut),
         }
     };
-    greeted_as
-        .iter()
-        .for_each(|own| cluster.context.counters.sent.add_membership(credentials.handshake_len(own)));
+    greeted_as.iter().for_each(|own| {
+        cluster.context.counters.sent.membership().inc_by(credentials.handshake_len(own) as u64)
+    });
     let Some(mut established) = established else { return Ok(()) };
     let Some(own) = greeted_as else { return Err(LinkError::Superseded) };
     if established.hello.site.name != own.site.name {

@@ -13,9 +13,9 @@ impl SentBytes {
         SentBytes(Purpose::ALL.map(|purpose| family.with_label_values(&[purpose.label()])))
     }
 
-    /// Counts a datagram or a handshake.
-    pub fn add_membership(&self, bytes: usize) {
-        self.0[Purpose::Membership as usize].inc_by(bytes as u64);
+    /// Returns the counter for datagrams and handshakes.
+    pub fn membership(&self) -> &IntCounter {
+        &self.0[Purpose::Membership as usize]
     }
 
     /// Counts a write with this content, which has taken `written` bytes after compression and encryption.

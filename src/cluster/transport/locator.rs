@@ -93,7 +93,7 @@ impl Locator {
 
     /// Returns the socket for membership gossip.
     pub(crate) fn gossip_socket(&self, socket: Arc<dyn Datagrams>) -> Arc<dyn Datagrams> {
-        let sent = self.context.counters.sent.clone();
+        let sent = self.context.counters.sent.membership().clone();
         Arc::new(GossipSocket { socket, redirections: self.redirections.clone(), sent })
     }
 
