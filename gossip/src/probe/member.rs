@@ -66,9 +66,9 @@ pub(super) struct Member {
     pub last_datagram: u64,
     /// The regular probes that have gone on its link only, since the last datagram.
     pub spared_datagrams: u32,
-    /// The same for the last datagram that it has answered, and for the time of its last death. Only the answer to a later probe
-    /// brings it back.
+    /// The time stamp of the last datagram that the member has answered.
     pub last_echo: u64,
+    /// The time stamp of the member's last death. Only the answer to a later probe revives the member.
     pub died: u64,
     pub round_trips: RoundTrips,
     /// When this node last spread a suspicion of the present epoch.
