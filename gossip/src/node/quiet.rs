@@ -46,6 +46,8 @@ type Departures = (Vec<ReplicaId>, Vec<ReplicaId>);
 
 impl Node {
     /// Like [`Node::handle_link_up`], for a link that loses nothing while it is up. Both ends must use this method.
+    ///
+    /// Observations need no heads if all links of the cluster are quiet, or if the application has [paths](Node::handle_paths).
     pub fn handle_quiet_link_up(&mut self, peer: ReplicaId, hello: Hello, now: Instant) -> bool {
         let told = Told {
             lanes: Versions::new(self.sets.len(), &self.slots),

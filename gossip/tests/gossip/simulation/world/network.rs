@@ -46,10 +46,12 @@ impl World {
     pub(super) fn gossip_round(&mut self, host: usize, life: u64) {
         let now = self.now;
         let (instant, is_quiet) = (self.instant(), host < self.profile.quiet_hosts);
+        // Only quiet links pass on which lanes are empty, and these hosts have no paths on which to ask.
+        let needs_heads = self.profile.quiet_hosts < self.profile.hosts;
         let Some(process) = self.process(host, life) else { return };
         let (me, heads) = (process.node.me().clone(), process.node.heads());
         let status = process.status;
-        process.membership.beat(&me, status, if is_quiet { Vec::new() } else { heads });
+        process.membership.beat(&me, status, if needs_heads { heads } else { Vec::new() });
         let table = process.membership.table().clone();
         if is_quiet {
             for observation in process.membership.news(&me, now) {
