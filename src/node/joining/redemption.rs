@@ -12,11 +12,13 @@ use crate::cluster::link::Connection;
 use crate::log_throttle::LogThrottle;
 use crate::machine::{clock, socket};
 
-/// The longest time for a handshake, and for an answer.
-const STEP_MAX: Duration = Duration::from_secs(5);
+/// The longest time for a connection to open.
+const CONNECT_MAX: Duration = Duration::from_secs(5);
+/// The longest time for a handshake, and for an answer. For the answer, the member asks all others.
+const STEP_MAX: Duration = Duration::from_secs(20);
 /// The pause between two rounds is random, and at most this.
 const PAUSE_MAX: Duration = Duration::from_secs(5);
-/// The rounds before the first warning.
+/// The rounds before the first warning, and before an address that is silent no longer counts.
 const QUIET_ROUNDS: u32 = 2;
 
 /// The result of a redemption.
@@ -43,7 +45,7 @@ pub(super) async fn redeem(
 ) -> Result<Welcome, RedemptionError> {
     let (began, mut rounds, mut warnings) = (clock::now(), 0, LogThrottle::<60>::default());
     loop {
-        let error = match ask_all(invitation, request).await {
+        let error = match ask_all(invitation, request, rounds < QUIET_ROUNDS).await {
             Err(error @ RedemptionError::Undecided(_)) if clock::since(began) < patience => error,
             result => return result,
         };
@@ -60,8 +62,13 @@ pub(super) async fn redeem(
     }
 }
 
-/// Dials all addresses side by side, and asks the members in the order in which they answer.
-async fn ask_all(invitation: &Invitation, request: &JoinRequest) -> Result<Welcome, RedemptionError> {
+/// Dials all addresses side by side, and asks the members in the order in which they answer. With `awaits_silent`, the
+/// invitation is not unknown while an address is silent: on a slow network, only the member that has made it may know it yet.
+async fn ask_all(
+    invitation: &Invitation,
+    request: &JoinRequest,
+    awaits_silent: bool,
+) -> Result<Welcome, RedemptionError> {
     let mut openings = FuturesUnordered::new();
     for address in &invitation.addresses {
         openings.push(async move { (address, in_time(open(address, invitation)).await) });
@@ -69,6 +76,8 @@ async fn ask_all(invitation: &Invitation, request: &JoinRequest) -> Result<Welco
     let (mut reasons, mut is_unknown, mut may_be_known) = (Vec::new(), false, false);
     while let Some((address, opened)) = openings.next().await {
         may_be_known |= matches!(opened, Ok(Ok(_) | Err(JoinRefusal::Busy)));
+        may_be_known |=
+            awaits_silent && opened.as_ref().is_err_and(|it| it.kind() != io::ErrorKind::ConnectionRefused);
         let answer = match opened {
             Ok(Ok(channel)) => in_time(ask(channel, request)).await,
             Ok(Err(refusal)) => Ok(Err(refusal)),
@@ -92,7 +101,8 @@ async fn ask_all(invitation: &Invitation, request: &JoinRequest) -> Result<Welco
 }
 
 async fn open(address: &str, invitation: &Invitation) -> io::Result<Result<JoinChannel, JoinRefusal>> {
-    let Connection { stream, .. } = socket::connect_by_name(address).await?.into();
+    let Connection { stream, .. } =
+        tokio::time::timeout(CONNECT_MAX, socket::connect_by_name(address)).await??.into();
     JoinChannel::open(stream, invitation).await
 }
 
