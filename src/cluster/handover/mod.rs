@@ -42,6 +42,7 @@ mod departure_driver;
 mod drain;
 mod late_wills;
 mod lost_holders;
+mod move_permits;
 mod pending_session;
 mod stale_sessions;
 #[cfg(test)]
@@ -53,7 +54,7 @@ use std::time::{Duration, Instant};
 
 use parking_lot::Mutex;
 use rumormq_gossip::{NodeName, ReplicaId, Stamp, Winner};
-use tokio::sync::{Semaphore, mpsc};
+use tokio::sync::mpsc;
 use tokio::task::JoinSet;
 
 use crate::cluster::context::ClusterContext;
@@ -69,6 +70,7 @@ use arrivals::{Arrivals, Beginning};
 pub use drain::{DrainTarget, preferred_node};
 use late_wills::LateWills;
 use lost_holders::IsJudged;
+use move_permits::MovePermits;
 pub use pending_session::{PendingSession, Superseded};
 use stale_sessions::StaleSessions;
 
@@ -78,9 +80,6 @@ const INBOX_MAX: usize = 1024;
 const STALE_SESSION_PATIENCE: Duration = Duration::from_secs(10);
 /// How many stale sessions are merged at the same time. Others have to wait.
 const MERGES_MAX: usize = 1024;
-/// How many sessions of connecting clients move here at the same time. With a whole fleet at once, each move would take
-/// longer than its timeout, and the clients would get new sessions.
-const MOVES_MAX: usize = 128;
 
 /// Sessions that are moving here or away. Its locks are held only for look-ups.
 pub struct Handovers {
@@ -91,8 +90,7 @@ pub struct Handovers {
     pins: Arc<Pins>,
     readers: Arc<Readers>,
     arrivals: Arrivals,
-    /// The permits for [`MOVES_MAX`] moves.
-    moves: Arc<Semaphore>,
+    moves: Arc<MovePermits>,
     /// The tasks that handle messages of new owners, by client identifier.
     departures: Mutex<HashMap<Box<str>, mpsc::Sender<FromOwner>>>,
     /// The departures that the last round of questions of each node has met, see [`Handovers::hands_back_to`].
@@ -169,7 +167,7 @@ impl Handovers {
         let (jobs, waiting_jobs) = mpsc::unbounded_channel();
         Handovers {
             arrivals: Arrivals::default(),
-            moves: Arc::new(Semaphore::new(MOVES_MAX)),
+            moves: Arc::default(),
             departures: Mutex::default(),
             met_by_rounds: Mutex::default(),
             offers: Mutex::default(),

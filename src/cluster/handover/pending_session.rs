@@ -44,9 +44,15 @@ impl Drop for PendingSession {
 impl Handovers {
     /// Returns the wait for a permit to [ask for a session](Cluster::ask_for_session), if another node of this site owns it.
     /// A move over a line mostly waits, and would hold its permit for long.
-    pub fn move_permit(&self, id: &str) -> Option<impl Future<Output = impl Send + use<>> + use<>> {
+    pub fn move_permit(
+        self: &Arc<Self>,
+        id: &str,
+    ) -> Option<impl Future<Output = impl Send + use<>> + use<>> {
         let owner = self.sets.owner_elsewhere(id)?.owner;
-        (!self.context.is_far(&owner.name)).then(|| self.moves.clone().acquire_owned())
+        let (handovers, is_near) = (self.clone(), !self.context.is_far(&owner.name));
+        let delay =
+            move || handovers.context.peers.find(&owner.name).map(|it| it.delay()).unwrap_or_default();
+        is_near.then(|| self.moves.clone().acquire(delay))
     }
 
     /// Fetches a client's session from any node, for a connection that resumes it. With `discard`, only the end of the

@@ -1,0 +1,89 @@
+//! Limits the sessions of connecting clients that move here at the same time.
+//!
+//! With a whole fleet at once, each move would take longer than its client waits. The client would try another node, whose claim
+//! ends the move and begins a further one. A client that gives up while it waits for a permit has cost the network nothing.
+
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
+use std::time::Duration;
+
+use tokio::sync::Notify;
+
+use crate::cluster::mesh::Delay;
+
+/// The most moves at a time.
+const MOVES_MAX: usize = 128;
+/// On a thin network, so many sessions move as round trips fit into this time.
+const THIN_TIME: Duration = Duration::from_secs(1);
+
+/// The moves that run, and the clients that wait.
+#[derive(Default)]
+pub struct MovePermits {
+    running: AtomicUsize,
+    is_thin: AtomicBool,
+    freed: Notify,
+}
+
+/// The right to move one session.
+pub struct MovePermit(Arc<MovePermits>);
+
+impl MovePermits {
+    /// Waits for a permit. `delay` returns the present delay of the way to the session.
+    pub async fn acquire(self: Arc<Self>, delay: impl Fn() -> Delay) -> MovePermit {
+        loop {
+            let delay = delay();
+            let most = if delay.is_thin && !delay.round_trip.is_zero() {
+                (THIN_TIME.div_duration_f64(delay.total()) as usize).clamp(1, MOVES_MAX)
+            } else {
+                MOVES_MAX
+            };
+            self.is_thin.store(most < MOVES_MAX, Ordering::Relaxed);
+            let admit = |running| (running < most).then_some(running + 1);
+            if let Ok(before) = self.running.fetch_update(Ordering::AcqRel, Ordering::Acquire, admit) {
+                // The limit may have grown.
+                if before + 1 < most {
+                    self.wake_next();
+                }
+                return MovePermit(self);
+            }
+            self.freed.notified().await;
+        }
+    }
+
+    /// Wakes a client that waits. On a thin network that is the latest one, because it has the most time left.
+    fn wake_next(&self) {
+        if self.is_thin.load(Ordering::Relaxed) { self.freed.notify_last() } else { self.freed.notify_one() }
+    }
+}
+
+impl Drop for MovePermit {
+    fn drop(&mut self) {
+        self.0.running.fetch_sub(1, Ordering::AcqRel);
+        self.0.wake_next();
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use futures_util::FutureExt;
+
+    use super::*;
+
+    #[test]
+    fn a_thin_network_has_one_move_and_serves_the_latest_client_first() {
+        for (is_thin, most) in [(false, MOVES_MAX), (true, 1)] {
+            let (permits, delay) =
+                (Arc::<MovePermits>::default(), Delay { round_trip: THIN_TIME, is_thin, ..Delay::default() });
+            let acquire = || Box::pin(permits.clone().acquire(move || delay));
+            let mut held = Vec::from_iter(std::iter::from_fn(|| acquire().now_or_never()));
+            let mut waiting = [acquire(), acquire()];
+            assert_eq!(held.len(), most);
+            assert!(waiting.iter_mut().all(|it| it.now_or_never().is_none()));
+            held.pop();
+            assert_eq!(
+                waiting.each_mut().map(|it| it.now_or_never()).map(|it| it.is_some()),
+                [!is_thin, is_thin]
+            );
+        }
+    }
+}
