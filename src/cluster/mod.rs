@@ -98,7 +98,7 @@ pub use transport::{ClusterTransport, Downtime, NameTaken, SecretsError};
 pub use wire::origin_of;
 
 #[cfg(any(test, fuzzing))]
-pub(crate) use line::fuzz as fuzz_line;
+pub(crate) use hop::fuzz as fuzz_line;
 
 /// A node as a member of its cluster. It composes its parts, and passes them what other nodes send.
 pub struct Cluster {

@@ -12,7 +12,7 @@ use rumormq_gossip::{MemberState, Node, ReplicaId};
 
 use super::context::ClusterContext;
 use super::membership::{Link, Peer, Route};
-use super::mesh::{Delay, FAST, Graph, LinkEntry, Links, Path, Reading};
+use super::mesh::{Delay, Graph, LinkEntry, Links, Path, Reading, is_slow};
 use super::sets::{LINKS, Replication, Sets};
 use super::transport::ClusterTransport;
 use super::wire::origin_of;
@@ -317,10 +317,6 @@ impl State {
             .map(|(replica, path)| (replica.clone(), node.member_state(&replica), path))
             .collect()
     }
-}
-
-fn is_slow(network: Conditions) -> bool {
-    network.is_thin || network.shortest() > FAST
 }
 
 fn is_sound(path: &Option<Path>) -> bool {

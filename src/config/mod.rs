@@ -367,7 +367,7 @@ pub struct Config {
     /// The most bytes per second in each direction of a WAN link between sites. 0: no limit. If the two ends have different
     /// limits, the lower limit applies.
     pub line_rate: usize,
-    /// Whether WAN links between sites are compressed. Both ends must have it on. Turn it off if payloads are compressed or
+    /// Whether WAN links and slow links are compressed. Both ends must have it on. Turn it off if payloads are compressed or
     /// encrypted already. Also turn it off if an attacker who can publish and can watch the WAN link must not learn about
     /// other messages from the compressed sizes.
     pub line_compression: bool,

@@ -488,9 +488,13 @@ pub const SETTINGS: &[Setting] = &[
         "Most bytes per second on a WAN link to another site; 0: no limit",
         |c| &mut c.line_rate,
     ),
-    text(Cluster, "line_compression", "", "Whether WAN links to other sites are compressed", |c| {
-        &mut c.line_compression
-    }),
+    text(
+        Cluster,
+        "line_compression",
+        "",
+        "Whether WAN links, and slow links within a site, are compressed",
+        |c| &mut c.line_compression,
+    ),
     text(
         Cluster,
         "copy_across_line",

@@ -186,22 +186,10 @@ fn fixed_seeds_on_random_graphs_have_no_finding() {
 
 #[test]
 #[ignore = "slow"]
-fn fixed_seeds_on_lan_wifi_and_radio_have_no_finding() {
-    run_on_named_networks(1..=3);
-}
-
-/// This test fails: sessions that move fill the channel, and clients that give up waiting for them cause further moves.
-#[test]
-#[ignore = "long"]
-fn long_a_fixed_seed_on_narrow_has_no_finding() {
-    run_on_named_networks(4..=4);
-}
-
-fn run_on_named_networks(seeds: std::ops::RangeInclusive<u64>) {
-    if !run_if_isolated(|seed| {
-        judge_random(seed, 2, false, vec![Feature::Network(NETWORKS[seed as usize - 1])])
-    }) {
-        run_seeds(seeds);
+fn fixed_seeds_on_named_networks_have_no_finding() {
+    let network = |seed| Feature::Network(NETWORKS[(seed as usize - 1) % NETWORKS.len()]);
+    if !run_if_isolated(|seed| judge_random(seed, 2, false, vec![network(seed)])) {
+        run_seeds(1..=NETWORKS.len() as u64);
     }
 }
 

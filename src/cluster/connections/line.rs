@@ -1,98 +1,65 @@
-//! Drives one line, from the end of its handshake to its end.
+//! The rules of a link between two sites: which one counts, and how its ends know that the other site is there.
 
 // Peers write what is read here, and none of them may end the node.
 #![cfg_attr(not(test), warn(clippy::expect_used, clippy::indexing_slicing, clippy::unwrap_used))]
 
-use std::io;
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
-use tokio::task::JoinSet;
-
-use super::line_reader::Reader;
 use crate::cluster::Cluster;
-use crate::cluster::line::{Line, PollSets, Writer};
-use crate::cluster::link::{Carrier, Established, Halves, Hello, LinkError};
+use crate::cluster::hop::Control;
+use crate::cluster::line::{Line, PING_EVERY};
+use crate::cluster::link::{Hello, LinkError};
+use crate::cluster::membership::Link;
 use crate::cluster::sites::MEMBERS_MAX;
 use crate::cluster::wire::origin_of;
-use crate::machine::{clock, spawn_in};
+use crate::machine::clock;
 
-/// A connection whose handshake has shown that its ends are in different sites.
-pub struct Opening {
-    pub established: Established<Halves>,
-    /// This node's HELLO.
-    pub own: Hello,
-    pub dialled: bool,
-    /// The time that the handshake has taken.
-    pub took: Duration,
-    pub carrier: Carrier,
-}
+/// A line on which nothing arrives for two pings and this many round trips is closed.
+const SILENT_ROUND_TRIPS: u32 = 8;
 
-/// Tells the cluster when the line's task ends, in whichever way.
-struct Up<'a>(&'a Cluster, &'a Arc<Line>);
-
-/// Runs a line until it ends.
-pub async fn run(
-    cluster: Arc<Cluster>,
-    Opening { mut established, own, dialled, took, carrier }: Opening,
-) -> Result<(), LinkError> {
-    let link = cluster.admit_link(&own.replica, &mut established, &carrier, dialled, took)?.0;
-    let Established { stream, sealer, opener, input, plain, hello, .. } = established;
-    let opened_ms = own.wall_clock_ms.max(hello.wall_clock_ms);
-    let ends =
-        origin_of(&own.replica) ^ origin_of(&hello.replica) ^ own.wall_clock_ms.min(hello.wall_clock_ms);
-    let line = Arc::new(Line::new(
-        link,
-        hello.site.name.clone(),
-        opened_ms << 16 | ends & 0xffff,
-        cluster.context.sites.counters_of(&hello.site.name),
-    ));
-    cluster.handle_line_up(&own.replica, &hello, &line)?;
-    let _up = Up(&cluster, &line);
-    // The handshake takes at least one round trip. The first ping tells more.
-    line.link.shortest_round_trip.store((took.as_micros() as u64 / 2).max(1), Ordering::Relaxed);
-    line.counters.round_trip_micros.store((took.as_micros() as u64 / 2).max(1), Ordering::Relaxed);
-    line.counters.opened.fetch_add(1, Ordering::Relaxed);
-    let _carrier = carrier.into_line();
-    let is_compressed = own.site.compresses && hello.site.compresses;
-    let rate = [own.site.line_rate, hello.site.line_rate].into_iter().filter(|rate| *rate > 0).min();
-    let (read, write) = stream.into_halves();
-    let sets = cluster.sets.clone();
-    let poll_sets: PollSets = Box::new(move |line, is_urgent, now| sets.poll_line(line, is_urgent, now));
-    let writer = Writer::new(poll_sets, line.clone(), (write, sealer), is_compressed, rate, dialled)?;
-    let reader = Reader::new(&cluster, &line, opener, is_compressed)?;
-    let mut writing = JoinSet::new();
-    spawn_in(&mut writing, writer.run());
-    tokio::select! {
-        result = reader.run(read, input, plain) => result,
-        Some(result) = writing.join_next() => result.map_err(io::Error::from)?,
-        () = line.link.closed.notified() => Err(LinkError::Superseded),
-    }
-}
-
-impl Drop for Up<'_> {
-    fn drop(&mut self) {
-        let (cluster, line, now) = (self.0, self.1, clock::now());
-        cluster.sets.with_replication(now, |replication| {
-            if cluster.context.sites.remove_line(line) {
-                replication.node.handle_line_down(&line.link.replica, now);
-                tracing::info!(site = %line.site, peer = %line.link.replica, "WAN link is down");
+/// Pings a line that this node has dialled, and counts its packets, until it has been silent for too long.
+pub async fn watch(line: &Line, dialled: bool) -> LinkError {
+    let (link, mut next_ping, mut packets) = (&line.link, clock::now(), (0, 0));
+    loop {
+        let (now, round_trip) = (clock::now(), line.round_trip());
+        let silent_at = link.heard() + 2 * PING_EVERY + SILENT_ROUND_TRIPS * round_trip;
+        // If this process has not run, bytes may wait in its socket.
+        if now > next_ping + PING_EVERY / 4 {
+            link.note_heard(now);
+        } else if now >= silent_at {
+            return LinkError::Silent;
+        }
+        if now >= next_ping {
+            next_ping = now + PING_EVERY;
+            if dialled {
+                line.send_control(Control::Ping(0, round_trip.as_micros() as u64));
             }
-        });
-        cluster.paths.handle_carrier_down(&line.link, now);
+            link.pings.lock().network.delay = round_trip;
+            let (sent, lost) = packets;
+            packets = link.packets.read().unwrap_or(packets);
+            line.counters.packets.fetch_add(packets.0.saturating_sub(sent), Ordering::Relaxed);
+            line.counters.lost_packets.fetch_add(packets.1.saturating_sub(lost), Ordering::Relaxed);
+        }
+        tokio::time::sleep_until(next_ping.min(silent_at).into()).await;
     }
 }
 
 impl Cluster {
-    /// Handles a line that has opened while this node was `me`. Returns an error if it is not wanted.
-    fn handle_line_up(
+    /// Handles a link to another site, on which this node has greeted with `own`. Returns an error if it is not wanted.
+    pub(super) fn handle_line_up(
         &self,
-        me: &rumormq_gossip::ReplicaId,
+        own: &Hello,
         hello: &Hello,
-        line: &Arc<Line>,
-    ) -> Result<(), LinkError> {
-        let (now, sites, theirs) = (clock::now(), &self.context.sites, &hello.replica);
+        link: &Arc<Link>,
+    ) -> Result<Arc<Line>, LinkError> {
+        let (now, sites, me, theirs) = (clock::now(), &self.context.sites, &own.replica, &hello.replica);
+        let ends = origin_of(me) ^ origin_of(theirs) ^ own.wall_clock_ms.min(hello.wall_clock_ms);
+        let id = own.wall_clock_ms.max(hello.wall_clock_ms) << 16 | ends & 0xffff;
+        let rate = [own.site.line_rate, hello.site.line_rate].into_iter().filter(|rate| *rate > 0).min();
+        let site = &hello.site.name;
+        let line = Arc::new(Line::new(link.clone(), site.clone(), id, rate, sites.counters_of(site)));
         self.sets.with_replication(now, |replication| {
             // Both ends keep the same one of two lines that cross.
             let is_older = sites.line_to(theirs).is_some_and(|present| present.id > line.id);
@@ -111,8 +78,47 @@ impl Cluster {
             }
             Ok(())
         })?;
+        link.wake.notify_one();
         tracing::info!(site = %line.site, peer = %theirs, "WAN link is up");
-        self.handle_met(hello, &line.link, now);
+        // The handshake takes at least one round trip. The first ping tells more.
+        let micros = (link.handshake.as_micros() as u64 / 2).max(1);
+        link.shortest_round_trip.store(micros, Ordering::Relaxed);
+        line.counters.round_trip_micros.store(micros, Ordering::Relaxed);
+        line.counters.opened.fetch_add(1, Ordering::Relaxed);
+        self.handle_met(hello, link, now);
+        Ok(line)
+    }
+
+    pub(super) fn handle_line_down(&self, line: &Arc<Line>) {
+        let now = clock::now();
+        self.sets.with_replication(now, |replication| {
+            if self.context.sites.remove_line(line) {
+                replication.node.handle_line_down(&line.link.replica, now);
+                tracing::info!(site = %line.site, peer = %line.link.replica, "WAN link is down");
+            }
+        });
+        self.paths.handle_carrier_down(&line.link, now);
+    }
+
+    pub(super) fn handle_control(
+        &self,
+        line: &Line,
+        control: Control,
+        now: Instant,
+    ) -> Result<(), LinkError> {
+        let micros = now.saturating_duration_since(line.link.started).as_micros() as u64;
+        match control {
+            Control::Ping(sent, round_trip) => {
+                line.note_round_trip(Duration::from_micros(round_trip));
+                line.send_control(Control::Pong(sent.wrapping_sub(micros)));
+            }
+            Control::Pong(sent) => line.note_round_trip(Duration::from_micros(micros.saturating_sub(sent))),
+            Control::Gossip(message) => {
+                self.sets.with_replication(now, |it| {
+                    it.node.handle_line_message(&line.link.replica, message, now)
+                })?;
+            }
+        }
         Ok(())
     }
 }

@@ -1,183 +1,223 @@
-//! Writes the frames of a link, and its pings.
+//! Writes a link. A fast one gets its frames as they are. A slow one gets them gathered, in [streams](crate::cluster::hop) that let
+//! urgent frames overtake, and compressed.
 
 use std::io;
 use std::sync::Arc;
+use std::sync::atomic::Ordering;
 use std::time::{Duration, Instant};
 
 use tokio::io::AsyncWriteExt;
-use tokio::time::timeout;
+use tokio::time::{sleep, sleep_until, timeout};
 
-use crate::cluster::hop::{Batch, Packer};
-use crate::cluster::link::{LinkError, LossProbes, RecordSealer, WriteHalf};
-use crate::cluster::membership::{Link, Peer};
-use crate::cluster::sets::LINKS;
-use crate::cluster::wire::forward::append_small;
-use crate::cluster::wire::frame::Frame;
-use crate::cluster::wire::kind;
+use super::link::End;
+use super::link_source::LinkSource;
+use crate::cluster::hop::{Compression, PART_MAX, Packer, PartSize, StreamWriter};
+use crate::cluster::link::{Carrier, LinkError, RecordSealer, WriteHalf};
+use crate::cluster::membership::Link;
+use crate::cluster::mesh::is_slow;
+use crate::cluster::sets::Sets;
+use crate::cluster::wire::frame::{self, Frame};
 use crate::cluster::wire::relay::RoutedHead;
+use crate::cluster::wire::{BytesByPurpose, Purpose, kind};
 use crate::machine::clock;
 
-/// The bytes of other nodes' frames in one write, unless this node's own have taken more in the write before.
-const PASSING_MIN: usize = 64 << 10;
 /// On a thin network, the heads and acknowledgements of packets cost more than small frames. So after a write of fewer bytes than
 /// this, frames gather for two round trips, up to this time.
 const SMALL_WRITE: usize = 1000;
 const GATHER_MAX: Duration = Duration::from_millis(250);
 /// Most capacity that an idle link keeps in a buffer.
 const CAPACITY_KEPT: usize = 256 << 10;
+/// The bytes of the heads of a packet, and the most that it carries.
+const PACKET: (usize, usize) = (66, 1400);
 
-/// Writes the queued frames, and the pings that are due.
-pub async fn write_frames(
-    peer: Arc<Peer>,
-    link: Arc<Link>,
-    mut write: WriteHalf,
-    mut sealer: Option<RecordSealer>,
-) -> Result<(), LinkError> {
-    let (mut frames, mut sealed, mut own_bytes) = (Vec::new(), Vec::new(), 0);
-    let mut packer = Packer::new(RoutedHead::direct(link.replica.clone()));
-    let mut probes = LossProbes::new(clock::now());
-    let probe = tokio::time::sleep_until(link.started.into());
-    tokio::pin!(probe);
-    loop {
-        let mut due = false;
-        tokio::select! {
-            () = link.wake.notified() => {}
-            () = &mut probe, if probes.due().is_some() => {
-                due = probes.handle_due(link.heard(), round_trip(&link), clock::now());
-                if let Some(due) = probes.due() {
-                    probe.as_mut().reset(due.into());
-                }
-            }
+/// The writing end of a link.
+pub struct Writer {
+    source: LinkSource,
+    carrier: Carrier,
+    compression: Option<Compression>,
+    packer: Packer,
+    /// The bytes of this node's frames in the last batch. Other nodes get as many in the next one.
+    own_bytes: usize,
+    /// The streams, while the link is slow.
+    streams: Option<Box<StreamWriter>>,
+    part_size: PartSize,
+    /// Whether the link has carried a long frame so fast that nothing needs to overtake one.
+    is_proven: bool,
+}
+
+impl Writer {
+    pub fn new(sets: Arc<Sets>, link: Arc<Link>, end: End, carrier: Carrier, is_compressed: bool) -> Writer {
+        let compression = if let End::Site(_) = end { Compression::Large } else { Compression::Small };
+        Writer {
+            packer: Packer::new(RoutedHead::direct(link.replica.clone())),
+            source: LinkSource::new(sets, link, end),
+            carrier,
+            compression: is_compressed.then_some(compression),
+            own_bytes: 0,
+            streams: None,
+            part_size: PartSize::FIRST,
+            is_proven: false,
         }
+    }
+
+    /// Writes until the link fails.
+    pub async fn run(
+        mut self,
+        mut write: WriteHalf,
+        mut sealer: Option<RecordSealer>,
+    ) -> Result<(), LinkError> {
+        let (link, mut frames, mut sealed) = (self.source.link.clone(), Vec::new(), Vec::new());
+        let mut probe = std::pin::pin!(sleep_until(link.started.into()));
         loop {
-            let now = clock::now();
-            let batch = take_batch(&peer, &link, &mut frames, own_bytes.max(PASSING_MIN), now)?;
-            own_bytes = batch.own.len() + batch.carried.iter().map(|(_, frames)| frames.len()).sum::<usize>();
-            let is_routed = !batch.carried.is_empty() || !batch.passing.is_empty();
-            let content = if is_routed { Content::Questions } else { Content::of(batch.own) };
-            packer.pack(batch, now);
-            let Some(pings) = add_ping(&link, &mut frames, content, std::mem::take(&mut due), now) else {
-                break;
-            };
-            if pings || content > Content::Probes {
-                let was_due = probes.due();
-                probes.handle_written(round_trip(&link), pings || content == Content::Questions, now);
-                if let Some(due) = probes.due().filter(|_| was_due.is_none()) {
-                    probe.as_mut().reset(due.into());
+            let due = self.source.probes.due().map(tokio::time::Instant::from);
+            if let Some(due) = due.filter(|due| *due != probe.deadline()) {
+                probe.as_mut().reset(due);
+            }
+            tokio::select! {
+                () = link.wake.notified() => {}
+                () = &mut probe, if due.is_some() => self.source.handle_probe_due(clock::now()),
+            }
+            while let Some(content) = self.poll_write(&mut frames, clock::now())? {
+                sealed.clear();
+                sealer.iter_mut().try_for_each(|sealer| sealer.seal(&frames, &mut sealed))?;
+                self.write(&mut write, if sealer.is_some() { &sealed } else { &frames }, content).await?;
+                if let Some(time) = self.gathering_after(frames.len()) {
+                    sleep(time).await;
                 }
             }
-            tracing::trace!(to = %link.replica.name, frames = ?kinds_and_lengths(&frames), "write");
-            match &mut sealer {
-                None => write_within(&mut write, &link, &frames).await?,
-                Some(sealer) => {
-                    sealed.clear();
-                    sealer.seal(&frames, &mut sealed)?;
-                    write_within(&mut write, &link, &sealed).await?;
+            for buffer in [&mut frames, &mut sealed] {
+                if buffer.capacity() > CAPACITY_KEPT {
+                    *buffer = Vec::new();
                 }
-            }
-            link.sent.add_write(packer.take_content(&frames), frames.len().max(sealed.len()));
-            let network = link.pings.lock().network;
-            if network.is_thin && frames.len() < SMALL_WRITE {
-                tokio::time::sleep((2 * network.shortest()).min(GATHER_MAX)).await;
-            }
-        }
-        for buffer in [&mut frames, &mut sealed] {
-            if buffer.capacity() > CAPACITY_KEPT {
-                *buffer = Vec::new();
             }
         }
     }
-}
 
-/// Takes the frames for one write, with about `passing_bytes` of other nodes. They are taken in the opposite order of that
-/// in which they are written, so that a frame overtakes none that it must follow.
-fn take_batch<'a>(
-    peer: &Peer,
-    link: &Link,
-    own: &'a mut Vec<u8>,
-    passing_bytes: usize,
-    now: Instant,
-) -> Result<Batch<'a>, LinkError> {
-    let mut dropped = 0;
-    let passing = link.passing.lock().take(passing_bytes, &mut dropped, now);
-    if dropped > 0 {
-        peer.counters.passed_link_full.inc_by(dropped);
-    }
-    own.clear();
-    if !peer.take_queue(link.id, own, now) {
-        return Err(LinkError::Superseded);
-    }
-    Ok(Batch { carried: link.carried.take(link.id, now), own, passing })
-}
-
-/// The frames of a write, by how much they expect an answer.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-enum Content {
-    /// Only pongs and messages of the membership. A ping behind each would keep an idle link busy.
-    Probes,
-    /// Frames that the peer does not answer.
-    Answers,
-    Questions,
-}
-
-impl Content {
-    fn of(mut frames: &[u8]) -> Content {
-        let mut content = Content::Probes;
-        while let Ok(Some((frame, length))) = Frame::parse(frames) {
-            match frame.kind {
-                kind::PONG | kind::MEMBERSHIP => {}
-                kind::FORWARD_ACK | kind::LETTER_ACK | kind::SHARE_REPORT_ACK | kind::ANSWER => {
-                    content = Content::Answers
-                }
-                kind::GOSSIP if !expects_answer(frame) => content = Content::Answers,
-                _ => return Content::Questions,
+    /// Puts the next write into `out`, and returns its content. Returns `None` if nothing waits.
+    fn poll_write(&mut self, out: &mut Vec<u8>, now: Instant) -> Result<Option<BytesByPurpose>, LinkError> {
+        let link = &self.source.link;
+        let is_slow =
+            matches!(self.source.end, End::Site(_)) || link.is_quiet() && is_slow(link.pings.lock().network);
+        self.is_proven &= !is_slow;
+        out.clear();
+        let content = match &self.streams {
+            None if !is_slow => self.pack_frames(out, now)?,
+            Some(streams) if !is_slow && (self.is_proven || !streams.has_more()) => {
+                self.end_streams(out, now)?
             }
-            frames = frames.get(length..).unwrap_or_default();
+            _ => self.pack_streams(out, now)?,
+        };
+        match self.source.is_superseded {
+            true => Err(LinkError::Superseded),
+            false => Ok((!out.is_empty()).then_some(content)),
         }
-        content
+    }
+
+    fn pack_frames(&mut self, out: &mut Vec<u8>, now: Instant) -> Result<BytesByPurpose, LinkError> {
+        let batch = self.source.take_batch(out, self.own_bytes.max(PART_MAX), now);
+        self.own_bytes =
+            batch.own.len() + batch.carried.iter().map(|(_, frames)| frames.len()).sum::<usize>();
+        // A short round trip says nothing about the rate.
+        let is_doubtful = !self.is_proven && self.source.link.is_quiet() && batch.passing.is_empty();
+        if is_doubtful && (has_long_frame(batch.own) || batch.carried.iter().any(|it| has_long_frame(&it.1)))
+        {
+            self.source.enqueue(&batch.carried, batch.own, now);
+            out.clear();
+            return self.pack_streams(out, now);
+        }
+        self.packer.pack(batch, now);
+        Ok(self.packer.take_content(out))
+    }
+
+    fn pack_streams(&mut self, out: &mut Vec<u8>, now: Instant) -> Result<BytesByPurpose, LinkError> {
+        let link = self.source.link.clone();
+        let streams = match &mut self.streams {
+            Some(streams) => streams,
+            none => {
+                self.carrier.keep_short(true);
+                none.insert(Box::new(StreamWriter::new(self.compression, link.started)?))
+            }
+        };
+        let part = streams.poll_part(self.part_size, &link.passing, &mut self.source, now)?;
+        self.source.count_dropped(part.dropped);
+        match &self.source.end {
+            End::Site(line) => {
+                line.counters.plain.fetch_add(part.plain as u64, Ordering::Relaxed);
+                *out = part.bytes;
+            }
+            End::Peer(_) => append_chunks(out, &part.bytes)?,
+        }
+        Ok(part.content)
+    }
+
+    /// Packs all that waits, because later frames must not overtake it, and returns to whole frames.
+    fn end_streams(&mut self, out: &mut Vec<u8>, now: Instant) -> Result<BytesByPurpose, LinkError> {
+        let Some(streams) = &mut self.streams else { return Ok(BytesByPurpose::default()) };
+        let mut part = streams.poll_part(PartSize::WHOLE, &self.source.link.passing, &mut (), now)?;
+        self.source.count_dropped(part.dropped);
+        append_chunks(out, &part.bytes)?;
+        if !streams.has_more() {
+            self.streams = None;
+            self.carrier.keep_short(false);
+            frame::append(out, kind::CHUNKS, false, |_| ())?;
+            part.content.add(Purpose::Membership, frame::HEAD_LEN);
+        }
+        Ok(part.content)
+    }
+
+    /// Writes bytes, no faster than the rate of a line allows.
+    async fn write(
+        &mut self,
+        write: &mut WriteHalf,
+        bytes: &[u8],
+        content: BytesByPurpose,
+    ) -> Result<(), LinkError> {
+        let (link, began) = (&self.source.link, self.streams.is_some().then(clock::now));
+        let line = if let End::Site(line) = &self.source.end { Some(line) } else { None };
+        let rate = line.and_then(|line| line.rate);
+        for piece in bytes.chunks(rate.map_or(usize::MAX, |rate| (rate as usize / 10).max(PACKET.1))) {
+            let whole = piece.len() + PACKET.0 * piece.len().div_ceil(PACKET.1);
+            let next = rate.map(|rate| clock::now() + Duration::from_secs_f64(whole as f64 / rate as f64));
+            write_within(write, link, piece).await?;
+            link.sent.add_write(content, piece.len());
+            line.inspect(|line| _ = line.counters.sent.fetch_add(piece.len() as u64, Ordering::Relaxed));
+            if let Some(next) = next {
+                sleep_until(next.into()).await;
+            }
+        }
+        if let Some((streams, began)) = self.streams.as_mut().zip(began) {
+            self.is_proven |= self.part_size.handle_written(streams.has_more(), clock::since(began));
+        }
+        Ok(())
+    }
+
+    /// Returns the time for which frames gather after a write of so many bytes.
+    fn gathering_after(&self, written: usize) -> Option<Duration> {
+        self.streams.as_ref().filter(|streams| !streams.has_more())?;
+        if let End::Site(line) = &self.source.end {
+            return Some(line.gather());
+        }
+        let network = self.source.link.pings.lock().network;
+        (network.is_thin && written < SMALL_WRITE).then(|| (2 * network.shortest()).min(GATHER_MAX))
     }
 }
 
-/// Returns whether a message of the sets is a request, or a delta that is acknowledged. It begins with its variant and its set.
-fn expects_answer(frame: Frame<'_>) -> bool {
-    const DELTA: u8 = 0;
-    const PULL: u8 = 2;
-    matches!(*frame.body, [DELTA | PULL, set, ..] if set != LINKS.0)
+fn append_chunks(out: &mut Vec<u8>, bytes: &[u8]) -> Result<(), frame::FrameError> {
+    bytes
+        .chunks(PART_MAX)
+        .try_for_each(|it| frame::append(out, kind::CHUNKS, false, |out| out.extend_from_slice(it)))
 }
 
-/// Appends a ping if one is due, and returns whether it has. Returns `None` if there is nothing to write.
-fn add_ping(
-    link: &Link,
-    frames: &mut Vec<u8>,
-    content: Content,
-    is_probe: bool,
-    now: Instant,
-) -> Option<bool> {
-    let mut pings = link.pings.lock();
-    (!frames.is_empty() || is_probe || pings.is_wanted()).then_some(())?;
-    let is_due = pings.handle_write(content == Content::Questions, is_probe, now);
-    if is_due {
-        append_small(frames, kind::PING, &(clock::since(link.started).as_micros() as u64));
+fn has_long_frame(mut frames: &[u8]) -> bool {
+    while frames.len() > PART_MAX
+        && let Ok(Some((_, length))) = Frame::parse(frames)
+    {
+        if length > PART_MAX {
+            return true;
+        }
+        frames = frames.get(length..).unwrap_or_default();
     }
-    if pings.poll_earlier() {
-        link.wake_watch.notify_one();
-    }
-    Some(is_due)
-}
-
-fn kinds_and_lengths(mut frames: &[u8]) -> Vec<(u8, usize)> {
-    let next = || {
-        let (frame, length) = Frame::parse(frames).ok()??;
-        frames = frames.get(length..)?;
-        Some((frame.kind, length))
-    };
-    std::iter::from_fn(next).collect()
-}
-
-/// Returns the round trip without losses, and with the queue of the network.
-fn round_trip(link: &Link) -> Duration {
-    let network = link.pings.lock().network;
-    (link.round_trip() + network.queueing).max(network.delay)
+    false
 }
 
 /// Writes and flushes the bytes. A peer that does not read for too long counts as silent.

@@ -44,6 +44,7 @@ pub struct HopQueue {
     flows: BTreeMap<(u64, Class), Flow>,
     bytes: usize,
     at_most_once_bytes: usize,
+    direct_bytes: usize,
     arrivals: u64,
 }
 
@@ -64,9 +65,11 @@ struct Flow {
 }
 
 impl Class {
-    fn of(frame: Frame<'_>) -> Class {
+    fn of(frame: Frame<'_>, is_direct: bool) -> Class {
         match frame.kind {
-            kind::FORWARD if frame.body.first() == Some(&0) => Class::AtMostOnce,
+            // The offer of a session must stay before the acknowledgement of the claim on it.
+            kind::PING | kind::PONG | kind::GOSSIP | kind::LETTER if is_direct => Class::Urgent,
+            kind::FORWARD if !is_direct && frame.body.first() == Some(&0) => Class::AtMostOnce,
             kind::FORWARD | kind::FORWARD_SKIP | kind::ASK_POSITION => Class::Stream,
             kind::FORWARD_ACK
             | kind::POSITION
@@ -81,15 +84,19 @@ impl Class {
 }
 
 impl HopQueue {
-    /// Adds whole frames. Returns the number of those for which there is no room.
+    /// Adds whole frames. Returns the number of those for which there is no room. Frames between the two ends of a link are never
+    /// dropped, so its writer must limit their [bytes](HopQueue::direct_bytes).
     pub fn push(&mut self, head: &RoutedHead, frames: &[u8], now: Instant) -> u64 {
         let (origin, head, mut rest, mut dropped) =
             (origin_of(&head.from), Arc::new(head.clone()), Bytes::copy_from_slice(frames), 0);
+        let is_direct = head.is_direct();
         while let Ok(Some((class, length))) =
-            Frame::parse(&rest).map(|it| it.map(|(frame, length)| (Class::of(frame), length)))
+            Frame::parse(&rest).map(|it| it.map(|(frame, length)| (Class::of(frame, is_direct), length)))
         {
             let frame = rest.split_to(length);
-            if self.bytes > BYTES_MAX + if class == Class::Urgent { URGENT_RESERVE } else { 0 }
+            if is_direct {
+                self.direct_bytes += length;
+            } else if self.bytes > BYTES_MAX + if class == Class::Urgent { URGENT_RESERVE } else { 0 }
                 || class == Class::AtMostOnce && self.at_most_once_bytes > AT_MOST_ONCE_MAX
             {
                 dropped += 1;
@@ -142,13 +149,14 @@ impl HopQueue {
 
     /// Takes the messages of the line itself, and the urgent frames.
     pub fn take_urgent(&mut self) -> (Vec<Control>, VecDeque<Queued>) {
-        self.bytes -= self.urgent.iter().map(|it| it.frame.len()).sum::<usize>();
-        (std::mem::take(&mut self.controls), std::mem::take(&mut self.urgent))
+        let urgent = std::mem::take(&mut self.urgent);
+        urgent.iter().for_each(|queued| self.count_taken(queued));
+        (std::mem::take(&mut self.controls), urgent)
     }
 
     /// Takes the next frame that is neither urgent nor a forward.
     pub fn pop_other(&mut self) -> Option<Queued> {
-        self.others.pop_front().inspect(|queued| self.bytes -= queued.frame.len())
+        self.others.pop_front().inspect(|queued| self.count_taken(queued))
     }
 
     /// Takes the next forward. Messages with QoS 0 that have waited too long are counted in `dropped`.
@@ -167,12 +175,29 @@ impl HopQueue {
             if flow.frames.is_empty() {
                 self.flows.remove(&key);
             }
-            self.bytes -= queued.frame.len();
+            self.count_taken(&queued);
             self.at_most_once_bytes -= if key.1 == Class::AtMostOnce { queued.frame.len() } else { 0 };
             if !is_stale {
                 return Some(queued);
             }
             *dropped += 1;
+        }
+    }
+
+    /// Returns the bytes of the waiting frames between the two ends of a link.
+    pub fn direct_bytes(&self) -> usize {
+        self.direct_bytes
+    }
+
+    /// Returns the bytes of all other waiting frames.
+    pub fn routed_bytes(&self) -> usize {
+        self.bytes - self.direct_bytes
+    }
+
+    fn count_taken(&mut self, queued: &Queued) {
+        self.bytes -= queued.frame.len();
+        if self.direct_bytes > 0 && queued.head.is_direct() {
+            self.direct_bytes -= queued.frame.len();
         }
     }
 }

@@ -57,18 +57,19 @@ impl Carrier {
         }
     }
 
-    /// Prepares the connection for a link, after its handshake. Keep the result for as long as the link lasts.
-    pub fn into_link(self) -> Option<QuicConnection> {
-        let Carrier::Quic(connection) = self else { return None };
-        connection.trust();
-        Some(connection)
+    /// Prepares the connection for its traffic, after the handshake. `is_line` says that it leads to another site.
+    pub fn prepare(&self, is_line: bool) {
+        match self {
+            Carrier::Tcp(socket) if is_line => socket.tune_for_line(),
+            Carrier::Tcp(_) => {}
+            Carrier::Quic(connection) => connection.trust(),
+        }
     }
 
-    /// Like [`Carrier::into_link`], for a line.
-    pub fn into_line(self) -> Option<QuicConnection> {
-        if let Carrier::Tcp(socket) = &self {
-            socket.tune_for_line();
+    /// Sets whether few bytes wait in the transport, so that later ones can still be overtaken. With QUIC that is always so.
+    pub fn keep_short(&self, is_short: bool) {
+        if let Carrier::Tcp(socket) = self {
+            socket.keep_short(is_short);
         }
-        self.into_link()
     }
 }

@@ -497,7 +497,8 @@ impl Peer {
     pub fn is_drained(&self) -> bool {
         let state = self.state.lock();
         let is_written = state.routed.as_ref().is_none_or(|routed| routed.queue.is_empty());
-        is_written && state.queue.is_empty() && state.stream.is_empty()
+        let is_passed = state.link.as_ref().is_none_or(|link| link.passing.lock().direct_bytes() == 0);
+        is_written && is_passed && state.queue.is_empty() && state.stream.is_empty()
     }
 
     /// Returns the forwards that the peer has not acknowledged.

@@ -20,6 +20,11 @@ pub const FAST: Duration = Duration::from_millis(15);
 /// While probes show this loss, an idle link on a slow network keeps its last estimate.
 const NETWORK_LOSSY_FROM: f64 = 0.02;
 
+/// Returns whether a network is thin, or so long that it may turn out to be.
+pub fn is_slow(network: Conditions) -> bool {
+    network.is_thin || network.shortest() > FAST
+}
+
 /// The recent packets towards one node.
 #[derive(Clone, Copy, Debug, Default)]
 pub(super) struct LossMeter {

@@ -30,7 +30,7 @@ use serde::{Deserialize, Serialize};
 pub use entry::{Delay, LinkEntry, Links};
 pub use gauge::{Gauge, LinkProof, Reading};
 pub use graph::{Graph, Path};
-pub use loss::FAST;
+pub use loss::{FAST, is_slow};
 
 /// The protocol under a link.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]

@@ -46,3 +46,6 @@ pub const ANSWER: u8 = 31;
 pub const REBALANCE: u8 = 33;
 /// A message of the membership protocol. Protocol 7 does not have it.
 pub const MEMBERSHIP: u8 = 34;
+/// A part of the [streams](crate::cluster::hop) of a slow link. Without a body, both ends forget the earlier ones. Protocol 7 does not
+/// have it.
+pub const CHUNKS: u8 = 35;

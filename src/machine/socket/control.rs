@@ -41,9 +41,9 @@ impl SocketWriter {
 impl SocketControl {
     /// Prepares the connection for a long line that loses packets: BBR does not take a loss for congestion.
     pub fn tune_for_line(&self) {
+        self.keep_short(true);
         #[cfg(target_os = "linux")]
         if let Some(socket) = &self.0
-            && let _ = socket.set_tcp_notsent_lowat(UNSENT_MAX)
             && let Err(error) = socket.set_tcp_congestion(b"bbr")
         {
             static WARNED: Once = Once::new();
@@ -54,6 +54,15 @@ impl SocketControl {
                      net.ipv4.tcp_allowed_congestion_control"
                 );
             });
+        }
+    }
+
+    /// Sets whether few bytes wait in the system. Without support of the system, the connection works as usual.
+    #[cfg_attr(not(target_os = "linux"), expect(unused_variables))]
+    pub fn keep_short(&self, is_short: bool) {
+        #[cfg(target_os = "linux")]
+        if let Some(socket) = &self.0 {
+            let _ = socket.set_tcp_notsent_lowat(if is_short { UNSENT_MAX } else { 0 });
         }
     }
 

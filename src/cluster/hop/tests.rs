@@ -4,8 +4,9 @@ use std::time::{Duration, Instant};
 use proptest::collection::vec;
 use rumormq_gossip::{Incarnation, NodeName, ReplicaId};
 
-use super::chunks::{ChunkReader, ChunkWriter};
-use crate::cluster::hop::{Decoded, Decoder, Encoder, HopQueue};
+use super::chunks::{ChunkReader, ChunkWriter, Compression};
+use super::records::Encoder;
+use super::{Decoded, Decoder, HopQueue, PartSize, StreamReader, StreamWriter};
 use crate::cluster::link::MalformedLine;
 use crate::cluster::wire::relay::RoutedHead;
 use crate::cluster::wire::{frame, kind};
@@ -35,7 +36,7 @@ proptest! {
         let frames: Vec<_> = frames.iter().map(|it| (way(9, it.0), frame_of(kind(it.1), it.2, it.3, &it.4))).collect();
         let mut encoder = Encoder::default();
         frames.iter().for_each(|(way, frame)| encoder.encode_frame(way, frame));
-        let sent = ChunkWriter::new(is_compressed).unwrap().write([b"urgent", encoder.out.make_contiguous(), b""]).unwrap();
+        let sent = ChunkWriter::new(is_compressed.then_some(Compression::Small)).unwrap().write([b"urgent", encoder.out.make_contiguous(), b""]).unwrap();
         let mut reader = ChunkReader::new(is_compressed).unwrap();
         sent.chunks(piece).flat_map(|piece| [piece].into_iter().chain([&[][..]; 20])).for_each(|mut piece| while reader.read(&mut piece).unwrap() {});
         let mut read = Vec::new();
@@ -76,4 +77,26 @@ fn acknowledgements_overtake_origins_share_and_qos_0_gets_stale() {
         (0..40).filter_map(|_| queue.pop(&mut dropped, now + Duration::from_secs(11))).collect();
     let of_second = first.iter().filter(|queued| queued.head == way(2, 9)).count();
     assert!((15..=25).contains(&of_second) && dropped == 1, "{of_second} {dropped}");
+}
+
+#[test]
+fn an_offer_and_then_gossip_overtake_a_long_message_and_forwards_keep_their_order() {
+    let (queue, now) = (parking_lot::Mutex::<HopQueue>::default(), Instant::now());
+    let (mut writer, mut reader) = (StreamWriter::new(None, now).unwrap(), StreamReader::new(false).unwrap());
+    let forwards =
+        [frame_of(kind::FORWARD, 1, 1, &[7; 100_000]), frame_of(kind::FORWARD, 0, 2, &[])].concat();
+    let urgent = [frame_of(kind::LETTER, 1, 1, &[]), frame_of(kind::GOSSIP, 1, 1, &[])].concat();
+    let mut read = Vec::new();
+    for frames in [&forwards[..], &urgent].into_iter().chain([&[][..]; 60]) {
+        queue.lock().push(&way(1, 1), frames, now);
+        let part = writer.poll_part(PartSize::FIRST, &queue, &mut (), now + Duration::from_secs(60)).unwrap();
+        let note = |decoded: Decoded<'_>| {
+            let Decoded::Frames(_, frames) = decoded else { return Err(MalformedLine) };
+            read.extend_from_slice(frames);
+            Ok(())
+        };
+        reader.read(&mut &part.bytes[..], note).unwrap();
+    }
+    assert!(read == [urgent, forwards].concat());
+    assert_eq!(queue.lock().direct_bytes(), 0);
 }

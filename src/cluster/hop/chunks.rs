@@ -1,19 +1,26 @@
-//! The three streams of a line as one: chunks, each behind its length and its stream, and compressed together.
+//! The three streams of a hop as one: chunks, each behind its length and its stream, and compressed together.
 
 use std::io::{self, Write};
 
-use zstd::stream::raw::{DParameter, Decoder, Operation};
+use zstd::stream::raw::{CParameter, DParameter, Decoder, Operation};
 use zstd::stream::write::Encoder;
 
 use crate::cluster::link::MalformedLine;
 
-/// The level of compression, and the bits of the distance over which it finds repetitions.
+/// The level of compression.
 const LEVEL: i32 = 3;
-const WINDOW_BITS: u32 = 21;
 /// The most bytes that one step of reading gives.
 const STEP: usize = 64 << 10;
 /// The longest chunk.
 const CHUNK_MAX: usize = 32 << 10;
+
+/// The bits of the distance over which compression finds repetitions.
+#[derive(Clone, Copy, Debug)]
+pub enum Compression {
+    /// For links within a site, of which a node has many.
+    Small = 17,
+    Large = 21,
+}
 
 /// The sending end.
 pub struct ChunkWriter(Option<Encoder<'static, Vec<u8>>>);
@@ -30,10 +37,15 @@ pub struct ChunkReader {
 }
 
 impl ChunkWriter {
-    pub fn new(is_compressed: bool) -> io::Result<ChunkWriter> {
-        let mut encoder = is_compressed.then(|| Encoder::new(Vec::new(), LEVEL)).transpose()?;
-        encoder.iter_mut().try_for_each(|encoder| encoder.window_log(WINDOW_BITS))?;
-        Ok(ChunkWriter(encoder))
+    pub fn new(compression: Option<Compression>) -> io::Result<ChunkWriter> {
+        let Some(bits) = compression.map(|it| it as u32) else { return Ok(ChunkWriter(None)) };
+        let mut encoder = Encoder::new(Vec::new(), LEVEL)?;
+        for size in
+            [CParameter::WindowLog(bits), CParameter::HashLog(bits - 4), CParameter::ChainLog(bits - 5)]
+        {
+            encoder.set_parameter(size)?;
+        }
+        Ok(ChunkWriter(Some(encoder)))
     }
 
     /// Returns the bytes from which the other end can read all of these.
@@ -55,7 +67,9 @@ impl ChunkWriter {
 impl ChunkReader {
     pub fn new(is_compressed: bool) -> io::Result<ChunkReader> {
         let mut decoder = is_compressed.then(Decoder::new).transpose()?;
-        decoder.iter_mut().try_for_each(|it| it.set_parameter(DParameter::WindowLogMax(WINDOW_BITS)))?;
+        decoder
+            .iter_mut()
+            .try_for_each(|it| it.set_parameter(DParameter::WindowLogMax(Compression::Large as u32)))?;
         Ok(ChunkReader { decoder, plain: Vec::new(), was_full: false, streams: Default::default() })
     }
 

@@ -1,18 +1,7 @@
-//! A line, the one TCP connection between two [sites](super::sites). It opens like a [link](super::link).
-//!
-//! ```text
-//! frames of all nodes -> queue -> records -> three streams in chunks -> zstd -> cookie or TLS
-//! ```
-//! The queue and the records are those of any [hop](super::hop). `chunks` lets urgent records and moving sessions overtake a
-//! long message, and does no I/O. `writer` runs them.
+//! A line, the one [link](super::link) between two [sites](super::sites). It always has the streams of a slow [hop](super::hop).
 
 // Peers write what is read here, and none of them may end the node.
 #![cfg_attr(not(test), warn(clippy::expect_used, clippy::indexing_slicing, clippy::unwrap_used))]
-
-mod chunks;
-#[cfg(test)]
-mod tests;
-mod writer;
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU32, AtomicU64, Ordering};
@@ -24,9 +13,9 @@ use crate::cluster::hop::Control;
 use crate::cluster::membership::Link;
 use crate::cluster::sites::{LineEntry, SiteName};
 use crate::cluster::wire::relay::RoutedHead;
-pub use chunks::ChunkReader;
-pub use writer::{PING_EVERY, PollSets, Writer};
 
+/// The time between two pings. Only the end that has dialled sends them.
+pub const PING_EVERY: Duration = Duration::from_secs(4);
 /// The longest time for which frames are gathered.
 const GATHER_MAX: Duration = Duration::from_millis(100);
 
@@ -38,6 +27,8 @@ pub struct Line {
     pub site: SiteName,
     /// See [`LineEntry::id`].
     pub id: u64,
+    /// The most bytes a second in each direction.
+    pub rate: Option<u64>,
     /// The counters of all lines to that site.
     pub counters: Arc<LineCounters>,
     /// The round trip that other nodes were told, in milliseconds. It changes only by large steps.
@@ -67,8 +58,14 @@ pub struct LineCounters {
 
 impl Line {
     /// Creates a line with an empty queue.
-    pub fn new(link: Arc<Link>, site: SiteName, id: u64, counters: Arc<LineCounters>) -> Line {
-        Line { link, site, id, counters, told_ms: 0.into() }
+    pub fn new(
+        link: Arc<Link>,
+        site: SiteName,
+        id: u64,
+        rate: Option<u64>,
+        counters: Arc<LineCounters>,
+    ) -> Line {
+        Line { link, site, id, rate, counters, told_ms: 0.into() }
     }
 
     /// Sends whole frames of one node to another.
@@ -91,7 +88,7 @@ impl Line {
         let (told, round_trip) = (self.told_ms.load(Ordering::Relaxed), self.shortest_round_trip());
         let present = u32::try_from((round_trip + 2 * self.gather()).as_millis()).unwrap_or(u32::MAX).max(1);
         // Each change crosses all lines of the cluster, so jitter must cause none once the first pings have told.
-        let is_new = crate::machine::clock::since(self.link.started) < 2 * writer::PING_EVERY;
+        let is_new = crate::machine::clock::since(self.link.started) < 2 * PING_EVERY;
         let is_near = present.abs_diff(told) <= (told / if is_new { 10 } else { 2 }).max(5) && told > 0;
         let round_trip_ms = if is_near { told } else { present };
         self.told_ms.store(round_trip_ms, Ordering::Relaxed);
@@ -118,17 +115,7 @@ impl Line {
     }
 
     /// Returns the time for which frames are gathered.
-    fn gather(&self) -> Duration {
+    pub(super) fn gather(&self) -> Duration {
         (self.shortest_round_trip() / 2).min(GATHER_MAX)
-    }
-}
-
-/// Reads bytes as the other end of a line would send them.
-#[cfg(any(test, fuzzing))]
-pub(crate) fn fuzz(data: &[u8]) {
-    let mut decoder = crate::cluster::hop::Decoder::default();
-    let _ = decoder.read::<crate::cluster::link::MalformedLine>(&mut data.to_vec(), |_| Ok(()));
-    for is_compressed in [false, true] {
-        let _ = chunks::ChunkReader::new(is_compressed).map(|mut reader| reader.read(&mut &*data));
     }
 }

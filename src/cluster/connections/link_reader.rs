@@ -1,0 +1,226 @@
+//! Reads a link, and gives its frames to the parts of the node.
+
+// Peers write what is read here, and none of them may end the node.
+#![cfg_attr(not(test), warn(clippy::expect_used, clippy::indexing_slicing, clippy::unwrap_used))]
+
+use std::io;
+use std::sync::Arc;
+use std::sync::atomic::Ordering;
+use std::time::{Duration, Instant};
+
+use bytes::BytesMut;
+use tokio::io::AsyncReadExt;
+use tokio::time::timeout;
+
+use super::frame_handler::FrameHandler;
+use super::link::End;
+use super::routed::RoutedInbound;
+use crate::cluster::Cluster;
+use crate::cluster::hop::{Decoded, Decoder, StreamReader};
+use crate::cluster::line::Line;
+use crate::cluster::link::{GossipDecoder, LinkError, ReadHalf, RecordOpener, open_into, read_body};
+use crate::cluster::membership::{Link, Peer};
+use crate::cluster::stream::Received;
+use crate::cluster::wire::forward::append_small;
+use crate::cluster::wire::frame::Frame;
+use crate::cluster::wire::kind;
+use crate::machine::clock;
+
+/// Time between two checks whether to send an acknowledgement that is held back.
+const HELD_CHECK_EVERY: Duration = Duration::from_millis(5);
+/// A link counts as idle if its reader had to wait for this long.
+const IDLE_AFTER: Duration = Duration::from_millis(5);
+/// Most bytes that are read at once.
+const READ_MAX: usize = 256 << 10;
+
+/// The bytes that arrive on a link.
+pub struct Input {
+    pub read: ReadHalf,
+    pub opener: Option<RecordOpener>,
+    /// The bytes that were read and not handled, before and after `opener`.
+    pub sealed: BytesMut,
+    pub plain: Vec<u8>,
+}
+
+/// The reading end of a link.
+pub struct Reader<'a> {
+    cluster: &'a Arc<Cluster>,
+    link: &'a Arc<Link>,
+    /// The peer and the handler of its own frames. Between sites, all frames are routed.
+    direct: Option<(Arc<Peer>, FrameHandler)>,
+    routed: RoutedInbound,
+    /// The decoder of records, and the beginning of a record whose end has not arrived.
+    records: (Decoder, Vec<u8>),
+    /// The streams, while the other end finds the link slow.
+    streams: Option<Box<StreamReader>>,
+    is_compressed: bool,
+    gossip: GossipDecoder,
+}
+
+impl<'a> Reader<'a> {
+    pub fn new(cluster: &'a Arc<Cluster>, link: &'a Arc<Link>, is_compressed: bool) -> Reader<'a> {
+        let (routed, records, gossip) = Default::default();
+        Reader { cluster, link, direct: None, routed, records, streams: None, is_compressed, gossip }
+    }
+
+    /// Accepts the frames of a peer in this site. `received` is the position in its stream.
+    pub fn expect_peer(&mut self, peer: Arc<Peer>, received: Received) {
+        let handler =
+            FrameHandler::new(self.cluster, peer.clone(), self.link.replica.clone(), received, false);
+        self.direct = Some((peer, handler));
+    }
+
+    /// Reads until the link fails.
+    pub async fn run(mut self, end: &End, input: Input) -> Result<(), LinkError> {
+        let Input { mut read, mut opener, mut sealed, mut plain } = input;
+        let (mut handled, mut is_partial, mut count) = (clock::now(), false, 0);
+        loop {
+            open_into(&mut opener, &mut sealed, &mut plain)?;
+            let (now, mut rest) = (clock::now(), &plain[..]);
+            match end {
+                End::Peer(_) => self.handle_frames(&mut rest, is_partial, now)?,
+                End::Site(line) => {
+                    self.link.note_heard(now);
+                    line.counters.received.fetch_add(count as u64, Ordering::Relaxed);
+                    while self.handle_chunks(&mut rest, Some(line), clock::now())? {
+                        tokio::task::yield_now().await;
+                    }
+                }
+            }
+            plain.drain(..plain.len() - rest.len());
+            is_partial = !plain.is_empty() || !sealed.is_empty() || !self.records.1.is_empty();
+            if plain.is_empty() && plain.capacity() > 4 * READ_MAX {
+                plain = Vec::new();
+            }
+            // However much there is to read, the writer and other tasks get a chance to run. On an idle link they do
+            // anyway, and yielding would wake another thread.
+            if now < handled + IDLE_AFTER {
+                tokio::task::yield_now().await;
+            }
+            handled = clock::now();
+            count = self.read(&mut read, &mut sealed).await?;
+            if count == 0 {
+                return Err(io::Error::from(io::ErrorKind::UnexpectedEof).into());
+            }
+        }
+    }
+
+    /// Waits for bytes, and sends the acknowledgements that were held back for long enough.
+    async fn read(&mut self, read: &mut ReadHalf, sealed: &mut BytesMut) -> io::Result<usize> {
+        sealed.reserve(READ_MAX);
+        while self.direct.iter().any(|(_, handler)| handler.is_held()) || self.routed.is_held() {
+            if let Ok(count) = timeout(HELD_CHECK_EVERY, read.read_buf(sealed)).await {
+                return count;
+            }
+            self.answer(|handler| handler.held_answer(clock::now()).unwrap_or_default());
+            self.routed.acknowledge_held(self.cluster, self.link, clock::now());
+        }
+        read.read_buf(sealed).await
+    }
+
+    /// Handles and removes all complete frames. `was_partial` says that the read before has ended within a frame.
+    fn handle_frames(
+        &mut self,
+        frames: &mut &[u8],
+        was_partial: bool,
+        now: Instant,
+    ) -> Result<(), LinkError> {
+        if self.link.handle_read(was_partial, now) {
+            self.cluster.transport.review_topology();
+        }
+        self.direct.iter_mut().for_each(|(_, handler)| handler.begin(now));
+        let result = self.handle_each(frames, true, now);
+        self.answer(|handler| handler.finish(now));
+        result
+    }
+
+    /// Sends the answers to the peer's own frames.
+    fn answer(&mut self, take: impl FnOnce(&mut FrameHandler) -> Vec<u8>) {
+        if let Some((peer, handler)) = &mut self.direct
+            && let answers @ [_, ..] = &take(handler)[..]
+        {
+            peer.send_on_link(&self.link.replica, |out| out.extend_from_slice(answers));
+        }
+    }
+
+    /// Handles the complete frames at the beginning of `frames`, and removes them. Records contain no records.
+    fn handle_each(&mut self, frames: &mut &[u8], has_records: bool, now: Instant) -> Result<(), LinkError> {
+        while let Some((mut frame, length)) = Frame::parse(frames)? {
+            *frames = frames.get(length..).unwrap_or_default();
+            match frame.kind {
+                kind::RECORDS if has_records => self.handle_records(frame.body, now)?,
+                kind::CHUNKS if has_records && frame.body.is_empty() => self.streams = None,
+                kind::CHUNKS if has_records => while self.handle_chunks(&mut frame.body, None, now)? {},
+                _ => self.handle_frame(frame, now)?,
+            }
+        }
+        Ok(())
+    }
+
+    fn handle_records(&mut self, records: &[u8], now: Instant) -> Result<(), LinkError> {
+        let (mut decoder, mut stream) = std::mem::take(&mut self.records);
+        if !records.is_empty() {
+            stream.extend_from_slice(records);
+            decoder.read(&mut stream, |decoded| self.handle_decoded(decoded, None, now))?;
+            self.records = (decoder, stream);
+        }
+        Ok(())
+    }
+
+    /// Handles a bounded part of `input`. Returns whether another call may find more.
+    fn handle_chunks(
+        &mut self,
+        input: &mut &[u8],
+        line: Option<&Line>,
+        now: Instant,
+    ) -> Result<bool, LinkError> {
+        let mut streams = match self.streams.take() {
+            Some(streams) => streams,
+            None => Box::new(StreamReader::new(self.is_compressed)?),
+        };
+        let has_more = streams.read(input, |decoded| self.handle_decoded(decoded, line, now));
+        self.streams = Some(streams);
+        has_more
+    }
+
+    fn handle_decoded(
+        &mut self,
+        decoded: Decoded<'_>,
+        line: Option<&Line>,
+        now: Instant,
+    ) -> Result<(), LinkError> {
+        match (decoded, line) {
+            (Decoded::Frames(head, mut frames), _) if head.is_direct() => {
+                self.handle_each(&mut frames, false, now)?
+            }
+            (Decoded::Frames(head, frames), _) => {
+                self.routed.handle(self.cluster, self.link, head, frames, now)
+            }
+            (Decoded::Control(control), Some(line)) => self.cluster.handle_control(line, control, now)?,
+            (Decoded::Control(_), None) => return Err(LinkError::MalformedFrame(kind::RECORDS)),
+        }
+        Ok(())
+    }
+
+    fn handle_frame(&mut self, frame: Frame<'_>, now: Instant) -> Result<(), LinkError> {
+        let (cluster, link) = (self.cluster, self.link);
+        let (peer, handler) = self.direct.as_mut().ok_or(LinkError::UnknownFrame(frame.kind))?;
+        if handler.handle_frame(cluster, frame, now)? {
+            return Ok(());
+        }
+        match frame.kind {
+            kind::GOSSIP => {
+                cluster.handle_gossip(&link.replica, self.gossip.read(frame)?, frame.body.len(), now)?
+            }
+            kind::PING => {
+                let sent_micros: u64 = read_body(frame)?;
+                peer.send_on_link(&link.replica, |out| append_small(out, kind::PONG, &sent_micros));
+            }
+            kind::PONG => cluster.handle_pong(link, link.handle_pong(read_body(frame)?, now), now),
+            kind::INTRODUCTIONS => cluster.sets.handle_introductions(read_body(frame)?),
+            _ if frame.skip_if_unknown => {}
+            unknown => return Err(LinkError::UnknownFrame(unknown)),
+        }
+        Ok(())
+    }
+}

@@ -1,0 +1,177 @@
+//! Takes what this node has for a link, and adds the pings that are due.
+
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+
+use rumormq_gossip::Message;
+
+use super::link::End;
+use crate::cluster::hop::{Batch, Source};
+use crate::cluster::link::LossProbes;
+use crate::cluster::membership::Link;
+use crate::cluster::sets::{LINKS, Sets};
+use crate::cluster::wire::forward::append_small;
+use crate::cluster::wire::frame::Frame;
+use crate::cluster::wire::kind;
+use crate::cluster::wire::relay::RoutedHead;
+
+/// The bytes of frames for the peer that may wait in the queue of the hop. Further ones stay in the peer's queue.
+const DIRECT_MAX: usize = 4 << 20;
+
+/// The source of the frames on one link.
+pub struct LinkSource {
+    sets: Arc<Sets>,
+    pub link: Arc<Link>,
+    pub end: End,
+    pub probes: LossProbes,
+    /// Whether the next write needs a ping that reveals a lost packet.
+    is_probe_due: bool,
+    /// Whether the peer has another link by now.
+    pub is_superseded: bool,
+}
+
+impl LinkSource {
+    pub fn new(sets: Arc<Sets>, link: Arc<Link>, end: End) -> LinkSource {
+        let probes = LossProbes::new(link.started);
+        LinkSource { sets, link, end, probes, is_probe_due: false, is_superseded: false }
+    }
+
+    /// Handles that the time of [`LossProbes::due`] has come.
+    pub fn handle_probe_due(&mut self, now: Instant) {
+        self.is_probe_due = self.probes.handle_due(self.link.heard(), round_trip(&self.link), now);
+    }
+
+    /// Takes the frames for one write, with about `passing_bytes` of other nodes. They are taken in the opposite order of that
+    /// in which they are written, so that a frame overtakes none that it must follow.
+    pub fn take_batch<'a>(&mut self, own: &'a mut Vec<u8>, passing_bytes: usize, now: Instant) -> Batch<'a> {
+        let mut dropped = 0;
+        let passing = self.link.passing.lock().take(passing_bytes, &mut dropped, now);
+        self.count_dropped(dropped);
+        self.take_own(own, now);
+        let carried = self.link.carried.take(self.link.id, now);
+        self.add_ping(own, !carried.is_empty() || !passing.is_empty(), now);
+        Batch { carried, own, passing }
+    }
+
+    /// Puts this node's frames into the queue of the hop.
+    pub fn enqueue(&self, carried: &[(Arc<RoutedHead>, Vec<u8>)], own: &[u8], now: Instant) {
+        let mut queue = self.link.passing.lock();
+        self.count_dropped(carried.iter().map(|(head, frames)| queue.push(head, frames, now)).sum());
+        if !own.is_empty() {
+            queue.push(&RoutedHead::direct(self.link.replica.clone()), own, now);
+        }
+    }
+
+    /// Counts routed frames that the link does not carry.
+    pub fn count_dropped(&self, frames: u64) {
+        match &self.end {
+            _ if frames == 0 => {}
+            End::Peer(peer) => peer.counters.passed_link_full.inc_by(frames),
+            End::Site(line) => {
+                _ = line.counters.dropped.fetch_add(frames, std::sync::atomic::Ordering::Relaxed)
+            }
+        }
+    }
+
+    fn take_own(&mut self, own: &mut Vec<u8>, now: Instant) {
+        own.clear();
+        if let End::Peer(peer) = &self.end {
+            self.is_superseded |= !peer.take_queue(self.link.id, own, now);
+        }
+    }
+
+    /// Appends a ping to the frames for the peer if one is due. `has_routed` says that other frames go with them.
+    fn add_ping(&mut self, own: &mut Vec<u8>, has_routed: bool, now: Instant) {
+        let content = if has_routed { Content::Questions } else { Content::of(own) };
+        let (link, is_probe) = (&self.link, std::mem::take(&mut self.is_probe_due));
+        let mut pings = link.pings.lock();
+        if own.is_empty() && !has_routed && !is_probe && !pings.is_wanted() {
+            return;
+        }
+        let is_due = pings.handle_write(content == Content::Questions, is_probe, now);
+        if pings.poll_earlier() {
+            link.wake_watch.notify_one();
+        }
+        drop(pings);
+        if is_due {
+            append_small(own, kind::PING, &(now.saturating_duration_since(link.started).as_micros() as u64));
+        }
+        if is_due || content > Content::Probes {
+            self.probes.handle_written(round_trip(link), is_due || content == Content::Questions, now);
+        }
+        tracing::trace!(to = %link.replica.name, frames = ?kinds_and_lengths(own), "write");
+    }
+}
+
+impl Source for LinkSource {
+    fn refill(&mut self, now: Instant) -> bool {
+        let (mut own, (direct, routed)) = (Vec::new(), {
+            let queue = self.link.passing.lock();
+            (queue.direct_bytes(), queue.routed_bytes())
+        });
+        if direct < DIRECT_MAX {
+            self.take_own(&mut own, now);
+        }
+        let carried = self.link.carried.take(self.link.id, now);
+        if let End::Peer(_) = self.end {
+            self.add_ping(&mut own, !carried.is_empty() || routed > 0, now);
+        }
+        self.enqueue(&carried, &own, now);
+        !carried.is_empty() || !own.is_empty()
+    }
+
+    fn poll_sets(&mut self, is_urgent: bool, now: Instant) -> Option<Message> {
+        let End::Site(line) = &self.end else { return None };
+        self.sets.poll_line(line, is_urgent, now)
+    }
+}
+
+/// The frames of a write, by how much they expect an answer.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Content {
+    /// Only pongs and messages of the membership. A ping behind each would keep an idle link busy.
+    Probes,
+    /// Frames that the peer does not answer.
+    Answers,
+    Questions,
+}
+
+impl Content {
+    fn of(mut frames: &[u8]) -> Content {
+        let mut content = Content::Probes;
+        while let Ok(Some((frame, length))) = Frame::parse(frames) {
+            match frame.kind {
+                kind::PONG | kind::MEMBERSHIP => {}
+                kind::FORWARD_ACK | kind::LETTER_ACK | kind::SHARE_REPORT_ACK | kind::ANSWER => {
+                    content = Content::Answers
+                }
+                kind::GOSSIP if !expects_answer(frame) => content = Content::Answers,
+                _ => return Content::Questions,
+            }
+            frames = frames.get(length..).unwrap_or_default();
+        }
+        content
+    }
+}
+
+/// Returns whether a message of the sets is a request, or a delta that is acknowledged. It begins with its variant and its set.
+fn expects_answer(frame: Frame<'_>) -> bool {
+    const DELTA: u8 = 0;
+    const PULL: u8 = 2;
+    matches!(*frame.body, [DELTA | PULL, set, ..] if set != LINKS.0)
+}
+
+fn kinds_and_lengths(mut frames: &[u8]) -> Vec<(u8, usize)> {
+    let next = || {
+        let (frame, length) = Frame::parse(frames).ok()??;
+        frames = frames.get(length..)?;
+        Some((frame.kind, length))
+    };
+    std::iter::from_fn(next).collect()
+}
+
+/// Returns the round trip without losses, and with the queue of the network.
+fn round_trip(link: &Link) -> Duration {
+    let network = link.pings.lock().network;
+    (link.round_trip() + network.queueing).max(network.delay)
+}

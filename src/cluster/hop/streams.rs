@@ -1,0 +1,231 @@
+//! The three streams of a slow hop: urgent records, forwards, and all others. Each write has all urgent records and a part of the
+//! other two streams, so nothing waits behind a long message.
+
+use std::io;
+use std::time::{Duration, Instant};
+
+use parking_lot::Mutex;
+use rumormq_gossip::Message;
+
+use super::chunks::{ChunkReader, ChunkWriter, Compression};
+use super::queue::{HopQueue, Queued};
+use super::records::{Control, Decoded, Decoder, Encoder};
+use crate::cluster::link::MalformedLine;
+use crate::cluster::wire::BytesByPurpose;
+
+/// The least and the most bytes of a stream in one write. Urgent records wait for the write before them.
+const PART_MIN: usize = 2 << 10;
+pub const PART_MAX: usize = 64 << 10;
+/// If a write takes longer than this, the next one is smaller.
+const WRITE_TAKES: Duration = Duration::from_millis(100);
+
+/// The node, as the source of what a hop carries.
+pub trait Source {
+    /// Moves the node's own frames into the queue of the hop. Returns whether there were any.
+    fn refill(&mut self, now: Instant) -> bool;
+
+    /// Returns the next message of the replicated sets, if these do not send frames.
+    fn poll_sets(&mut self, is_urgent: bool, now: Instant) -> Option<Message>;
+}
+
+/// The sending end.
+pub struct StreamWriter {
+    chunks: ChunkWriter,
+    urgent: Encoder,
+    others: Encoder,
+    forwards: Encoder,
+    /// The most bytes of a stream in the present write.
+    part: usize,
+    /// Whether the last write has had a whole part.
+    was_full: bool,
+    /// The bytes that frames may take before the replicated sets have their next turn.
+    frames_owed: usize,
+    /// The time to which the times in pings are relative.
+    started: Instant,
+}
+
+/// The bytes of a stream in one write. They follow the rate of the hop.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct PartSize(usize);
+
+/// One write.
+#[derive(Debug, Default)]
+pub struct Part {
+    /// The bytes to write. There are none if nothing waits.
+    pub bytes: Vec<u8>,
+    pub content: BytesByPurpose,
+    /// The bytes of the frames that have left the queue.
+    pub plain: usize,
+    /// The messages with QoS 0 that have waited too long.
+    pub dropped: u64,
+}
+
+/// The receiving end.
+pub struct StreamReader {
+    chunks: ChunkReader,
+    decoders: [Decoder; 3],
+}
+
+/// A source without anything.
+impl Source for () {
+    fn refill(&mut self, _: Instant) -> bool {
+        false
+    }
+
+    fn poll_sets(&mut self, _: bool, _: Instant) -> Option<Message> {
+        None
+    }
+}
+
+impl PartSize {
+    pub const FIRST: PartSize = PartSize(PART_MIN);
+    /// More than the queue of a hop holds.
+    pub const WHOLE: PartSize = PartSize(256 << 20);
+
+    /// Handles the time that a write has taken. Returns whether the hop is so fast that it needs no parts.
+    pub fn handle_written(&mut self, was_full: bool, took: Duration) -> bool {
+        if took > WRITE_TAKES {
+            self.0 = (self.0 / 2).max(PART_MIN);
+        } else if was_full {
+            self.0 = (self.0 + PART_MIN).min(PART_MAX);
+        }
+        was_full && self.0 == PART_MAX && took < WRITE_TAKES / 16
+    }
+}
+
+impl StreamWriter {
+    pub fn new(compression: Option<Compression>, started: Instant) -> io::Result<StreamWriter> {
+        let (chunks, [urgent, others, forwards]) =
+            (ChunkWriter::new(compression)?, <[Encoder; 3]>::default());
+        Ok(StreamWriter {
+            chunks,
+            urgent,
+            others,
+            forwards,
+            part: PART_MIN,
+            was_full: false,
+            frames_owed: 0,
+            started,
+        })
+    }
+
+    /// Returns the next write, with at most `size` of the forwards and of the other records.
+    pub fn poll_part(
+        &mut self,
+        size: PartSize,
+        queue: &Mutex<HopQueue>,
+        source: &mut dyn Source,
+        now: Instant,
+    ) -> io::Result<Part> {
+        self.part = size.0;
+        let mut part = Part::default();
+        source.refill(now);
+        self.encode_forwards(queue, source, &mut part, now);
+        while self.others.out.len() < self.part
+            && let Some(queued) = { queue.lock().pop_other() }
+        {
+            part.plain += encode(&mut self.others, &queued);
+        }
+        // The routes that were known before a forward go before it.
+        source.refill(now);
+        self.encode_urgent(queue, source, &mut part, now);
+        let streams =
+            [(&mut self.urgent, usize::MAX), (&mut self.others, self.part), (&mut self.forwards, self.part)];
+        let [urgent, others, forwards] = streams.map(|(Encoder { out, uncounted, .. }, most)| {
+            let bytes: Vec<u8> = out.drain(..most.min(out.len())).collect();
+            uncounted.move_to(&mut part.content, bytes.len());
+            if out.is_empty() {
+                out.shrink_to(2 * PART_MAX);
+            }
+            bytes
+        });
+        self.was_full = others.len().max(forwards.len()) == self.part;
+        if urgent.len() + others.len() + forwards.len() > 0 {
+            part.bytes = self.chunks.write([&urgent, &others, &forwards])?;
+        }
+        Ok(part)
+    }
+
+    /// Returns whether the last write may have left records behind.
+    pub fn has_more(&self) -> bool {
+        self.was_full
+    }
+
+    fn encode_forwards(
+        &mut self,
+        queue: &Mutex<HopQueue>,
+        source: &mut dyn Source,
+        part: &mut Part,
+        now: Instant,
+    ) {
+        while self.forwards.out.len() < self.part {
+            if self.frames_owed == 0 && self.encode_sets(source, part, now) {
+                continue;
+            }
+            let next = queue.lock().pop(&mut part.dropped, now);
+            match next {
+                Some(queued) => {
+                    self.frames_owed = self.frames_owed.saturating_sub(queued.frame.len());
+                    part.plain += encode(&mut self.forwards, &queued);
+                }
+                None if source.refill(now) || self.encode_sets(source, part, now) => {}
+                None => break,
+            }
+        }
+    }
+
+    /// Encodes the next change of the sets that are not urgent. Returns whether there is one.
+    fn encode_sets(&mut self, source: &mut dyn Source, part: &mut Part, now: Instant) -> bool {
+        let bytes = source.poll_sets(false, now).map(|it| self.forwards.encode_control(Control::Gossip(it)));
+        part.plain += bytes.unwrap_or_default();
+        self.frames_owed = bytes.unwrap_or(self.part);
+        bytes.is_some()
+    }
+
+    fn encode_urgent(
+        &mut self,
+        queue: &Mutex<HopQueue>,
+        source: &mut dyn Source,
+        part: &mut Part,
+        now: Instant,
+    ) {
+        while let Some(message) = source.poll_sets(true, now) {
+            part.plain += self.urgent.encode_control(Control::Gossip(message));
+        }
+        let micros = now.saturating_duration_since(self.started).as_micros() as u64;
+        let (controls, frames) = queue.lock().take_urgent();
+        for mut control in controls {
+            // The wait in the queue is no part of the round trip. For a pong, the reader has subtracted the time of the ping's arrival.
+            if let Control::Ping(sent, _) | Control::Pong(sent) = &mut control {
+                *sent = sent.wrapping_add(micros);
+            }
+            part.plain += self.urgent.encode_control(control);
+        }
+        part.plain += frames.iter().map(|queued| encode(&mut self.urgent, queued)).sum::<usize>();
+    }
+}
+
+/// Appends a frame to a stream, and returns its length.
+fn encode(stream: &mut Encoder, queued: &Queued) -> usize {
+    stream.encode_frame(&queued.head, &queued.frame);
+    queued.frame.len()
+}
+
+impl StreamReader {
+    pub fn new(is_compressed: bool) -> io::Result<StreamReader> {
+        Ok(StreamReader { chunks: ChunkReader::new(is_compressed)?, decoders: Default::default() })
+    }
+
+    /// Reads a bounded part of `input`, and gives the complete records to `handle`. Returns whether another call may give more.
+    pub fn read<E: From<MalformedLine>>(
+        &mut self,
+        input: &mut &[u8],
+        mut handle: impl FnMut(Decoded<'_>) -> Result<(), E>,
+    ) -> Result<bool, E> {
+        let has_more = self.chunks.read(input)?;
+        for (stream, decoder) in self.chunks.streams.iter_mut().zip(&mut self.decoders) {
+            decoder.read(stream, &mut handle)?;
+        }
+        Ok(has_more)
+    }
+}
