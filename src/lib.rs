@@ -62,6 +62,7 @@
 //   pki          certificates and keys, from files
 //   text_file    files that people give; limits          sparse   state that is allocated at its first change
 //   unit         numbers with units, in settings and in tables
+//   backoff      pauses that double with each failure
 //   suspicion    the failures that count against a row, a packet or a job, and the pauses after them
 //   machine      clocks, sockets, files and threads: those of the system, or simulated ones
 //   expiring_map a table with a limit and deadlines      log_throttle   one log line in a given time
@@ -84,6 +85,8 @@ pub mod access;
 pub mod admin;
 #[doc(hidden)]
 pub mod backlog;
+#[doc(hidden)]
+pub mod backoff;
 #[cfg(feature = "cli")]
 #[doc(hidden)]
 #[allow(clippy::disallowed_methods, reason = "it is no part of a node")]

@@ -7,11 +7,10 @@ use std::time::Duration;
 
 use serde::{Deserialize, Serialize};
 
-/// The first pause after a failure, and the longest.
-pub type Pauses = (Duration, Duration);
+use crate::backoff::Backoff;
 
 /// The pauses for a receiver to which a further attempt costs little.
-pub const SHORT_PAUSES: Pauses = (Duration::from_millis(100), Duration::from_secs(5));
+pub const SHORT_PAUSES: Backoff = Backoff::from_millis(100, 5000);
 
 /// The failures that count against one item.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -19,15 +18,14 @@ pub struct Suspicion(u32);
 
 impl Suspicion {
     /// Counts a failure. Returns the pause before the next attempt, which is zero for the first `grace` failures.
-    pub fn handle_failure(&mut self, grace: u32, pauses: Pauses) -> Duration {
+    pub fn handle_failure(&mut self, grace: u32, pauses: Backoff) -> Duration {
         self.0 = self.0.saturating_add(1);
         self.pause(grace, pauses)
     }
 
     /// Returns the pause that [`Suspicion::handle_failure`] has returned last.
-    pub fn pause(self, grace: u32, (first, longest): Pauses) -> Duration {
-        let Some(doublings) = self.0.checked_sub(grace.saturating_add(1)) else { return Duration::ZERO };
-        longest.min(first.saturating_mul(2u32.saturating_pow(doublings)))
+    pub fn pause(self, grace: u32, pauses: Backoff) -> Duration {
+        pauses.pause(self.0.saturating_sub(grace))
     }
 
     /// Returns the number of failures.

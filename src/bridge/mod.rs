@@ -13,7 +13,6 @@
 //!
 //! Each node that has a bridge in its own configuration runs it. `common` runs those of the cluster that it is given. This module knows no routing and no cluster.
 
-mod backoff;
 mod common;
 mod config;
 mod exchange;

@@ -19,14 +19,14 @@
 use std::collections::{HashSet, VecDeque};
 use std::time::{Duration, Instant};
 
-use super::backoff::Backoff;
 use super::suspects::FAILING_ALIKE_MAX;
+use crate::backoff::Backoff;
 use crate::codec;
 use crate::codec::packet::{Ack, PacketId, QoS, ReasonCode};
 use crate::codec::{AckKind, PlainAck};
 
-/// The longest pause after a refusal.
-const PAUSE_MAX: Duration = Duration::from_secs(5);
+/// The pauses after refusals in a row.
+const PAUSES: Backoff = Backoff::from_millis(250, 5000);
 /// The time after a refusal for now in which messages go one at a time, so that none can overtake.
 const CALM: Duration = Duration::from_secs(10);
 /// The number of refusals without a cause after which a message is lost if no other can be tried.
@@ -50,7 +50,9 @@ pub struct SendWindow {
     ids: HashSet<PacketId>,
     bytes: usize,
     numbered: u64,
-    backoff: Backoff,
+    /// The pauses in a row, and the seed of their jitter.
+    pauses: u32,
+    seed: u64,
     paused_until: Instant,
     throttled_until: Instant,
     /// Packets for the target.
@@ -98,7 +100,8 @@ impl SendWindow {
             ids: HashSet::new(),
             bytes: 0,
             numbered: 0,
-            backoff: Backoff::new(PAUSE_MAX, seed),
+            pauses: 0,
+            seed,
             paused_until: now,
             throttled_until: now,
             output: Vec::new(),
@@ -237,7 +240,7 @@ impl SendWindow {
     }
 
     fn handle_accepted(&mut self, message: Unfinished) -> AckVerdict {
-        self.backoff.reset();
+        self.pauses = 0;
         let is_earlier = |other: &Unfinished| other.number < message.number;
         let mut has_left_its_place = false;
         for earlier in self.refused.iter_mut().filter(|other| is_earlier(other)) {
@@ -257,7 +260,8 @@ impl SendWindow {
         let is_first = self.refused.is_empty();
         let is_news = is_first && message.refusals == 0 && !self.is_throttled(now);
         if is_first {
-            self.paused_until = now + self.backoff.pause();
+            self.pauses = self.pauses.saturating_add(1);
+            self.paused_until = now + PAUSES.jittered(self.pauses, self.seed);
         }
         if reason == ReasonCode::QuotaExceeded {
             self.throttle(now);

@@ -18,9 +18,10 @@ use std::collections::{HashMap, HashSet};
 use std::time::{Duration, Instant};
 
 use super::gate::GateSubject;
+use crate::backoff::Backoff;
 use crate::codec::packet::ReasonCode;
 use crate::expiring_map::{ExpiringMap, WhenFull};
-use crate::suspicion::{Pauses, Suspicion};
+use crate::suspicion::Suspicion;
 
 /// If more messages than this fail alike and none passes, the other broker is at fault, and all wait. If fewer fill its
 /// window, no other can be tried, so the oldest is given up.
@@ -34,7 +35,7 @@ const LINE_TEST_FACTOR: u32 = 8;
 /// The shortest line test and the longest.
 const LINE_TEST: (Duration, Duration) = (Duration::from_secs(1), Duration::from_secs(600));
 /// The first pause of a held suspect, and the longest. It doubles after each hang-up.
-const PAUSE: Pauses = (Duration::from_secs(10), Duration::from_secs(600));
+const PAUSE: Backoff = Backoff::from_millis(10_000, 600_000);
 /// How long a topic's messages go without the retain flag, before the flag is tried again.
 const STRIPPED_FOR: Duration = Duration::from_secs(3600);
 /// Most suspects, and most topics without the retain flag. Beyond it, all suspects or the oldest topic are forgotten.

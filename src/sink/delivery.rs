@@ -116,7 +116,7 @@ impl Sink {
         // A new connection reads the secrets again, and may reach another server.
         let is_kept = attempt.failure.as_ref().is_none_or(|failure| match failure.blame {
             Blame::Target | Blame::NoAnswer => false,
-            _ => clock::since(open.opened) < SHORT_PAUSES.1,
+            _ => clock::since(open.opened) < SHORT_PAUSES.longest,
         });
         *slot = is_kept.then_some(open);
         attempt
@@ -191,7 +191,7 @@ pub(super) async fn run(sink: Arc<Sink>) {
         let stored = sink.read(request, batch_rows, bytes).await;
         let ruling = match (purpose, stored.first()) {
             (Purpose::Write, None) => {
-                let patience = if waiting.messages > 0 { SHORT_PAUSES.0 } else { REVIEW_EVERY };
+                let patience = if waiting.messages > 0 { SHORT_PAUSES.first } else { REVIEW_EVERY };
                 let _ = timeout(patience, begun.changed()).await;
                 continue;
             }

@@ -5,12 +5,13 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 /// The modules, lowest first. Each may use those before it.
-const LAYERS: [&str; 37] = [
+const LAYERS: [&str; 38] = [
     "thin",
     "machine",
     "expiring_map",
     "log_throttle",
     "sparse",
+    "backoff",
     "suspicion",
     "unit",
     "text_file",

@@ -15,8 +15,8 @@ use tokio::task::JoinSet;
 
 use super::{BridgeLane, RunError, hub, random};
 use crate::access::lane::Lane;
+use crate::backoff::Backoff;
 use crate::bridge::Node;
-use crate::bridge::backoff::Backoff;
 use crate::bridge::config::{BridgeConfig, BridgeOptions, OptionsByBridge};
 use crate::bridge::remote::RemoteError;
 use crate::bridge::topics::TopicMapping;
@@ -27,8 +27,8 @@ use crate::store::DataDir;
 use crate::thin::ThinSort;
 use crate::topic::TopicFilter;
 
-/// The longest pause between two connections.
-const RETRY_MAX: Duration = Duration::from_secs(30);
+/// The pauses between attempts to connect.
+const RETRY: Backoff = Backoff::from_millis(250, 30_000);
 /// The time between two tries to divide the topics between the sessions on this node.
 const DIVIDE_EVERY: Duration = Duration::from_millis(100);
 
@@ -148,7 +148,7 @@ impl Bridge {
     }
 
     async fn keep_connected(&mut self) {
-        let (name, mut backoff) = (self.name().to_owned(), Backoff::new(RETRY_MAX, random()));
+        let (name, mut pauses) = (self.name().to_owned(), 0_u32);
         // A connection would take the session back from the node that runs the bridge now.
         while !self.ordinary.node.is_common || self.ordinary.local.is_here() {
             let began = clock::now();
@@ -166,15 +166,16 @@ impl Bridge {
                 }
                 _ => matches!(error, RunError::OtherGrant),
             };
-            let mut is_soon = is_planned || clock::since(began) > RETRY_MAX;
+            let mut is_soon = is_planned || clock::since(began) > RETRY.longest;
             for lane in self.lanes() {
                 is_soon |= std::mem::take(&mut lane.retries_soon);
                 lane.flush().await;
             }
             if is_soon {
-                backoff.reset();
+                pauses = 0;
             }
-            let pause = backoff.pause();
+            pauses = pauses.saturating_add(1);
+            let pause = RETRY.jittered(pauses, random());
             if is_planned {
                 self.prepare(None).await;
                 tracing::info!("{error}");

@@ -8,8 +8,9 @@ use std::time::Duration;
 
 use serde::{Deserialize, Serialize};
 
+use crate::backoff::Backoff;
 use crate::message::{JobFailure, Message};
-use crate::suspicion::{Pauses, SHORT_PAUSES, Suspicion};
+use crate::suspicion::{SHORT_PAUSES, Suspicion};
 
 const PROPERTY: &str = "rumormq-attempts";
 /// The user property of a redelivery, with the number of earlier deliveries.
@@ -18,7 +19,7 @@ const DELIVERY_COUNT: &str = "x-delivery-count";
 const SUSPICIOUS_BREAKS: u32 = 2;
 /// The time for which a suspect stays alone with a silent worker, at first and at most. A worker that acknowledges in batches
 /// needs further jobs before it answers.
-const ISOLATION: Pauses = (Duration::from_secs(1), Duration::from_secs(600));
+const ISOLATION: Backoff = Backoff::from_millis(1_000, 600_000);
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
@@ -106,7 +107,7 @@ impl Attempts {
     pub fn isolation(&self) -> Duration {
         match self.breaks < SUSPICIOUS_BREAKS {
             true => Duration::ZERO,
-            false => self.in_company.pause(SUSPICIOUS_BREAKS - 1, ISOLATION).max(ISOLATION.0),
+            false => self.in_company.pause(SUSPICIOUS_BREAKS - 1, ISOLATION).max(ISOLATION.first),
         }
     }
 

@@ -8,6 +8,7 @@ use std::time::{Duration, Instant};
 use super::Transport;
 use super::entry::{Grade, LinkEntry};
 use super::loss::LossMeter;
+use crate::backoff::Backoff;
 use rumormq_gossip::probe::Conditions;
 
 /// The most that slow answers add to the time after which a link is silent.
@@ -26,9 +27,8 @@ const ANSWERS_MIN: u32 = 4;
 const SETTLED_AFTER: Duration = Duration::from_millis(1500);
 /// Shorter round trips are published as zero.
 const DISTANT_FROM_MS: u16 = 8;
-/// The pause after the second setback. It doubles with each further one, [`DOUBLINGS_MAX`] times.
-const FIRST_PAUSE: Duration = Duration::from_secs(1);
-const DOUBLINGS_MAX: u32 = 5;
+/// The pauses from the second setback on.
+const PAUSES: Backoff = Backoff::from_millis(1000, 32_000);
 /// Setbacks are forgiven after this time without one.
 const FORGIVEN_AFTER: Duration = Duration::from_secs(120);
 
@@ -300,8 +300,7 @@ impl Damper {
             (self.grade, self.better_since) = (measured, None);
             return self.grade;
         }
-        let doublings = self.setbacks.checked_sub(2).map(|it| it.min(DOUBLINGS_MAX));
-        let pause = doublings.map_or(Duration::ZERO, |doublings| FIRST_PAUSE * (1 << doublings));
+        let pause = PAUSES.pause(self.setbacks.saturating_sub(1));
         self.grade = match now >= *self.better_since.get_or_insert(now) + pause {
             true => measured,
             false => self.grade.min(Grade::Shaky),

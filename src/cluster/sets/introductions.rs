@@ -3,12 +3,13 @@
 
 use std::collections::HashMap;
 use std::sync::Arc;
-use std::time::{Duration, Instant};
+use std::time::Instant;
 
 use rumormq_gossip::ReplicaId;
 use serde::{Deserialize, Serialize};
 
 use super::Sets;
+use crate::backoff::Backoff;
 use crate::cluster::link::Addresses;
 use crate::cluster::membership::{Link, Peer};
 use crate::cluster::wire::forward::append_skippable;
@@ -16,11 +17,8 @@ use crate::cluster::wire::kind;
 
 /// Most members in a message. A cluster has fewer.
 const INTRODUCED_MAX: usize = 1000;
-/// Time until an introduction is repeated. It doubles each time. The peer ignores introductions of members that it has
-/// not heard of yet.
-const FIRST_REST: Duration = Duration::from_millis(500);
-/// Longest time between two introductions of the same two peers.
-const LONGEST_REST: Duration = Duration::from_secs(30);
+/// The pauses until an introduction is repeated. The peer ignores introductions of members that it has not heard of yet.
+const RESTS: Backoff = Backoff::from_millis(500, 30_000);
 
 /// A member to which the sender has a link.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -41,17 +39,18 @@ pub struct Introduced {
 #[derive(Debug)]
 struct Turn {
     next: Instant,
-    rest: Duration,
+    count: u32,
 }
 
 impl Introduced {
     /// Returns whether it is time to introduce a member to the peer on this link. If so, the next time is set.
     fn take_turn(&mut self, link: u64, member: u64, now: Instant) -> bool {
-        let first = || Turn { next: now, rest: FIRST_REST };
+        let first = || Turn { next: now, count: 0 };
         let turn = self.links.entry(link).or_default().entry(member).or_insert_with(first);
         let due = now >= turn.next;
         if due {
-            *turn = Turn { next: now + turn.rest, rest: (2 * turn.rest).min(LONGEST_REST) };
+            turn.count = turn.count.saturating_add(1);
+            turn.next = now + RESTS.pause(turn.count);
         }
         due
     }
@@ -122,7 +121,7 @@ mod tests {
         let (mut introduced, start) = (Introduced::default(), Instant::now());
         let mut said = Vec::new();
         for half_secs in 0..300 {
-            if introduced.take_turn(1, 7, start + FIRST_REST * half_secs) {
+            if introduced.take_turn(1, 7, start + RESTS.first * half_secs) {
                 said.push(half_secs);
             }
         }

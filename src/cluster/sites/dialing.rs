@@ -5,13 +5,14 @@
 
 use std::time::{Duration, Instant};
 
+use crate::backoff::Backoff;
+
 /// The time by which each node begins later than the one before it.
 const TURN: Duration = Duration::from_secs(2);
 /// The site with the higher name lets the other one dial first.
 const COURTESY: Duration = Duration::from_secs(1);
-/// The first and the longest time between two attempts while the site cannot be reached at all.
-const FIRST_REST: Duration = Duration::from_millis(200);
-const LONGEST_REST: Duration = Duration::from_secs(2);
+/// The pauses between attempts while the site cannot be reached at all.
+const RESTS: Backoff = Backoff::from_millis(200, 2000);
 /// The time between two rounds over all addresses while the site is reached through a third one: if there has been a line,
 /// and otherwise.
 const AROUND_REST: Duration = Duration::from_secs(60);
@@ -54,10 +55,10 @@ impl SiteDialer {
         let at = (*attempts as usize).checked_rem(target.addresses.len())?;
         let rest = match target.is_reached {
             true if target.rank > 0 => return None,
-            true if at > 0 || *attempts == 0 => FIRST_REST,
+            true if at > 0 || *attempts == 0 => RESTS.first,
             true if self.has_had_line => AROUND_REST,
             true => NEVER_MET_REST,
-            false => (FIRST_REST * (1 << (*attempts).min(8))).min(LONGEST_REST) * (1 + target.rank),
+            false => RESTS.pause(attempts.saturating_add(1)) * (1 + target.rank),
         };
         let begins = *since + TURN * target.rank + if target.is_second { COURTESY } else { Duration::ZERO };
         let due = self.ended.map_or(begins, |ended| begins.max(ended + rest));

@@ -7,6 +7,7 @@ use tokio::task::JoinHandle;
 use tokio::time::timeout;
 
 use crate::access::jwt::{JwtKeys, RemoteKeys};
+use crate::backoff::Backoff;
 use crate::http_client::{HttpClient, RequestLimits, ServiceEndpoint};
 use crate::machine::spawn;
 
@@ -18,9 +19,8 @@ const AGE: Duration = Duration::from_secs(300);
 const AGE_MIN: Duration = Duration::from_secs(60);
 const AGE_MAX: Duration = Duration::from_secs(3600);
 
-/// Time before the next attempt after a failure. It doubles with each one.
-const RETRY_MIN: Duration = Duration::from_secs(1);
-const RETRY_MAX: Duration = Duration::from_secs(60);
+/// The pauses after failures.
+const RETRY: Backoff = Backoff::from_millis(1000, 60_000);
 
 /// Longest wait of a starting node for the keys, before it accepts clients without them.
 const START_MAX: Duration = Duration::from_secs(5);
@@ -60,7 +60,7 @@ impl Drop for KeyFetcher {
 
 async fn run(issuer: ServiceEndpoint, keys: Arc<RemoteKeys>) {
     let (client, url) = (HttpClient::new(), &issuer.url);
-    let mut retry = RETRY_MIN;
+    let mut failures = 0_u32;
     loop {
         let next = match fetch(&client, &issuer).await {
             Ok((fetched, age)) => {
@@ -71,7 +71,7 @@ async fn run(issuer: ServiceEndpoint, keys: Arc<RemoteKeys>) {
                     }
                 }
                 keys.handle_fetched(Some(fetched));
-                retry = RETRY_MIN;
+                failures = 0;
                 age
             }
             Err(error) => {
@@ -81,9 +81,8 @@ async fn run(issuer: ServiceEndpoint, keys: Arc<RemoteKeys>) {
                     "the keys for JWTs cannot be fetched, and the former ones stay in use: check jwt_key_url and its service"
                 );
                 keys.handle_fetched(None);
-                let next = retry;
-                retry = RETRY_MAX.min(2 * retry);
-                next
+                failures = failures.saturating_add(1);
+                RETRY.pause(failures)
             }
         };
         let _ = timeout(next, keys.wanted()).await;

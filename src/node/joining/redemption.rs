@@ -8,6 +8,7 @@ use futures_util::stream::FuturesUnordered;
 
 use super::exchange::{JoinAnswer, JoinChannel, JoinRefusal, JoinRequest};
 use super::invitation::Invitation;
+use crate::backoff::Backoff;
 use crate::cluster::link::Connection;
 use crate::log_throttle::LogThrottle;
 use crate::machine::{clock, socket};
@@ -16,8 +17,8 @@ use crate::machine::{clock, socket};
 const CONNECT_MAX: Duration = Duration::from_secs(5);
 /// The longest time for a handshake, and for an answer. For the answer, the member asks all others.
 const STEP_MAX: Duration = Duration::from_secs(20);
-/// The pause between two rounds is random, and at most this.
-const PAUSE_MAX: Duration = Duration::from_secs(5);
+/// The pauses between rounds.
+const PAUSES: Backoff = Backoff::from_millis(200, 4000);
 /// The rounds before the first warning, and before an address that is silent no longer counts.
 const QUIET_ROUNDS: u32 = 2;
 
@@ -57,8 +58,7 @@ pub(super) async fn redeem(
                  these addresses or give its address with --join, and that firewalls let TCP and UDP through"
             );
         }
-        let share = f64::from(getrandom::u32().unwrap_or(u32::MAX)) / f64::from(u32::MAX);
-        tokio::time::sleep((Duration::from_millis(300) * rounds).min(PAUSE_MAX).mul_f64(share)).await;
+        tokio::time::sleep(PAUSES.jittered(rounds, getrandom::u64().unwrap_or(0))).await;
     }
 }
 

@@ -2,8 +2,8 @@
 
 use std::time::{Duration, Instant};
 
-/// Time to wait after the first failure. It doubles with each further one.
-const FIRST_REST: Duration = Duration::from_millis(100);
+use crate::backoff::Backoff;
+
 /// If a link has lasted this long, its end does not count as a failure.
 const GOOD_LIFE: Duration = Duration::from_secs(5);
 
@@ -21,15 +21,18 @@ pub enum Urgency {
 }
 
 impl Urgency {
-    /// Returns the longest time between two attempts. It is short for live members, so that links return soon after an
+    /// Returns the pauses between attempts. They are short for live members, so that links return soon after an
     /// outage.
-    fn longest_rest(self) -> Duration {
-        Duration::from_millis(match self {
-            Urgency::Reached => 30_000,
-            Urgency::Dead => 5000,
-            Urgency::Seed => 2000,
-            Urgency::Live => 1000,
-        })
+    fn rests(self) -> Backoff {
+        Backoff::from_millis(
+            100,
+            match self {
+                Urgency::Reached => 30_000,
+                Urgency::Dead => 5000,
+                Urgency::Seed => 2000,
+                Urgency::Live => 1000,
+            },
+        )
     }
 }
 
@@ -136,9 +139,10 @@ impl Attempts {
     }
 
     fn rest(&self) -> Duration {
-        let doubled = FIRST_REST * (1 << self.failures.saturating_sub(1).min(10));
-        (doubled.min(self.urgency.longest_rest()) + self.pause * (1 << self.failures.min(5)))
-            .mul_f64(self.jitter)
+        let for_network = Backoff { first: self.pause, longest: 32 * self.pause };
+        (self.urgency.rests().pause(self.failures.max(1))
+            + for_network.pause(self.failures.saturating_add(1)))
+        .mul_f64(self.jitter)
     }
 }
 
