@@ -4,10 +4,11 @@
 use std::collections::{BTreeMap, VecDeque};
 use std::time::Duration;
 
-use super::channel::IP_PAYLOAD_MAX;
+use crate::machine::socket::SEGMENT_MAX;
 
 /// The size of a header with timestamps.
-pub(super) const HEADER: usize = 32;
+pub(super) const HEADER: usize = 20 + TIMESTAMPS;
+const TIMESTAMPS: usize = 12;
 const SYN_OPTIONS: usize = 8;
 const ACK_DELAY: Duration = Duration::from_millis(40);
 const FIRST_RTO: Duration = Duration::from_secs(1);
@@ -106,7 +107,7 @@ impl Tcp {
 
     /// Queues bytes, or the end of the stream if there are none. Bytes that have to wait share segments.
     pub fn handle_write(&mut self, mut bytes: &[u8]) {
-        const MSS: usize = IP_PAYLOAD_MAX - HEADER;
+        const MSS: usize = SEGMENT_MAX - TIMESTAMPS;
         let unsent = &mut self.sender.unsent;
         if bytes.is_empty() {
             self.sender.has_finished = true;

@@ -14,7 +14,7 @@ use std::sync::Arc;
 use std::task::{Context, Poll};
 
 use socket2::{Domain, Protocol, Socket, Type};
-use tokio::net::{TcpListener, TcpStream};
+use tokio::net::{TcpListener, TcpSocket};
 
 use super::simulated;
 use crate::thin::ThinSort;
@@ -26,6 +26,9 @@ pub use stream::{SimulatedStream, SocketReader, SocketStream, SocketWriter};
 
 /// Most connections that the kernel queues before they are accepted.
 const BACKLOG: i32 = 4096;
+/// The largest TCP segment of a connection to another machine, in both directions. Tunnels and mobile networks often drop larger
+/// packets without a notice. With its headers, this fits the 1,280 bytes that every network with IPv6 carries.
+pub const SEGMENT_MAX: usize = 1200;
 /// The beginnings of the names of interfaces that usually lead only to containers and virtual machines.
 const INNER_BRIDGES: [&str; 7] = ["br-", "cni", "docker", "lxcbr", "lxdbr", "podman", "virbr"];
 
@@ -97,7 +100,13 @@ pub async fn connect(address: SocketAddr) -> io::Result<SocketStream> {
     if let Some(machine) = simulated() {
         return Ok(machine.connect(address).await?.into());
     }
-    let stream = TcpStream::connect(address).await?;
+    let socket = if address.is_ipv4() { TcpSocket::new_v4() } else { TcpSocket::new_v6() }?;
+    if !address.ip().is_loopback()
+        && let Err(error) = socket2::SockRef::from(&socket).set_tcp_mss(SEGMENT_MAX as u32)
+    {
+        tracing::debug!(%error, "the size of segments cannot be limited");
+    }
+    let stream = socket.connect(address).await?;
     stream.set_nodelay(true)?;
     Ok(stream.into())
 }
