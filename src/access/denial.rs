@@ -39,11 +39,13 @@ pub enum Denial {
     Disabled,
     /// The client's user has all the connections that it may have.
     Connections,
+    /// The client may be a user of the cluster, and the node does not have these yet.
+    NoUsers,
 }
 
 impl Denial {
     /// All reasons, with one example of those that concern tokens.
-    pub const ALL: [Denial; 14] = [
+    pub const ALL: [Denial; 15] = [
         Denial::WrongPassword,
         Denial::Anonymous,
         Denial::Method,
@@ -58,6 +60,7 @@ impl Denial {
         Denial::Edge,
         Denial::Disabled,
         Denial::Connections,
+        Denial::NoUsers,
     ];
 
     /// Returns the value of the metrics' `result` label.
@@ -72,6 +75,7 @@ impl Denial {
             Denial::Service => "refused_by_service",
             Denial::NoService => "no_service",
             Denial::NoKeys => "no_keys",
+            Denial::NoUsers => "no_users",
             Denial::Banned => "banned",
             Denial::Mountpoint => "no_mountpoint",
             Denial::Edge => "no_edge",
@@ -102,6 +106,7 @@ impl Denial {
             Denial::Edge => 11,
             Denial::Disabled => 12,
             Denial::Connections => 13,
+            Denial::NoUsers => 14,
         }
     }
 
@@ -120,6 +125,7 @@ impl Denial {
             Denial::Token(fault) => fault.advice(),
             Denial::Service => "ask whoever runs the service at auth_url",
             Denial::NoService => "check the service at auth_url",
+            Denial::NoUsers => "have it try again, and see `rumormq status`",
             Denial::NoKeys => "have it try again, and check the service at jwt_key_url",
             Denial::Banned => "`rumormq bans` says why, and `rumormq unban` lets it in",
             Denial::Disabled => "`rumormq users enable` lets it in",
@@ -144,7 +150,8 @@ impl fmt::Display for Denial {
             Denial::Service => "the authentication service refuses it",
             Denial::NoService => "the authentication service does not answer",
             Denial::NoKeys => "the keys for its JWT have not been fetched",
-            Denial::Banned => "it is banned",
+            Denial::NoUsers => "the node does not have the users of its cluster yet",
+Denial::Banned => "it is banned",
             Denial::Disabled => "its user is disabled",
             Denial::Connections => "its user has all the connections that it may have",
             Denial::Edge => "the edge is unknown or revoked, has no grant, or another edge node has used its enrolment token",

@@ -2,6 +2,7 @@
 
 use std::borrow::Cow;
 use std::net::SocketAddr;
+use std::sync::atomic::Ordering;
 
 use super::Permissions;
 use super::refused::Refused;
@@ -108,8 +109,21 @@ impl Permissions {
         }
     }
 
+    /// Sets whether the node serves clients before it has the users of its cluster.
+    pub(crate) fn set_lacks_users(&self, lacks_users: bool) {
+        self.lacks_users.store(lacks_users, Ordering::Relaxed);
+    }
+
     /// Logs and counts a client that is refused. The reason code does not reveal which users exist.
     pub(crate) fn deny(&self, denial: Denial, connect: &Connect<'_>, peer: Option<SocketAddr>) -> Refused {
+        let denial = match denial {
+            Denial::WrongPassword | Denial::Proof | Denial::Edge
+                if self.lacks_users.load(Ordering::Relaxed) =>
+            {
+                Denial::NoUsers
+            }
+            denial => denial,
+        };
         self.context.metrics.authentications.with_label_values(&[denial.label()]).inc();
         self.context.trace_denied(connect.client_id, denial);
         self.context.incidents.note(connect.client_id, IncidentKind::Refused, denial.to_string());
@@ -165,7 +179,7 @@ pub(super) fn reason_code(denial: Denial) -> ReasonCode {
         Denial::Busy | Denial::Connections => ReasonCode::QuotaExceeded,
         Denial::Token(fault) if fault.is_for_others() => ReasonCode::NotAuthorized,
         Denial::Token(_) | Denial::Service => ReasonCode::BadUserNameOrPassword,
-        Denial::NoService | Denial::NoKeys => ReasonCode::ServerUnavailable,
+        Denial::NoService | Denial::NoKeys | Denial::NoUsers => ReasonCode::ServerUnavailable,
         Denial::Banned => ReasonCode::Banned,
     }
 }

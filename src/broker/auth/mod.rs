@@ -23,7 +23,7 @@ mod user_rights;
 mod users;
 
 use std::sync::Arc;
-use std::sync::atomic::{AtomicU64, Ordering};
+use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 
 use parking_lot::{RwLock, RwLockReadGuard};
 
@@ -60,6 +60,7 @@ pub struct Permissions {
     revoked: RwLock<Arc<Revoked>>,
     /// Decisions of operators about clients, made on any node.
     replicated: ReplicatedAccess,
+    lacks_users: AtomicBool,
     auto_ban: AutoBan,
     denials: DenialLog,
     denied_publishes: DeniedPublishes,
@@ -75,6 +76,7 @@ impl Permissions {
             generation: AtomicU64::new(0),
             revoked: RwLock::default(),
             replicated: ReplicatedAccess::default(),
+            lacks_users: AtomicBool::new(false),
             auto_ban: AutoBan::default(),
             denials: DenialLog::default(),
             denied_publishes: DeniedPublishes::default(),

@@ -90,6 +90,12 @@ impl SharedDataHost for ClusterHost {
         }
     }
 
+    fn set_lacks_access(&self, lacks_access: bool) {
+        if let Some(broker) = self.0.upgrade() {
+            broker.permissions.set_lacks_users(lacks_access);
+        }
+    }
+
     fn hide_access(&self, key: &[u8]) {
         if let Some(broker) = self.0.upgrade() {
             broker.permissions.hide_access(key);

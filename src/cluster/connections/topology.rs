@@ -35,6 +35,7 @@ pub async fn follow_topology(cluster: Arc<Cluster>) {
             next_publication,
             next_dial,
             (!transport.is_ready()).then(|| wakeups::next(now, ROUND / 4)),
+            (!transport.was_synced() && context.has_links()).then(|| next_round(now)),
             context.peers.links().any(|link| link.is_silent()).then(|| next_round(now)),
             // In a large cluster, links come and go with the traffic.
             (has_former_release || !sets.node().is_full_mesh()).then(|| next_slow_round(now)),

@@ -72,6 +72,9 @@ pub trait SharedDataHost {
     /// Notes that a key of the set of operators' decisions has no value any more.
     fn hide_access(&self, key: &[u8]);
 
+    /// Sets whether the node has yet to get the decisions of the cluster that it joins.
+    fn set_lacks_access(&self, lacks_access: bool);
+
     /// Notes that a client of another node has taken over an exclusive subscription of a client here. Called while the
     /// replicated sets are locked.
     fn handle_exclusive_lost(&self, filter: TopicFilter);

@@ -30,6 +30,8 @@ const MEET_MAX: Duration = Duration::from_secs(2);
 pub(super) struct Life {
     /// Whether clients may be let in.
     ready: watch::Sender<bool>,
+    /// Whether the node has had the state of its peers. After `join_grace` it is ready without.
+    was_synced: AtomicBool,
     /// Whether the node announces itself to others.
     speaks: AtomicBool,
     /// When a peer first reported that another node has this name.
@@ -126,9 +128,23 @@ impl ClusterTransport {
         self.context.changes.note();
     }
 
+    /// Returns whether the node has had the state of its peers since its start.
+    pub(crate) fn was_synced(&self) -> bool {
+        self.life.was_synced.load(Ordering::Relaxed)
+    }
+
     /// Lets clients in as soon as the node has the state of its peers.
     pub(crate) fn serve_if_synced(&self, node: &Node, now: Instant) {
-        if !self.is_ready() && self.has_synced(node, now) {
+        if self.was_synced() {
+            return;
+        }
+        let has_synced = self.has_synced(node, now);
+        // A node that was a member before has stored the users.
+        self.context.host.set_lacks_access(
+            !has_synced && self.context.config.known.is_empty() && !self.context.config.was_last,
+        );
+        if has_synced {
+            self.life.was_synced.store(true, Ordering::Relaxed);
             self.life.ready.send_replace(true);
             self.context.changes.note();
         }
