@@ -249,14 +249,19 @@ impl Detector {
         is_datagram: Option<bool>,
         now: Instant,
     ) -> Option<()> {
-        let took = Duration::from_millis(self.stamp(now).checked_sub(echo)?).min(ROUND_TRIP_MAX);
+        let stamp = self.stamp(now);
+        let took = Duration::from_millis(stamp.checked_sub(echo)?).min(ROUND_TRIP_MAX);
         let is_timed = echo >= self.stamp(self.resumed);
         let ends_check = self.members.get(&id)?.check.is_some_and(|check| echo >= self.stamp(check.opened));
         let member = self.members.get_mut(&id)?;
         if is_datagram == Some(true) {
             // An answer that is too late for the verdict still shows the queue. A replayed one does not.
             member.last_echo = Some(echo).filter(|echo| *echo > member.last_echo)?;
-            if is_timed {
+            // A member that has stood still answers all the probes that have waited in its socket.
+            if Duration::from_millis(stamp - echo) > 2 * ROUND_TRIP_MAX && !member.health.is_live() {
+                member.resumed = stamp;
+            }
+            if is_timed && echo >= member.resumed {
                 member.round_trips.handle_answer(took);
                 self.meter.handle_answer(took, member.round_trips.shortest(), now);
             }

@@ -68,6 +68,8 @@ pub(super) struct Member {
     pub spared_datagrams: u32,
     /// The time stamp of the last datagram that the member has answered.
     pub last_echo: u64,
+    /// The time stamp at which the member was last found to have stood still.
+    pub resumed: u64,
     /// The time stamp of the member's last death. Only the answer to a later probe revives the member.
     pub died: u64,
     pub round_trips: RoundTrips,
