@@ -67,6 +67,7 @@ impl SocketListener {
         socket.set_reuse_address(true)?;
         socket.set_nonblocking(true)?;
         socket.set_tcp_nodelay(true)?; // Accepted sockets inherit the option.
+        limit_segments(&socket, address);
         socket.bind(&address.into())?;
         socket.listen(BACKLOG)?;
         let listener = TcpListener::from_std(socket.into())?;
@@ -101,14 +102,19 @@ pub async fn connect(address: SocketAddr) -> io::Result<SocketStream> {
         return Ok(machine.connect(address).await?.into());
     }
     let socket = if address.is_ipv4() { TcpSocket::new_v4() } else { TcpSocket::new_v6() }?;
-    if !address.ip().is_loopback()
-        && let Err(error) = socket2::SockRef::from(&socket).set_tcp_mss(SEGMENT_MAX as u32)
-    {
-        tracing::debug!(%error, "the size of segments cannot be limited");
-    }
+    limit_segments(&socket2::SockRef::from(&socket), address);
     let stream = socket.connect(address).await?;
     stream.set_nodelay(true)?;
     Ok(stream.into())
+}
+
+/// Applies [`SEGMENT_MAX`] to a socket that is about to listen on an address, or to connect to it.
+fn limit_segments(socket: &Socket, address: SocketAddr) {
+    if !address.ip().is_loopback()
+        && let Err(error) = socket.set_tcp_mss(SEGMENT_MAX as u32)
+    {
+        tracing::debug!(%error, "the size of segments cannot be limited");
+    }
 }
 
 /// Returns the addresses at which other machines may reach this one, the most likely one first.
