@@ -7,10 +7,13 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicU32, AtomicU64, Ordering};
 use std::time::{Duration, Instant};
 
+use parking_lot::Mutex;
 use rumormq_gossip::Message;
+use rumormq_gossip::probe::Conditions;
 
 use crate::cluster::hop::Control;
 use crate::cluster::membership::Link;
+use crate::cluster::mesh::Gauge;
 use crate::cluster::sites::{LineEntry, SiteName};
 use crate::cluster::wire::relay::RoutedHead;
 
@@ -31,6 +34,8 @@ pub struct Line {
     pub rate: Option<u64>,
     /// The counters of all lines to that site.
     pub counters: Arc<LineCounters>,
+    /// Judges the lines to that site. No other lock is taken while this is held.
+    pub(super) gauge: Arc<Mutex<Gauge>>,
     /// The round trip that other nodes were told, in milliseconds. It changes only by large steps.
     told_ms: AtomicU32,
 }
@@ -64,8 +69,9 @@ impl Line {
         id: u64,
         rate: Option<u64>,
         counters: Arc<LineCounters>,
+        gauge: Arc<Mutex<Gauge>>,
     ) -> Line {
-        Line { link, site, id, rate, counters, told_ms: 0.into() }
+        Line { link, site, id, rate, counters, gauge, told_ms: 0.into() }
     }
 
     /// Sends whole frames of one node to another.
@@ -78,6 +84,10 @@ impl Line {
         self.send_control(Control::Gossip(message));
     }
 
+    pub(super) fn ping(&self) {
+        self.send_control(Control::Ping(0, self.round_trip().as_micros() as u64));
+    }
+
     pub(super) fn send_control(&self, control: Control) {
         self.link.passing.lock().push_control(control);
         self.link.wake.notify_one();
@@ -85,7 +95,7 @@ impl Line {
 
     /// Returns what other nodes are to know of the line.
     pub fn entry(&self) -> LineEntry {
-        let (told, round_trip) = (self.told_ms.load(Ordering::Relaxed), self.shortest_round_trip());
+        let (told, round_trip) = (self.told_ms.load(Ordering::Relaxed), self.link.round_trip());
         let present = u32::try_from((round_trip + 2 * self.gather()).as_millis()).unwrap_or(u32::MAX).max(1);
         // Each change crosses all lines of the cluster, so jitter must cause none once the first pings have told.
         let is_new = crate::machine::clock::since(self.link.started) < 2 * PING_EVERY;
@@ -100,22 +110,19 @@ impl Line {
         Duration::from_micros(self.counters.round_trip_micros.load(Ordering::Relaxed))
     }
 
-    /// Returns the shortest of the recent round trips.
-    fn shortest_round_trip(&self) -> Duration {
-        self.link.round_trip()
-    }
-
-    pub(super) fn note_round_trip(&self, round_trip: Duration) {
-        let micros = round_trip.min(Duration::from_secs(60)).as_micros() as u64;
-        let smoothed = (self.round_trip().as_micros() as u64 + micros).div_ceil(2);
-        self.counters.round_trip_micros.store(smoothed, Ordering::Relaxed);
-        // The shortest follows a line that has become slower.
-        let shortest = self.shortest_round_trip().as_micros() as u64;
-        self.link.shortest_round_trip.store(micros.min(shortest + micros / 8), Ordering::Relaxed);
+    pub(super) fn note_round_trip(&self, round_trip: Duration, now: Instant) {
+        let round_trips = &mut self.gauge.lock().round_trips;
+        round_trips.handle_answer(
+            round_trip.clamp(Duration::from_micros(1), Duration::from_secs(60)),
+            Conditions::default(),
+            now,
+        );
+        self.counters.round_trip_micros.store(round_trips.smoothed().as_micros() as u64, Ordering::Relaxed);
+        self.link.shortest_round_trip.store(round_trips.shortest().as_micros() as u64, Ordering::Relaxed);
     }
 
     /// Returns the time for which frames are gathered.
     pub(super) fn gather(&self) -> Duration {
-        (self.shortest_round_trip() / 2).min(GATHER_MAX)
+        (self.link.round_trip() / 2).min(GATHER_MAX)
     }
 }

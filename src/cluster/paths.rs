@@ -22,9 +22,6 @@ use crate::thin::ThinCollect;
 /// The longest time for which a slow network holds the publication of a link back.
 const HOLD_MAX: Duration = Duration::from_secs(5);
 
-/// With this many unconfirmed messages, a link gains more from QUIC than the handshake costs on a slow network.
-const BUSY_FROM: usize = 12;
-
 /// The paths to the members of this site.
 pub struct Paths {
     context: Arc<ClusterContext>,
@@ -171,16 +168,9 @@ impl Paths {
         if peer.gauge.lock().has_moved(moved) {
             link.test(now);
         }
-        let is_busy = || {
-            link.carried
-                .peers()
-                .iter()
-                .map(|it| &**it)
-                .chain([peer])
-                .any(|it| it.backlog(now).messages >= BUSY_FROM)
-        };
+        let network = peer.gauge.lock().round_trips.conditions(network, link.handshake / 2);
         let reading = Reading {
-            is_busy: is_slow(network) && is_busy(),
+            is_busy: is_slow(network) && link.is_busy(Some(peer), now),
             id: link.id,
             end: link.origin,
             moved,

@@ -374,7 +374,7 @@ pub struct Config {
     /// Whether the only node of a site keeps its replica in another site. No acknowledgement waits for that replica, so it
     /// lacks the most recent changes. Everything that the node stores then also crosses the WAN link.
     pub copy_across_line: bool,
-    /// The transport of this node's links within its site: `auto`, `tcp` or `quic`. A link uses TCP if either end is set to
+    /// The transport of this node's links and WAN links: `auto`, `tcp` or `quic`. A link uses TCP if either end is set to
     /// `tcp`. Otherwise it uses QUIC if either end is set to `quic`, or while it loses packets. QUIC takes more processor
     /// time for each message.
     pub cluster_transport: TransportChoice,

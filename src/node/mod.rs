@@ -540,11 +540,8 @@ impl Node {
     async fn end_as_member(mut self) {
         self.cluster.transport.stop_membership().await;
         // That has taken a moment, in which further sessions may have begun to move.
-        self.finish_moves(clock::now() + GOODBYE_MAX).await;
-        self.cluster
-            .copies
-            .await_fetches(self.identity_writer.as_ref().map(|_| clock::now() + GOODBYE_MAX))
-            .await;
+        self.finish_moves(self.step_deadline()).await;
+        self.cluster.copies.await_fetches(self.identity_writer.as_ref().map(|_| self.step_deadline())).await;
         self.cluster.flush_lines().await;
         self.cluster.transport.close().await;
         if let Some(saver) = self.saver.take() {
@@ -604,10 +601,10 @@ impl Node {
             saver.end_copy().await;
         }
         self.cluster.copies.hand_over().await;
-        self.cluster.finish_work(clock::now() + GOODBYE_MAX).await;
+        self.cluster.finish_work(self.step_deadline()).await;
         self.cluster.copies.await_fetches(None).await;
         self.cluster.copies.hand_over_losses().await;
-        self.cluster.leave(clock::now() + GOODBYE_MAX).await;
+        self.cluster.leave(self.step_deadline()).await;
         if let Some(saver) = self.saver.take() {
             saver.leave().await;
         }
@@ -638,9 +635,14 @@ impl Node {
         self.finish_moves(deadline).await;
     }
 
+    /// Returns the deadline for a step of the node's end that needs other nodes. A move takes about eight round trips.
+    fn step_deadline(&self) -> Instant {
+        clock::now() + (GOODBYE_MAX + 8 * self.cluster.context.round_trip()).min(HAND_ON_MAX)
+    }
+
     /// Finishes the moves of sessions, and gives the keeper all changes, at most until `deadline`.
     async fn finish_moves(&self, deadline: Instant) {
-        self.cluster.finish_work(clock::now() + GOODBYE_MAX).await;
+        self.cluster.finish_work(self.step_deadline()).await;
         if let Some(saver) = &self.saver {
             saver.flush(&self.cluster, deadline).await;
         }

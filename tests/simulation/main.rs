@@ -44,6 +44,7 @@ mod journal;
 mod kills;
 mod laws;
 mod layout;
+mod links;
 mod mesh;
 mod mqtt;
 mod networks;

@@ -13,9 +13,9 @@ use crate::scenario::Scenario;
 use crate::script::Script;
 use crate::world::{self, HostId, Millis};
 
-const MINUTE: Millis = 60_000;
+pub const MINUTE: Millis = 60_000;
 
-fn named(name: &str) -> NetworkProfile {
+pub fn named(name: &str) -> NetworkProfile {
     NetworkProfile::named(name).expect("a named network")
 }
 
@@ -35,7 +35,7 @@ fn settled(seed: u64, network: NetworkProfile) -> Script {
 }
 
 /// Lets time pass until `is_done`, for at most `limit`. Returns each node that has shown a member as dead, with that member.
-fn deaths_until(
+pub fn deaths_until(
     script: &mut Script,
     limit: Millis,
     is_done: impl Fn() -> bool,

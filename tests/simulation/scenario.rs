@@ -245,8 +245,10 @@ async fn read_retained(node: HostId, plant: Arc<Mutex<Plant>>) {
     let (mut connection, _) = Connection::open(node, login).await.expect("the node lets clients in");
     let subscribe = mqtt::subscribe(&["status/+", "reading/+"], QoS::AtMostOnce, PacketId::MIN);
     connection.send(subscribe).await.expect("the connection is open");
-    let mut retained = BTreeMap::new();
-    while let Ok(Ok(frame)) = timeout(Duration::from_millis(500), connection.receive()).await {
+    // The first packet is the SUBACK, which waits for the other nodes.
+    let (mut retained, mut patience) = (BTreeMap::new(), Duration::from_secs(10));
+    while let Ok(Ok(frame)) = timeout(patience, connection.receive()).await {
+        patience = Duration::from_millis(500);
         if let Packet::Publish(publish) = frame.packet() {
             let topic = publish.topic.expect("no aliases").as_str().to_owned();
             retained.insert(topic, String::from_utf8_lossy(publish.payload).into_owned());

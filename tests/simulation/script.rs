@@ -98,7 +98,19 @@ impl Script {
 
     /// Starts this many nodes at once on a named network, with default settings. Waits until they have converged, for at most `limit`.
     pub fn on_network(seed: u64, count: usize, network: NetworkProfile, limit: Millis) -> Script {
+        Script::configured_on(seed, count, network, limit, |_| {})
+    }
+
+    /// Like [`Script::on_network`], with other settings.
+    pub fn configured_on(
+        seed: u64,
+        count: usize,
+        network: NetworkProfile,
+        limit: Millis,
+        configure: fn(&mut Config),
+    ) -> Script {
         let mut script = Script { nodes: Nodes::new(seed, true), connect_within: 2 * SOON, last_client: 100 };
+        script.nodes.configure = configure;
         script.nodes.world.network().emulate(network);
         (1..=count).for_each(|node| script.nodes.start(node));
         script.awaits("all are ready", limit, |script| (1..=count).all(|node| script.nodes.is_ready(node)));
@@ -227,6 +239,12 @@ impl Script {
 }
 
 impl Client {
+    /// Publishes with QoS 1, and does not wait.
+    pub fn send(&self, topic: &str, payload: &str) {
+        let order = Order::Publish { topic: topic.to_owned(), payload: payload.to_owned(), retain: false };
+        assert!(self.orders.send(order).is_ok(), "the client is disconnected");
+    }
+
     /// Returns the number of messages that wait for [`Script::payloads`].
     pub fn messages(&self) -> usize {
         self.seen.lock().payloads.len()

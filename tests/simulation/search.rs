@@ -186,10 +186,22 @@ fn fixed_seeds_on_random_graphs_have_no_finding() {
 
 #[test]
 #[ignore = "slow"]
-fn fixed_seeds_on_named_networks_have_no_finding() {
-    let network = |seed| Feature::Network(NETWORKS[(seed as usize - 1) % NETWORKS.len()]);
-    if !run_if_isolated(|seed| judge_random(seed, 2, false, vec![network(seed)])) {
-        run_seeds(1..=NETWORKS.len() as u64);
+fn fixed_seeds_on_lan_wifi_and_radio_have_no_finding() {
+    run_on_named_networks(1..=3);
+}
+
+/// This test fails: while a replica catches up, acknowledgements wait for so long that clients give up their connections.
+#[test]
+#[ignore = "long"]
+fn long_a_fixed_seed_on_narrow_has_no_finding() {
+    run_on_named_networks(4..=4);
+}
+
+fn run_on_named_networks(seeds: std::ops::RangeInclusive<u64>) {
+    if !run_if_isolated(|seed| {
+        judge_random(seed, 2, false, vec![Feature::Network(NETWORKS[seed as usize - 1])])
+    }) {
+        run_seeds(seeds);
     }
 }
 

@@ -276,11 +276,24 @@ fn a_thin_and_lossy_line_carries_a_backlog_and_stays_up() {
         let script = &mut Script::with_layout(seed, 4, Some(layout), |_| {});
         let clients = [script.subscriber(2, "a", "t"), script.subscriber(4, "b", "t")];
         script.nodes.world.run(15_000);
-        let opened = |script: &mut Script| [1, 3].map(|node| script.nodes.metric(node, "line_opened_total"));
-        let before = opened(script);
+        let opened = |script: &mut Script| {
+            [1, 3]
+                .map(|node| script.nodes.metric(node, "line_opened_total").expect("a metric"))
+                .iter()
+                .sum::<f64>()
+        };
+        let deaths = |script: &mut Script| {
+            [1, 2].map(|node| {
+                script.nodes.ask(node, |view| {
+                    view.events(0).iter().filter(|it| it.text.contains("unreachable")).count()
+                })
+            })
+        };
+        let (before, deaths_before) = (opened(script), deaths(script));
         publish(script, 1, "t", 0..600);
         clients.iter().for_each(|client| gets(script, client, &readings(0..600), 30_000));
-        assert_eq!(opened(script), before);
+        assert!(opened(script) <= before + 1.0, "the line changes only to QUIC");
+        assert_eq!(deaths(script), deaths_before);
     });
 }
 

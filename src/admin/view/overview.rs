@@ -101,6 +101,9 @@ pub struct NodeReport {
     /// The live members to which it has had no path for five seconds.
     #[serde(default)]
     pub without_path: Vec<String>,
+    /// The live members to which its messages do not advance, each with the cause: `long_message`, `blocked` or `unconfirmed`.
+    #[serde(default)]
+    pub stalled: BTreeMap<String, String>,
     /// Its worst link on which messages wait because the network is full; null if there is none.
     #[serde(default)]
     pub bottleneck: Option<BottleneckView>,

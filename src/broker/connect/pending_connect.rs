@@ -56,6 +56,11 @@ pub(super) enum Stage {
 }
 
 impl PendingConnect {
+    /// Returns whether the client is authenticated, and waits for its session.
+    pub fn awaits_session(&self) -> bool {
+        matches!(self.stage, Stage::Opening(..))
+    }
+
     /// Creates a waiting CONNECT at this stage.
     pub(super) fn new(
         connect: &Connect<'_>,

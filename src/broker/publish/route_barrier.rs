@@ -47,6 +47,12 @@ impl RouteBarrier {
         self.context.cluster().is_some_and(|cluster| waited >= cluster.context.move_timeout())
     }
 
+    /// Returns the time for which a CONNECT may wait for its session, if that is longer than `connect_timeout`. A move takes about
+    /// eight round trips, and more with lost packets.
+    pub fn connect_patience(&self) -> Duration {
+        self.context.cluster().map_or(Duration::ZERO, |cluster| 20 * cluster.context.round_trip())
+    }
+
     /// Returns whether a CONNECT of this client may be older than its connection to another node.
     pub fn may_be_given_up(&self, id: &str) -> bool {
         self.context.cluster().is_some_and(|cluster| cluster.sets.may_be_given_up(id))

@@ -12,9 +12,12 @@ use tokio::time::timeout;
 
 use super::link;
 use crate::cluster::Cluster;
+use crate::cluster::line::Line;
 use crate::cluster::link::{Accepts, Connection, Hello, LinkError};
-use crate::cluster::transport::{DialOutcome, DialPlan, connect_far};
-use crate::machine::{socket, spawn_in};
+use crate::cluster::mesh::{Transport, UNMEASURED};
+use crate::cluster::sites::SiteName;
+use crate::cluster::transport::{Dial, DialOutcome, DialPlan};
+use crate::machine::{Pending, socket, spawn_in};
 
 /// Longest time for resolving a name.
 const RESOLVE_MAX: Duration = Duration::from_secs(5);
@@ -58,12 +61,13 @@ pub async fn dial_host(cluster: &Arc<Cluster>, host: &str, turn: usize) -> DialO
     for address in socket::interleave_families(addresses).into_iter().take(ADDRESSES_MAX) {
         let dialling = cluster.clone();
         spawn_in(&mut attempts, async move {
-            let opened = if dialling.context.has_sites() {
-                connect_far(address).await
-            } else {
-                dialling.transport.connect(address, dialling.transport.seed_plan()).await
+            let dial = Dial {
+                plan: dialling.transport.seed_plan(),
+                round_trip: None,
+                is_metered: dialling.context.has_sites(),
             };
-            run_opened(&dialling, address, opened, &|_| true).await
+            let opened = dialling.transport.connect(address, dial).await;
+            run_opened(&dialling, address, opened, dial, &|_| true).await
         });
         if let Ok(Some(ended)) = timeout(NEXT_ADDRESS_AFTER, attempts.join_next()).await {
             note(ended);
@@ -91,6 +95,7 @@ pub async fn dial_node(
     plan: DialPlan,
     is_wanted: impl Fn() -> bool + Sync,
 ) -> DialOutcome {
+    let dial = Dial { plan, round_trip: cluster.transport.round_trip_to(name), is_metered: false };
     let is_found = AtomicBool::new(false);
     let is_open = || is_wanted() && !is_found.load(Ordering::Relaxed);
     let accepts =
@@ -101,9 +106,9 @@ pub async fn dial_node(
         if let Some(address) = untried.next().filter(|_| is_open()) {
             let (is_open, accepts) = (&is_open, &accepts);
             attempts.push(async move {
-                match cluster.transport.connect(address, plan).await {
+                match cluster.transport.connect(address, dial).await {
                     Ok(_) if !is_open() => DialOutcome::Linked,
-                    opened => run_opened(cluster, address, opened, accepts).await,
+                    opened => run_opened(cluster, address, opened, dial, accepts).await,
                 }
             });
         }
@@ -128,13 +133,57 @@ fn own_addresses(cluster: &Cluster) -> Vec<SocketAddr> {
 }
 
 /// Dials a node of another site, and runs the line if one comes up. Returns when it has ended.
-pub async fn dial_site(cluster: &Arc<Cluster>, host: &str) {
+pub async fn dial_site(cluster: &Arc<Cluster>, site: &SiteName, host: &str) {
     let mut found = resolve(host).await.unwrap_or_default();
     let own = own_addresses(cluster);
     found.retain(|it| !own.contains(it));
-    if let Ok((address, opened)) = socket::connect_to_any(found, connect_far).await {
-        run_opened(cluster, address, Ok(opened), &|_| true).await;
+    let gauge = cluster.context.sites.gauge_of(site);
+    let (best, measured) = {
+        let gauge = gauge.lock();
+        (gauge.best_transport(), gauge.round_trip())
+    };
+    let plan = if best == Transport::Quic {
+        cluster.transport.plan_for(best)
+    } else {
+        cluster.transport.seed_plan()
+    };
+    // A line that has failed may return on a slower network.
+    let dial = Dial { plan, round_trip: Some(measured.max(UNMEASURED)), is_metered: true };
+    // The other site may have dialled meanwhile. A further line would replace that one, and lose its frames.
+    let sites = &cluster.context.sites;
+    let has_line = || {
+        sites.lines().iter().any(|line| line.site == *site)
+            || sites
+                .statuses()
+                .iter()
+                .any(|it| it.name == *site && it.line.as_ref().is_some_and(|line| line.through.is_none()))
+    };
+    if let Ok((address, opened)) =
+        socket::connect_to_any(found, |it| cluster.transport.connect(it, dial)).await
+        && !has_line()
+    {
+        run_opened(cluster, address, Ok(opened), dial, &|_| true).await;
     }
+}
+
+/// Opens a line over another transport, in place of one that works. Returns when it has ended.
+pub fn change_transport(
+    cluster: Arc<Cluster>,
+    line: &Arc<Line>,
+    address: SocketAddr,
+    to: Transport,
+) -> Pending<()> {
+    let dial =
+        Dial { plan: DialPlan::Change(to), round_trip: Some(line.link.round_trip()), is_metered: false };
+    let (end, id) = (line.link.replica.clone(), line.id);
+    Box::pin(async move {
+        let is_wanted = || cluster.context.sites.line_to(&end).is_some_and(|present| present.id == id);
+        match cluster.transport.connect(address, dial).await {
+            _ if !is_wanted() => {}
+            Err(_) if to == Transport::Quic => cluster.transport.warn_of_quic(&end.name, address),
+            opened => drop(run_opened(&cluster, address, opened, dial, &|hello| hello.replica == end).await),
+        }
+    })
 }
 
 async fn resolve(host: &str) -> Result<Vec<SocketAddr>, String> {
@@ -149,11 +198,12 @@ async fn run_opened(
     cluster: &Arc<Cluster>,
     address: SocketAddr,
     opened: std::io::Result<Connection>,
+    dial: Dial,
     accepts: Accepts<'_>,
 ) -> DialOutcome {
     match opened {
         Ok(stream) => {
-            let result = link::run(cluster.clone(), stream, address, Some(accepts)).await;
+            let result = link::run(cluster.clone(), stream, address, dial.delay(), Some(accepts)).await;
             let outcome = match &result {
                 Ok(()) | Err(LinkError::Superseded) => DialOutcome::Linked,
                 Err(LinkError::Itself) => DialOutcome::Itself,

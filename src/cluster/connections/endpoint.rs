@@ -14,7 +14,7 @@ use super::observations::observe_members;
 use super::topology::follow_topology;
 use crate::cluster::Cluster;
 use crate::cluster::link::Connection;
-use crate::cluster::mesh::TransportChoice;
+use crate::cluster::mesh::{TransportChoice, UNMEASURED};
 use crate::cluster::quic::QuicEndpoint;
 use crate::machine::socket::{DatagramSocket, SocketListener};
 use crate::machine::spawn;
@@ -85,7 +85,12 @@ async fn accept(cluster: Arc<Cluster>, listener: SocketListener) {
 
 /// Accepts links over QUIC.
 async fn accept_quic(cluster: Arc<Cluster>, quic: Arc<QuicEndpoint>) {
-    while let Some((address, opening)) = quic.accept(&|| cluster.transport.conditions().delay).await {
+    // A link that changes its transport has measured the path.
+    let delay = |from: SocketAddr| {
+        let links = cluster.context.connections().filter(|link| link.remote.ip() == from.ip());
+        links.map(|link| link.round_trip()).fold(cluster.transport.conditions().delay, Ord::max)
+    };
+    while let Some((address, opening)) = quic.accept(&delay).await {
         let cluster = cluster.clone();
         spawn(async move {
             let place = cluster.transport.handshakes().enter();
@@ -104,6 +109,6 @@ async fn accept_quic(cluster: Arc<Cluster>, quic: Arc<QuicEndpoint>) {
 }
 
 async fn run_accepted(cluster: Arc<Cluster>, connection: Connection, address: SocketAddr) {
-    let result = link::run(cluster.clone(), connection, address, None).await;
+    let result = link::run(cluster.clone(), connection, address, UNMEASURED, None).await;
     cluster.transport.handle_link_end(address, false, result);
 }

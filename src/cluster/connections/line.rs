@@ -7,20 +7,30 @@ use std::sync::Arc;
 use std::sync::atomic::Ordering;
 use std::time::{Duration, Instant};
 
-use crate::cluster::Cluster;
+use rumormq_gossip::probe::Conditions;
+
+use super::dial_host::change_transport;
+use super::link_watch::TransportChanges;
+use super::site_status::MEASURE_EVERY;
 use crate::cluster::hop::Control;
 use crate::cluster::line::{Line, PING_EVERY};
 use crate::cluster::link::{Hello, LinkError};
 use crate::cluster::membership::Link;
+use crate::cluster::mesh::{LinkProof, Reading, Transport};
 use crate::cluster::sites::MEMBERS_MAX;
 use crate::cluster::wire::origin_of;
-use crate::machine::clock;
+use crate::cluster::{Cluster, wakeups};
+use crate::machine::{clock, spawn};
 
 /// A line on which nothing arrives for two pings and this many round trips is closed.
 const SILENT_ROUND_TRIPS: u32 = 8;
 
-/// Pings a line that this node has dialled, and counts its packets, until it has been silent for too long.
-pub async fn watch(line: &Line, dialled: bool) -> LinkError {
+/// Pings a line that this node has dialled, and chooses its transport, until it has been silent for too long.
+pub async fn watch(cluster: &Arc<Cluster>, line: &Arc<Line>, dialled: bool) -> LinkError {
+    if !dialled {
+        line.ping();
+    }
+    let mut changes = TransportChanges::default();
     let (link, mut next_ping, mut packets) = (&line.link, clock::now(), (0, 0));
     loop {
         let (now, round_trip) = (clock::now(), line.round_trip());
@@ -33,17 +43,59 @@ pub async fn watch(line: &Line, dialled: bool) -> LinkError {
         }
         if now >= next_ping {
             next_ping = now + PING_EVERY;
-            if dialled {
-                line.send_control(Control::Ping(0, round_trip.as_micros() as u64));
+            // The other end needs further answers only to tell a blocked line from a slow node.
+            if dialled || link.carried.peers().iter().any(|it| it.stall(PING_EVERY / 2, now).is_some()) {
+                line.ping();
             }
-            link.pings.lock().network.delay = round_trip;
-            let (sent, lost) = packets;
-            packets = link.packets.read().unwrap_or(packets);
-            line.counters.packets.fetch_add(packets.0.saturating_sub(sent), Ordering::Relaxed);
-            line.counters.lost_packets.fetch_add(packets.1.saturating_sub(lost), Ordering::Relaxed);
         }
-        tokio::time::sleep_until(next_ping.min(silent_at).into()).await;
+        let (sent, lost) = packets;
+        packets = link.packets.read().unwrap_or(packets);
+        line.counters.packets.fetch_add(packets.0.saturating_sub(sent), Ordering::Relaxed);
+        line.counters.lost_packets.fetch_add(packets.1.saturating_sub(lost), Ordering::Relaxed);
+        match changes.poll(link, best_transport(line, packets, now), now) {
+            Some(to) if dialled => drop(spawn(change_transport(cluster.clone(), line, link.remote, to))),
+            Some(Transport::Quic) => line.send_control(Control::WantQuic),
+            _ => {}
+        }
+        let due = next_ping.min(silent_at).min(wakeups::next(now, MEASURE_EVERY));
+        let _ = tokio::time::timeout_at(due.into(), link.wake_watch.notified()).await;
     }
+}
+
+/// Waits for the line that may be about to replace one which the other end has closed. That end has the new line first, and
+/// without a line its whole site would count as dead.
+pub async fn await_successor(cluster: &Cluster, line: &Line) {
+    let (link, best) = (&line.link, line.gauge.lock().best_transport());
+    if link.forced.unwrap_or(best) != link.transport || !cluster.transport.handshakes().is_empty() {
+        let patience = (2 * SILENT_ROUND_TRIPS * link.round_trip()).clamp(wakeups::ROUND, 2 * PING_EVERY);
+        let _ = tokio::time::timeout(patience, link.closed.notified()).await;
+    }
+}
+
+/// Has the gauge judge a line that has sent and lost so many packets, and returns the transport that suits it.
+fn best_transport(line: &Line, packets: (u64, u64), now: Instant) -> Transport {
+    let (link, delay) = (&line.link, line.round_trip());
+    let network = Conditions { delay, measured: delay, ..Conditions::default() };
+    link.pings.lock().network = network;
+    let is_busy = link.is_busy(None, now);
+    let mut gauge = line.gauge.lock();
+    if link.is_quiet() {
+        let reading = Reading {
+            id: link.id,
+            end: link.origin,
+            moved: None,
+            transport: link.transport,
+            // The gauge gets the round trips of a line as they are measured.
+            proof: LinkProof { answered: link.started, asked: link.started },
+            silent_since: None,
+            network,
+            packets: &|| Some(packets),
+            is_heard: true,
+            is_busy,
+        };
+        gauge.handle_reading(Some(reading), now);
+    }
+    gauge.best_transport()
 }
 
 impl Cluster {
@@ -59,7 +111,14 @@ impl Cluster {
         let id = own.wall_clock_ms.max(hello.wall_clock_ms) << 16 | ends & 0xffff;
         let rate = [own.site.line_rate, hello.site.line_rate].into_iter().filter(|rate| *rate > 0).min();
         let site = &hello.site.name;
-        let line = Arc::new(Line::new(link.clone(), site.clone(), id, rate, sites.counters_of(site)));
+        let line = Arc::new(Line::new(
+            link.clone(),
+            site.clone(),
+            id,
+            rate,
+            sites.counters_of(site),
+            sites.gauge_of(site),
+        ));
         self.sets.with_replication(now, |replication| {
             // Both ends keep the same one of two lines that cross.
             let is_older = sites.line_to(theirs).is_some_and(|present| present.id > line.id);
@@ -79,11 +138,10 @@ impl Cluster {
             Ok(())
         })?;
         link.wake.notify_one();
-        tracing::info!(site = %line.site, peer = %theirs, "WAN link is up");
+        tracing::info!(site = %line.site, peer = %theirs, transport = link.transport.name(), "WAN link is up");
         // The handshake takes at least one round trip. The first ping tells more.
-        let micros = (link.handshake.as_micros() as u64 / 2).max(1);
-        link.shortest_round_trip.store(micros, Ordering::Relaxed);
-        line.counters.round_trip_micros.store(micros, Ordering::Relaxed);
+        line.gauge.lock().round_trips = Default::default();
+        line.note_round_trip(link.handshake, now);
         line.counters.opened.fetch_add(1, Ordering::Relaxed);
         self.handle_met(hello, link, now);
         Ok(line)
@@ -109,10 +167,14 @@ impl Cluster {
         let micros = now.saturating_duration_since(line.link.started).as_micros() as u64;
         match control {
             Control::Ping(sent, round_trip) => {
-                line.note_round_trip(Duration::from_micros(round_trip));
+                line.note_round_trip(Duration::from_micros(round_trip), now);
                 line.send_control(Control::Pong(sent.wrapping_sub(micros)));
             }
-            Control::Pong(sent) => line.note_round_trip(Duration::from_micros(micros.saturating_sub(sent))),
+            Control::Pong(sent) => line.note_round_trip(line.link.handle_pong(sent, now), now),
+            Control::WantQuic => {
+                line.gauge.lock().handle_wish_for_quic(now);
+                line.link.wake_watch.notify_one();
+            }
             Control::Gossip(message) => {
                 self.sets.with_replication(now, |it| {
                     it.node.handle_line_message(&line.link.replica, message, now)

@@ -19,14 +19,13 @@ use crate::cluster::link::{
     Accepts, Connection, Established, LinkError, Preamble, exchange_preambles, shake_hands_with,
 };
 use crate::cluster::membership::{Link, Peer};
+use crate::cluster::mesh::Transport;
 use crate::machine::{clock, spawn_in};
 
 /// Longest time for the handshake.
 const HANDSHAKE_MAX: Duration = Duration::from_secs(5);
 /// The round trips that are added to it. A handshake that is given up on a full network has only added to the load.
 const HANDSHAKE_ROUND_TRIPS: u32 = 32;
-/// That time where the network may not be measured yet: for the first link that a node dials, and in a cluster with sites.
-const FAR_HANDSHAKE_MAX: Duration = Duration::from_secs(15);
 
 /// The other end of a link.
 #[derive(Clone)]
@@ -37,11 +36,12 @@ pub enum End {
     Site(Arc<Line>),
 }
 
-/// Runs a link until it ends. `accepts` is given if this node has dialled `remote`.
+/// Runs a link until it ends. `delay` is the expected round trip. `accepts` is given if this node has dialled `remote`.
 pub async fn run(
     cluster: Arc<Cluster>,
     Connection { mut stream, carrier }: Connection,
     remote: SocketAddr,
+    delay: Duration,
     accepts: Option<Accepts<'_>>,
 ) -> Result<(), LinkError> {
     let (began, dialled) = (clock::now(), accepts.is_some());
@@ -56,9 +56,7 @@ pub async fn run(
         let hello = || greeted_as.insert(cluster.hello()).clone();
         shake_hands_with(stream, theirs, accepts, &credentials, hello).await.map(Some)
     };
-    let is_first = dialled && !cluster.context.has_links();
-    let limit = if is_first || cluster.context.has_sites() { FAR_HANDSHAKE_MAX } else { HANDSHAKE_MAX };
-    let shake = cluster.transport.within(limit, HANDSHAKE_ROUND_TRIPS, shake);
+    let shake = cluster.transport.within(HANDSHAKE_MAX, HANDSHAKE_ROUND_TRIPS, delay, shake);
     let established = if dialled {
         shake.await.map_err(|_| LinkError::Silent)??
     } else {
@@ -74,14 +72,15 @@ pub async fn run(
     let Some(mut established) = established else { return Ok(()) };
     let Some(own) = greeted_as else { return Err(LinkError::Superseded) };
     let (link, gossip) =
-        cluster.admit_link(&own.replica, &mut established, &carrier, dialled, clock::since(began))?;
+        cluster.admit_link(&own.replica, &mut established, &carrier, remote, dialled, clock::since(began))?;
     let Established { stream, sealer, opener, input, plain, hello, .. } = established;
     let is_compressed = own.site.compresses && hello.site.compresses;
     let mut reader = Reader::new(&cluster, &link, is_compressed);
     carrier.prepare(hello.site.name != own.site.name);
     let end = if hello.site.name == own.site.name {
-        // A handshake takes about two round trips, and may be all that is known of the network.
-        cluster.transport.handle_round_trip(link.handshake / 2);
+        // A handshake may be all that is known of the network. It takes one to three round trips, and a guess that is too
+        // short would make all later ones look like a queue.
+        cluster.transport.handle_round_trip(link.handshake);
         let (peer, received) = cluster.handle_link_up(&own.replica, &hello, &link, gossip)?;
         cluster.transport.locator.handle_link(&hello, remote, dialled);
         cluster.transport.note_present(clock::now());
@@ -92,13 +91,19 @@ pub async fn run(
         End::Site(cluster.handle_line_up(&own, &hello, &link)?)
     };
     let _up = Up { cluster: &cluster, end: &end, link: &link };
-    let is_known = hello.listens_at.contains(&remote)
-        || cluster.context.members.address_of(&link.replica) == Some(remote);
+    let advertised = cluster.context.members.address_of(&link.replica);
+    // TCP is dialled from any port.
+    let is_known = hello
+        .listens_at
+        .iter()
+        .chain(&advertised)
+        .any(|it| it.ip() == remote.ip() && (link.transport == Transport::Tcp || *it == remote));
     drop((own, hello));
+    let acknowledgements = carrier.acknowledgements();
     let watching = async {
         match &end {
-            End::Peer(peer) => watch(&cluster, peer, &link, !dialled && !is_known).await,
-            End::Site(line) => super::line::watch(line, dialled).await,
+            End::Peer(peer) => watch(&cluster, peer, &link, !dialled && !is_known, &*acknowledgements).await,
+            End::Site(line) => super::line::watch(&cluster, line, dialled).await,
         }
     };
     // The reader wakes the writer for each answer. If they were one task, that task would wake itself, and for that the
@@ -106,12 +111,17 @@ pub async fn run(
     let ((read, write), mut writing) = (stream.into_halves(), JoinSet::new());
     let writer = Writer::new(cluster.sets.clone(), link.clone(), end.clone(), carrier, is_compressed);
     spawn_in(&mut writing, writer.run(write, sealer));
-    tokio::select! {
+    let result = tokio::select! {
         result = reader.run(&end, Input { read, opener, sealed: input, plain }) => result,
         error = watching => Err(error),
         Some(result) = writing.join_next() => result.map_err(io::Error::from)?,
         () = link.closed.notified() => Err(LinkError::Superseded),
+    };
+    if let (End::Site(line), Err(LinkError::Io(_))) = (&end, &result) {
+        drop(writing);
+        super::line::await_successor(&cluster, line).await;
     }
+    result
 }
 
 /// Tells the cluster when the link's task ends, in whichever way.

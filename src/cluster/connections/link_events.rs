@@ -1,5 +1,6 @@
 //! Handles what links report: that they are up or down, gossip of their peers, and answers to pings.
 
+use std::net::SocketAddr;
 use std::sync::Arc;
 use std::sync::atomic::AtomicU64;
 use std::time::{Duration, Instant};
@@ -49,6 +50,7 @@ impl Cluster {
         me: &ReplicaId,
         Established { hello, protocol, certificates, .. }: &mut Established<Halves>,
         carrier: &Carrier,
+        remote: SocketAddr,
         dialled: bool,
         handshake: Duration,
     ) -> Result<(Arc<Link>, Digest), LinkError> {
@@ -70,6 +72,7 @@ impl Cluster {
         let link = Arc::new(Link {
             id: self.transport.next_link(),
             replica: theirs.clone(),
+            remote,
             origin: origin_of(theirs),
             protocol: *protocol,
             transport: carrier.transport(),
@@ -89,6 +92,7 @@ impl Cluster {
             shortest_round_trip: AtomicU64::new(u64::MAX),
             heard_micros: AtomicU64::new(0),
             partial_micros: AtomicU64::new(0),
+            has_long_frame: false.into(),
             pings: Mutex::new(Pings::new(self.transport.conditions(), now)),
             wake_watch: Notify::new(),
         });

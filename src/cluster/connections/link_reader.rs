@@ -217,6 +217,10 @@ impl<'a> Reader<'a> {
                 peer.send_on_link(&link.replica, |out| append_small(out, kind::PONG, &sent_micros));
             }
             kind::PONG => cluster.handle_pong(link, link.handle_pong(read_body(frame)?, now), now),
+            kind::WANT_QUIC => {
+                peer.gauge.lock().handle_wish_for_quic(now);
+                cluster.transport.review_topology();
+            }
             kind::INTRODUCTIONS => cluster.sets.handle_introductions(read_body(frame)?),
             _ if frame.skip_if_unknown => {}
             unknown => return Err(LinkError::UnknownFrame(unknown)),

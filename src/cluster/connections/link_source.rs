@@ -41,6 +41,14 @@ impl LinkSource {
         self.is_probe_due = self.probes.handle_due(self.link.heard(), round_trip(&self.link), now);
     }
 
+    /// Has a ping go with the next write.
+    pub fn ping(&mut self) {
+        match &self.end {
+            End::Peer(_) => self.is_probe_due = true,
+            End::Site(line) => line.ping(),
+        }
+    }
+
     /// Takes the frames for one write, with about `passing_bytes` of other nodes. They are taken in the opposite order of that
     /// in which they are written, so that a frame overtakes none that it must follow.
     pub fn take_batch<'a>(&mut self, own: &'a mut Vec<u8>, passing_bytes: usize, now: Instant) -> Batch<'a> {

@@ -1,13 +1,16 @@
 //! Runs the timers of one link: it asks for pings, notices silence, and has the link judged.
 
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use rumormq_gossip::probe::Conditions;
 
+use crate::backoff::Backoff;
 use crate::cluster::Cluster;
 use crate::cluster::link::{Answering, LinkError};
 use crate::cluster::membership::{Link, Peer};
-use crate::cluster::mesh::{FAST, Transport};
+use crate::cluster::mesh::{FAST, Transport, is_slow};
+use crate::cluster::wire::forward::append_small;
+use crate::cluster::wire::kind;
 use crate::machine::clock;
 
 /// The time between two pings while their answers are needed.
@@ -24,22 +27,57 @@ const NAT_INTERVAL: Duration = Duration::from_secs(20);
 /// repeating a packet, and a detour would burden the network twice.
 const SLOW_SLACK: (u32, Duration) = (200, Duration::from_secs(10));
 
+/// The attempts to replace one link by a link over the other transport.
+#[derive(Default)]
+pub struct TransportChanges {
+    count: u32,
+    next: Option<Instant>,
+}
+
+impl TransportChanges {
+    const PAUSES: Backoff = Backoff::from_millis(10_000, 3_600_000);
+
+    /// Returns the transport to change to now, if any. `best` suits the network.
+    pub fn poll(&mut self, link: &Link, best: Transport, now: Instant) -> Option<Transport> {
+        let wanted = link.forced.unwrap_or(best);
+        if wanted == link.transport || !link.is_quiet() || self.next.is_some_and(|next| now < next) {
+            return None;
+        }
+        self.count += 1;
+        self.next = Some(now + Self::PAUSES.pause(self.count) + 16 * link.round_trip());
+        Some(wanted)
+    }
+}
+
 /// Watches a link until it has been silent for too long. `is_translated` says that the peer is behind NAT.
-pub async fn watch(cluster: &Cluster, peer: &Peer, link: &Link, is_translated: bool) -> LinkError {
+pub async fn watch(
+    cluster: &Cluster,
+    peer: &Peer,
+    link: &Link,
+    is_translated: bool,
+    acknowledgements: &(dyn Fn() -> u64 + Sync),
+) -> LinkError {
+    let (mut acknowledged, mut changes) = (0, TransportChanges::default());
     let (mut answering, mut judged) = (Answering::Yes, None);
     loop {
         let (network, now) = (cluster.transport.conditions(), clock::now());
+        let network = peer.gauge.lock().round_trips.conditions(network, link.handshake / 2);
         let interval = match interval_in_use(peer, link, network) {
             Some(interval) => interval,
             None => idle_interval(cluster, link, network, is_translated),
         };
-        let is_only_slow = network.is_thin
+        let is_only_slow = network.is_thin && link.transport == Transport::Tcp
             || network.loss > 0.0 && network.shortest() > FAST && cluster.transport.hears(&link.replica, now);
         let slack = peer.gauge.lock().slack()
             + if is_only_slow { (SLOW_SLACK.0 * network.delay).min(SLOW_SLACK.1) } else { Duration::ZERO };
         // Publishers wait for a peer that holds its acknowledgement back, but only while it is heard.
         let is_awaited = peer.first_hop().is_none() && peer.stream().waiting_since().is_some();
+        let has_progress =
+            is_slow(network) && std::mem::replace(&mut acknowledged, acknowledgements()) != acknowledged;
         let state = link.with_pings(|pings| {
+            if has_progress {
+                pings.handle_acknowledged(now);
+            }
             if is_awaited {
                 pings.expect_answer(now);
             }
@@ -58,6 +96,14 @@ pub async fn watch(cluster: &Cluster, peer: &Peer, link: &Link, is_translated: b
         let present = (entry, peer.gauge.lock().best_transport(), queue, round_trip, network.is_thin);
         if judged.replace(present) != Some(present) {
             cluster.transport.review_topology();
+        }
+        let cannot_dial = || is_translated || cluster.transport.dialer().failures(peer.name()) > 0;
+        if present.1 == Transport::Quic
+            && link.dialled_by == *peer.name()
+            && cannot_dial()
+            && changes.poll(link, present.1, now) == Some(Transport::Quic)
+        {
+            peer.send_on_link(&link.replica, |out| append_small(out, kind::WANT_QUIC, &()));
         }
         if link.is_full(now) {
             cluster.sets.with_replication(now, |it| it.node.handle_full_link(&link.replica, now));

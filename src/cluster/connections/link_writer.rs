@@ -11,10 +11,10 @@ use tokio::time::{sleep, sleep_until, timeout};
 
 use super::link::End;
 use super::link_source::LinkSource;
-use crate::cluster::hop::{Compression, PART_MAX, Packer, PartSize, StreamWriter};
+use crate::cluster::hop::{Compression, Flight, PART_MAX, Packer, PartSize, StreamWriter};
 use crate::cluster::link::{Carrier, LinkError, RecordSealer, WriteHalf};
 use crate::cluster::membership::Link;
-use crate::cluster::mesh::is_slow;
+use crate::cluster::mesh::{Transport, is_slow};
 use crate::cluster::sets::Sets;
 use crate::cluster::wire::frame::{self, Frame};
 use crate::cluster::wire::relay::RoutedHead;
@@ -25,10 +25,12 @@ use crate::machine::clock;
 /// this, frames gather for two round trips, up to this time.
 const SMALL_WRITE: usize = 1000;
 const GATHER_MAX: Duration = Duration::from_millis(250);
+/// While small writes follow each other without a pause, each adds a twentieth of this time, up to all of it.
+const STEADY_GATHER_MAX: Duration = Duration::from_millis(400);
 /// Most capacity that an idle link keeps in a buffer.
 const CAPACITY_KEPT: usize = 256 << 10;
 /// The bytes of the heads of a packet, and the most that it carries.
-const PACKET: (usize, usize) = (66, 1400);
+const PACKET: (usize, usize) = (70, 1170);
 
 /// The writing end of a link.
 pub struct Writer {
@@ -41,6 +43,9 @@ pub struct Writer {
     /// The streams, while the link is slow.
     streams: Option<Box<StreamWriter>>,
     part_size: PartSize,
+    flight: Flight,
+    /// Since when the next part of a long frame waits for `flight`.
+    held_since: Option<Instant>,
     /// Whether the link has carried a long frame so fast that nothing needs to overtake one.
     is_proven: bool,
 }
@@ -50,6 +55,8 @@ impl Writer {
         let compression = if let End::Site(_) = end { Compression::Large } else { Compression::Small };
         Writer {
             packer: Packer::new(RoutedHead::direct(link.replica.clone())),
+            flight: Flight::new(link.started),
+            held_since: None,
             source: LinkSource::new(sets, link, end),
             carrier,
             compression: is_compressed.then_some(compression),
@@ -77,12 +84,14 @@ impl Writer {
                 () = link.wake.notified() => {}
                 () = &mut probe, if due.is_some() => self.source.handle_probe_due(clock::now()),
             }
+            let mut in_a_row = 0_u32;
             while let Some(content) = self.poll_write(&mut frames, clock::now())? {
                 sealed.clear();
                 sealer.iter_mut().try_for_each(|sealer| sealer.seal(&frames, &mut sealed))?;
                 self.write(&mut write, if sealer.is_some() { &sealed } else { &frames }, content).await?;
-                if let Some(time) = self.gathering_after(frames.len()) {
+                if let Some(time) = self.gathering_after(frames.len(), in_a_row) {
                     sleep(time).await;
+                    in_a_row = in_a_row.saturating_add(1);
                 }
             }
             for buffer in [&mut frames, &mut sealed] {
@@ -138,7 +147,19 @@ impl Writer {
                 none.insert(Box::new(StreamWriter::new(self.compression, link.started)?))
             }
         };
+        // QUIC's own window follows the queue.
+        let is_paced = streams.has_long() && link.transport == Transport::Tcp;
+        streams.holds_long = is_paced && self.flight.is_full(*link.proof.lock(), link.round_trip());
+        if streams.holds_long {
+            self.held_since.get_or_insert(now);
+        } else if is_paced {
+            self.source.ping();
+        }
         let part = streams.poll_part(self.part_size, &link.passing, &mut self.source, now)?;
+        if is_paced && !streams.holds_long {
+            self.flight.handle_written(part.bytes.len(), now);
+        }
+        link.has_long_frame.store(streams.has_long(), Ordering::Relaxed);
         self.source.count_dropped(part.dropped);
         match &self.source.end {
             End::Site(line) => {
@@ -158,6 +179,7 @@ impl Writer {
         append_chunks(out, &part.bytes)?;
         if !streams.has_more() {
             self.streams = None;
+            self.source.link.has_long_frame.store(false, Ordering::Relaxed);
             self.carrier.keep_short(false);
             frame::append(out, kind::CHUNKS, false, |_| ())?;
             part.content.add(Purpose::Membership, frame::HEAD_LEN);
@@ -185,20 +207,23 @@ impl Writer {
                 sleep_until(next.into()).await;
             }
         }
-        if let Some((streams, began)) = self.streams.as_mut().zip(began) {
+        if let Some((streams, began)) = self.streams.as_ref().filter(|it| !it.holds_long).zip(began) {
+            let began = self.held_since.take().unwrap_or(began);
             self.is_proven |= self.part_size.handle_written(streams.has_more(), clock::since(began));
         }
         Ok(())
     }
 
-    /// Returns the time for which frames gather after a write of so many bytes.
-    fn gathering_after(&self, written: usize) -> Option<Duration> {
+    /// Returns the time for which frames gather after a write of so many bytes, which has followed `in_a_row` others.
+    fn gathering_after(&self, written: usize, in_a_row: u32) -> Option<Duration> {
         self.streams.as_ref().filter(|streams| !streams.has_more())?;
         if let End::Site(line) = &self.source.end {
             return Some(line.gather());
         }
         let network = self.source.link.pings.lock().network;
-        (network.is_thin && written < SMALL_WRITE).then(|| (2 * network.shortest()).min(GATHER_MAX))
+        let steady = (STEADY_GATHER_MAX / 20 * in_a_row).min(STEADY_GATHER_MAX).min(10 * network.shortest());
+        (network.is_thin && written < SMALL_WRITE)
+            .then(|| (2 * network.shortest()).min(GATHER_MAX).max(steady))
     }
 }
 

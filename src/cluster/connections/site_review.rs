@@ -344,7 +344,7 @@ impl Cluster {
             if let Some(address) = dialers.entry(site.clone()).or_default().poll(target, now).cloned() {
                 let (cluster, site) = (self.clone(), site.clone());
                 spawn(async move {
-                    dial_site(&cluster, &address).await;
+                    dial_site(&cluster, &site, &address).await;
                     cluster
                         .site_review
                         .lock()

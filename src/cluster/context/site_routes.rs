@@ -11,6 +11,7 @@ use rumormq_gossip::{NodeName, ReplicaId};
 use super::ClusterContext;
 use crate::backlog::BacklogSize;
 use crate::cluster::line::{Line, LineCounters};
+use crate::cluster::mesh::Gauge;
 use crate::cluster::sites::{Route, SiteName};
 
 /// Nodes of one site with a longer round trip would be better off in two.
@@ -60,6 +61,7 @@ pub struct SiteRoutes {
     /// The longest round trip of those routes, in milliseconds.
     round_trip_ms: AtomicU64,
     counters: Mutex<BTreeMap<SiteName, Arc<LineCounters>>>,
+    gauges: Mutex<BTreeMap<SiteName, Arc<Mutex<Gauge>>>>,
     /// The sites as of the last review.
     statuses: Mutex<Arc<[SiteStatus]>>,
 }
@@ -100,6 +102,11 @@ impl SiteRoutes {
     /// Returns the counters of all lines that this node has held to a site.
     pub(crate) fn counters_of(&self, site: &SiteName) -> Arc<LineCounters> {
         self.counters.lock().entry(site.clone()).or_default().clone()
+    }
+
+    /// Returns the gauge of the lines to a site.
+    pub(crate) fn gauge_of(&self, site: &SiteName) -> Arc<Mutex<Gauge>> {
+        self.gauges.lock().entry(site.clone()).or_default().clone()
     }
 
     /// Returns the other sites, by name.

@@ -3,6 +3,7 @@
 //! | message | from, to |
 //! |---|---|
 //! | `WantBlock`, `Block` | a node that has a run and lacks its block asks one node after the other |
+//! | `BlockLater` | a node whose slow link is carrying the block's messages anyway puts the request off |
 //! | the question `Blocks` | a node to which no run with these blocks is left asks all others, before it deletes them |
 //!
 //! So the former owner of a session and its keeper have the blocks until the new owner and its keeper have them. A damaged
@@ -34,8 +35,8 @@ const CHECK_EVERY: Duration = Duration::from_millis(200);
 const ASK_AGAIN: Duration = Duration::from_millis(500);
 /// The longest time for a block to arrive.
 const ARRIVES_WITHIN: Duration = Duration::from_secs(30);
-/// The factor of both times for a node in another site.
-const LINE_SLOWNESS: u32 = 20;
+/// The bytes a second that a slow way carries at least. Both times grow by the time for a block, and for those before it, at this rate.
+const SLOW_RATE: usize = 2000;
 /// A block is lost if all members have said for this time that they do not have it.
 const LOST_AFTER: Duration = Duration::from_secs(5);
 /// The time between two searches for unused blocks.
@@ -57,6 +58,8 @@ struct Exchange {
     asked: HashMap<(u64, ReplicaId), oneshot::Sender<()>>,
     /// When another node last got a block from this one.
     served_at: Option<Instant>,
+    /// The blocks that were lately at the front of a slow stream, each with that time.
+    forwarded: HashMap<u64, Instant>,
 }
 
 /// Fetches the missing blocks, until the node stops.
@@ -184,6 +187,11 @@ impl Copies {
         asked.into_iter().for_each(|answered| _ = answered.send(()));
     }
 
+    /// Handles that a node has put the request for a block off.
+    pub(super) fn handle_block_later(&self, from: &ReplicaId, name: u64) {
+        self.blocks.0.lock().asked.remove(&(name, from.clone()));
+    }
+
     /// Returns whether the node is past its start, and every member answers, `except` for these.
     fn reaches_all_members(&self, except: impl Fn(&NodeName) -> bool) -> bool {
         let is_there = |name| except(name) || self.sets.member_answers(name) != Some(false);
@@ -194,16 +202,22 @@ impl Copies {
     async fn ask_for_block(&self, node: &ReplicaId, name: u64) -> bool {
         let ((answered, mut answer), began) = (oneshot::channel(), clock::now());
         self.blocks.0.lock().asked.insert((name, node.clone()), answered);
-        let (mut due, slowness) =
-            (Duration::ZERO, if self.context.is_far(&node.name) { LINE_SLOWNESS } else { 1 });
+        let is_slow = self.context.peer(&node.name).is_some_and(|it| it.is_far() || it.delay().may_be_thin());
+        let bytes = if is_slow {
+            (8 * self.context.blocks().size_of(name)).min(self.context.blocks().size_of(name) + WINDOW.1)
+        } else {
+            0
+        };
+        let (mut due, mut way, transfer) =
+            (Duration::ZERO, None, Duration::from_secs((bytes / SLOW_RATE) as u64));
         while self.context.is_understood(node)
             && self.context.answers(node)
-            && clock::since(began) < ARRIVES_WITHIN * slowness
+            && clock::since(began) < ARRIVES_WITHIN + transfer
         {
             // A link that is replaced loses the request or its answer. A slow line must not carry the block many times.
-            if clock::since(began) >= due {
+            if std::mem::replace(&mut way, self.context.way_to(node)) != way || clock::since(began) >= due {
                 self.context.tell(node, &CustodyMessage::WantBlock(name));
-                due = (4 * due).max(ASK_AGAIN * slowness + 4 * self.context.round_trip_to(node));
+                due = (4 * due).max(ASK_AGAIN + transfer + 4 * self.context.round_trip_to(node));
             }
             if let Ok(answer) = timeout(CHECK_EVERY, &mut answer).await {
                 return answer.is_ok();
@@ -217,6 +231,11 @@ impl Copies {
         let Some(answer) = self.context.enter_answer() else { return };
         let (copies, to) = (self.clone(), to.clone());
         spawn(async move {
+            if copies.is_forwarded(&to.name, name, clock::now()) {
+                // The pause keeps the requests rare.
+                sleep(4 * ASK_AGAIN).await;
+                return copies.context.tell(&to, &CustodyMessage::BlockLater(name));
+            }
             let blocks = copies.context.blocks();
             let bytes = blocks.read_here(name).await;
             // Silence says that the block is here, and cannot be read just now.
@@ -227,6 +246,15 @@ impl Copies {
             }
             drop(answer);
         });
+    }
+
+    /// Returns whether a slow link carries a block's messages to a node anyway. That node learns only later that a run is gone.
+    fn is_forwarded(&self, to: &NodeName, name: u64, now: Instant) -> bool {
+        let blocks = self.context.peer(to).map(|peer| peer.forwarded_blocks(now)).unwrap_or_default();
+        let forwarded = &mut self.blocks.0.lock().forwarded;
+        forwarded.retain(|_, at| now < *at + ARRIVES_WITHIN);
+        forwarded.extend(blocks.iter().take(4 * WINDOW.0).map(|name| (*name, now)));
+        !blocks.is_empty() && (blocks.contains(&name) || forwarded.contains_key(&name))
     }
 
     /// Returns those of these blocks that are not safe here yet.

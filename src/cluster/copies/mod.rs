@@ -193,6 +193,7 @@ impl Copies {
             CustodyMessage::TakenAck(copy, wills, is_whole) => self.handle_told(copy, &wills, is_whole),
             CustodyMessage::WillPublished(client, claim) => self.context.host.end_will(&client, claim),
             CustodyMessage::WantBlock(name) => self.serve_block(from, name),
+            CustodyMessage::BlockLater(name) => self.handle_block_later(from, name),
             CustodyMessage::Block(name, bytes) => self.handle_block(from, name, bytes),
             CustodyMessage::Reading(message) => self.readers.handle_read_message(from, message),
             CustodyMessage::AskRoutes => {

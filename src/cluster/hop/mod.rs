@@ -7,12 +7,14 @@
 //! | `queue` | lets acknowledgements overtake, and gives origins equal shares |
 //! | `records` | carries a message once for all nodes that get it |
 //! | `streams`, `chunks` | let urgent records overtake a long message on a slow hop, and compress all |
+//! | `flight` | keeps a long message from filling the queue of the network |
 //! | `packer` | turns the frames of a fast link into records, while the link carries any for further nodes |
 
 // Peers write what is read here, and none of them may end the node.
 #![cfg_attr(not(test), warn(clippy::expect_used, clippy::indexing_slicing, clippy::unwrap_used))]
 
 mod chunks;
+mod flight;
 mod packer;
 mod queue;
 mod records;
@@ -21,6 +23,7 @@ mod streams;
 mod tests;
 
 pub use chunks::Compression;
+pub use flight::Flight;
 pub use packer::{Batch, Packer};
 pub use queue::HopQueue;
 pub use records::{Control, Decoded, Decoder};

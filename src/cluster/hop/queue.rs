@@ -68,7 +68,9 @@ impl Class {
     fn of(frame: Frame<'_>, is_direct: bool) -> Class {
         match frame.kind {
             // The offer of a session must stay before the acknowledgement of the claim on it.
-            kind::PING | kind::PONG | kind::GOSSIP | kind::LETTER if is_direct => Class::Urgent,
+            kind::PING | kind::PONG | kind::GOSSIP | kind::LETTER | kind::WANT_QUIC if is_direct => {
+                Class::Urgent
+            }
             kind::FORWARD if !is_direct && frame.body.first() == Some(&0) => Class::AtMostOnce,
             kind::FORWARD | kind::FORWARD_SKIP | kind::ASK_POSITION => Class::Stream,
             kind::FORWARD_ACK

@@ -34,6 +34,8 @@ pub enum Control {
     Pong(u64),
     /// A message of the replicated sets.
     Gossip(Message),
+    /// Asks the end that has dialled to dial again with QUIC. Protocol 7 does not have it.
+    WantQuic,
 }
 
 #[derive(Serialize, Deserialize)]

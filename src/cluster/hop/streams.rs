@@ -16,6 +16,8 @@ use crate::cluster::wire::BytesByPurpose;
 /// The least and the most bytes of a stream in one write. Urgent records wait for the write before them.
 const PART_MIN: usize = 2 << 10;
 pub const PART_MAX: usize = 64 << 10;
+/// A stream with more encoded bytes than this, and than two parts, is within a long frame.
+const LONG_FROM: usize = 16 << 10;
 /// If a write takes longer than this, the next one is smaller.
 const WRITE_TAKES: Duration = Duration::from_millis(100);
 
@@ -38,6 +40,8 @@ pub struct StreamWriter {
     part: usize,
     /// Whether the last write has had a whole part.
     was_full: bool,
+    /// Whether the rest of long frames has to wait.
+    pub holds_long: bool,
     /// The bytes that frames may take before the replicated sets have their next turn.
     frames_owed: usize,
     /// The time to which the times in pings are relative.
@@ -104,6 +108,7 @@ impl StreamWriter {
             forwards,
             part: PART_MIN,
             was_full: false,
+            holds_long: false,
             frames_owed: 0,
             started,
         })
@@ -129,8 +134,10 @@ impl StreamWriter {
         // The routes that were known before a forward go before it.
         source.refill(now);
         self.encode_urgent(queue, source, &mut part, now);
+        let most = [&self.others, &self.forwards]
+            .map(|it| if self.holds_long && self.is_long(it) { 0 } else { self.part });
         let streams =
-            [(&mut self.urgent, usize::MAX), (&mut self.others, self.part), (&mut self.forwards, self.part)];
+            [(&mut self.urgent, usize::MAX), (&mut self.others, most[0]), (&mut self.forwards, most[1])];
         let [urgent, others, forwards] = streams.map(|(Encoder { out, uncounted, .. }, most)| {
             let bytes: Vec<u8> = out.drain(..most.min(out.len())).collect();
             uncounted.move_to(&mut part.content, bytes.len());
@@ -139,7 +146,7 @@ impl StreamWriter {
             }
             bytes
         });
-        self.was_full = others.len().max(forwards.len()) == self.part;
+        self.was_full = others.len().max(forwards.len()) == self.part || most.contains(&0);
         if urgent.len() + others.len() + forwards.len() > 0 {
             part.bytes = self.chunks.write([&urgent, &others, &forwards])?;
         }
@@ -149,6 +156,15 @@ impl StreamWriter {
     /// Returns whether the last write may have left records behind.
     pub fn has_more(&self) -> bool {
         self.was_full
+    }
+
+    /// Returns whether a stream is within a long frame.
+    pub fn has_long(&self) -> bool {
+        self.is_long(&self.others) || self.is_long(&self.forwards)
+    }
+
+    fn is_long(&self, stream: &Encoder) -> bool {
+        stream.out.len() > LONG_FROM.max(2 * self.part)
     }
 
     fn encode_forwards(

@@ -57,10 +57,18 @@ impl Carrier {
         }
     }
 
+    /// Returns a function that counts the acknowledgements of the other process. Those of TCP also come from one that stands still.
+    pub fn acknowledgements(&self) -> Box<dyn Fn() -> u64 + Send + Sync> {
+        match self {
+            Carrier::Tcp(_) => Box::new(|| 0),
+            Carrier::Quic(connection) => Box::new(connection.acknowledgements()),
+        }
+    }
+
     /// Prepares the connection for its traffic, after the handshake. `is_line` says that it leads to another site.
     pub fn prepare(&self, is_line: bool) {
         match self {
-            Carrier::Tcp(socket) if is_line => socket.tune_for_line(),
+            Carrier::Tcp(socket) if is_line => drop(socket.use_bbr()),
             Carrier::Tcp(_) => {}
             Carrier::Quic(connection) => connection.trust(),
         }

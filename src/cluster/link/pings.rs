@@ -23,6 +23,8 @@ const PAUSE_FROM: Duration = Duration::from_millis(200);
 pub struct Pings {
     /// The state of the network at the last timeout.
     pub network: Conditions,
+    /// The first ping since the last pong. Only a pong shows that this direction works.
+    pub unanswered_since: Option<Instant>,
     pinged: Instant,
     written: Instant,
     /// The first frame that expects an answer, and the first ping, since anything has arrived.
@@ -50,6 +52,7 @@ impl Pings {
     pub fn new(network: Conditions, now: Instant) -> Pings {
         Pings {
             network,
+            unanswered_since: None,
             pinged: now,
             written: now,
             asked: None,
@@ -67,6 +70,7 @@ impl Pings {
             || is_question && now >= self.pinged + self.along_after();
         if pings {
             self.pinged = now;
+            self.unanswered_since.get_or_insert(now);
             self.waiting_since.get_or_insert(now);
         }
         if pings || is_question {
@@ -87,6 +91,13 @@ impl Pings {
     /// Handles that the peer has made room in a full transport.
     pub fn handle_progress(&mut self, now: Instant) {
         self.waiting_since = self.waiting_since.map(|_| now);
+    }
+
+    /// Handles that the peer's transport has acknowledged packets. Answers may then wait behind a lost one, but not for ever.
+    pub fn handle_acknowledged(&mut self, now: Instant) {
+        if self.asked.is_some_and(|at| now < at + CLOSED_AFTER) {
+            self.handle_progress(now);
+        }
     }
 
     /// Notes that an answer to an earlier frame is still missing.

@@ -11,5 +11,5 @@ mod peers;
 pub use known_peers::KnownPeers;
 pub(crate) use members::status;
 pub use members::{Members, Observations};
-pub use peer::{Carried, Destinations, Link, Peer, PeerOrigin, Route};
+pub use peer::{Carried, Destinations, Link, Peer, PeerOrigin, Route, Stall};
 pub use peers::Peers;

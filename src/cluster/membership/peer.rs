@@ -11,6 +11,7 @@
 mod far;
 mod letters;
 mod link;
+mod progress;
 mod route;
 
 use std::sync::Arc;
@@ -38,6 +39,7 @@ use crate::cluster::wire::{LettersIn, LettersOut, ShareReportAck, ShareReports, 
 use crate::machine::clock;
 use crate::message::{ApplicationMessage, Message, ShareOutcome, TokenOrigin};
 pub use link::{Carried, Link};
+pub use progress::Stall;
 pub use route::Route;
 use route::Routed;
 
@@ -95,6 +97,8 @@ struct PeerState {
     alive: bool,
     /// When something last arrived from it.
     heard: Instant,
+    /// When it has last acknowledged a forward.
+    acknowledged: Instant,
 }
 
 impl Peer {
@@ -120,6 +124,7 @@ impl Peer {
             letters_in: LettersIn::default(),
             alive: false,
             heard: now,
+            acknowledged: now,
         };
         Peer {
             name,
@@ -354,7 +359,7 @@ impl Peer {
         }
         let acked = state.stream.handle_ack(ack.sequence, ack.released, now, &mut done);
         if acked > 0 {
-            state.progress = now;
+            (state.progress, state.acknowledged) = (now, now);
         }
         self.fill(&mut state, now);
         drop(state);
@@ -387,11 +392,7 @@ impl Peer {
             // The stream may have waited for its convoy.
             self.fill(&mut state, now);
         }
-        // A message whose publisher stops waiting also goes to the keeper, which doubles the load of a full network. So on a slow
-        // link, the link's own judgement of silence counts.
-        let is_direct = state.routed.is_none() && state.link.as_ref().is_some_and(|link| !link.is_silent());
-        let is_only_slow = is_direct && state.stream.delay().may_be_thin();
-        let late = now >= state.heard + patience && !is_only_slow || state.stream.is_late();
+        let late = now >= state.answered() + patience || state.stream.is_late();
         let is_blocked = state.stream.is_blocked();
         if (late || is_blocked) && !state.stream.is_full() {
             let patience = if is_blocked { patience.min(BLOCKED_MAX) } else { patience };
@@ -584,6 +585,17 @@ impl TokenOrigin for PeerOrigin {
 }
 
 impl PeerState {
+    /// Returns when the peer has last answered. Its own frames also arrive on a link that is blocked towards it.
+    fn answered(&self) -> Instant {
+        let link = self.link.as_ref().filter(|_| self.routed.is_none());
+        // A long message must not hold up the publishers of others.
+        if link.is_some_and(|link| link.has_long_frame.load(Ordering::Relaxed)) && self.stream.unsent() > 0 {
+            return self.acknowledged;
+        }
+        let unanswered_since = link.and_then(|link| link.pings.lock().unanswered_since);
+        unanswered_since.map_or(self.heard, |since| self.heard.min(since.max(self.acknowledged)))
+    }
+
     /// Returns the incarnation to which the current way leads.
     fn destination(&self) -> Option<&ReplicaId> {
         match (&self.routed, &self.link) {

@@ -7,7 +7,8 @@ use std::time::{Duration, Instant};
 
 use super::Transport;
 use super::entry::{Grade, LinkEntry};
-use super::loss::LossMeter;
+use super::loss::{CALM, LossMeter};
+use super::round_trips::{COUNT_EVERY, RoundTrips};
 use crate::backoff::Backoff;
 use rumormq_gossip::probe::Conditions;
 
@@ -17,16 +18,8 @@ const SLACK_MAX: Duration = Duration::from_millis(1500);
 const POOR_FROM: f64 = 0.2;
 /// A silence of this length without any datagram is an outage. Its lost packets say nothing about the link.
 const OUTAGE_FROM: Duration = Duration::from_millis(600);
-/// The least time between two answers that count. Packets are counted twice as often.
-const COUNT_EVERY: Duration = Duration::from_millis(350);
-/// The round trip is the shortest of the last one or two periods of this many answers.
-const ANSWERS_A_PERIOD: u32 = 20;
-/// With fewer answers, the link is taken to have the round trip of the network.
-const ANSWERS_MIN: u32 = 4;
-/// The age of a link from which that is so.
+/// The age from which a link without enough answers is taken to have the round trip of the network.
 const SETTLED_AFTER: Duration = Duration::from_millis(1500);
-/// Shorter round trips are published as zero.
-const DISTANT_FROM_MS: u16 = 8;
 /// The pauses from the second setback on.
 const PAUSES: Backoff = Backoff::from_millis(1000, 32_000);
 /// Setbacks are forgiven after this time without one.
@@ -76,7 +69,7 @@ pub struct Gauge {
     loss: LossMeter,
     /// The meter as it was at the last answer.
     loss_at_answer: LossMeter,
-    round_trips: RoundTrips,
+    pub round_trips: RoundTrips,
     damper: Damper,
     network: Conditions,
 }
@@ -92,18 +85,6 @@ struct Watched {
     packets: (u64, u64),
     counted: Instant,
     began: Instant,
-}
-
-#[derive(Debug, Default)]
-struct RoundTrips {
-    answers: u32,
-    /// When the last of them was counted.
-    counted: Option<Instant>,
-    /// The shortest of this period, and of the one before.
-    shortest: [Option<Duration>; 2],
-    /// The longest, which fades with each answer.
-    longest: Duration,
-    published_ms: u16,
 }
 
 #[derive(Debug, Default)]
@@ -183,7 +164,7 @@ impl Gauge {
     /// Returns by how much an answer may be late, judging by the slowest recent ones and by the loss before the last one.
     pub fn slack(&self) -> Duration {
         let for_loss = SLACK_MAX.mul_f64(self.loss_at_answer.share().max(self.network.loss) / POOR_FROM);
-        (2 * self.round_trips.longest).max(for_loss).min(SLACK_MAX)
+        (2 * self.round_trips.longest()).max(for_loss).min(SLACK_MAX)
     }
 
     /// Returns whether the addresses of either end have changed since the last reading.
@@ -194,7 +175,7 @@ impl Gauge {
     /// Returns whether the link needs pings even while it is idle. One that paths avoid could otherwise never show that it is better.
     pub fn needs_samples(&self, is_avoided: bool) -> bool {
         let is_recovering = is_avoided || self.damper.grade == Grade::Shaky;
-        self.round_trips.answers < ANSWERS_MIN && !self.network.is_thin
+        !self.round_trips.is_measured() && !self.network.is_thin
             || is_recovering && !self.network.is_strained()
             || self.loss.is_doubtful(self.network)
     }
@@ -204,10 +185,18 @@ impl Gauge {
         if self.loss.is_lossy() { Transport::Quic } else { Transport::Tcp }
     }
 
+    /// Handles that the other end loses packets, and cannot dial.
+    pub fn handle_wish_for_quic(&mut self, now: Instant) {
+        // The wish outlasts the other end's own verdict, which would otherwise renew it.
+        self.loss.take_for_lossy(now + 4 * CALM);
+        self.loss_at_answer.take_for_lossy(now + 4 * CALM);
+    }
+
     fn begin(&mut self, reading: &Reading<'_>, now: Instant) -> Watched {
-        // The other end may have seen losses that this one has not.
-        if reading.transport == Transport::Quic {
-            self.loss.take_for_lossy(now);
+        // The other end may have seen losses that this one has not, or their end a moment earlier.
+        match reading.transport {
+            Transport::Quic => self.loss.take_for_lossy(now),
+            Transport::Tcp => self.loss.end_calm(),
         }
         self.loss_at_answer = self.loss;
         Watched {
@@ -252,40 +241,6 @@ impl Gauge {
                 self.loss.handle_packets(packets, reading.is_busy, self.network, now);
             }
         }
-    }
-}
-
-impl RoundTrips {
-    fn handle_answer(&mut self, took: Duration, network: Conditions, now: Instant) {
-        // Even the shortest of several answers may have waited in a queue, above all if they come in a burst.
-        let counts = !network.is_thin && self.counted.is_none_or(|at| now >= at + COUNT_EVERY);
-        self.counted = counts.then_some(now).or(self.counted);
-        self.answers = self.answers.wrapping_add(u32::from(counts));
-        let [present, _] = self.shortest;
-        match counts && self.answers.is_multiple_of(ANSWERS_A_PERIOD) {
-            true => self.shortest = [Some(took), present],
-            false => self.shortest[0] = Some(present.map_or(took, |present| present.min(took))),
-        }
-        self.longest = took.max(self.longest * 7 / 8);
-    }
-
-    fn published_ms(&mut self, network: Conditions) -> u16 {
-        // The first answers wait behind all that two nodes have to tell each other.
-        let shortest = if self.answers >= ANSWERS_MIN {
-            self.shortest()
-        } else {
-            network.shortest().min(self.shortest())
-        };
-        let measured = u16::try_from(shortest.as_millis()).unwrap_or(u16::MAX);
-        let is_near = measured.abs_diff(self.published_ms) < (self.published_ms / 2).max(DISTANT_FROM_MS);
-        if !is_near {
-            self.published_ms = if measured < DISTANT_FROM_MS { 0 } else { measured };
-        }
-        self.published_ms
-    }
-
-    fn shortest(&self) -> Duration {
-        self.shortest.into_iter().flatten().min().unwrap_or_default()
     }
 }
 

@@ -13,7 +13,7 @@ const HALF_LIFE: Duration = Duration::from_secs(8);
 const LOSSY_FROM: f64 = 1.5;
 /// A link stays lossy until it has lost less than this share for [`CALM`].
 const CLEAN_BELOW: f64 = 0.001;
-const CALM: Duration = Duration::from_secs(60);
+pub(super) const CALM: Duration = Duration::from_secs(60);
 
 /// A network with a longer round trip may be thin. There, a detour or a new connection needs better reasons.
 pub const FAST: Duration = Duration::from_millis(15);
@@ -77,7 +77,14 @@ impl LossMeter {
 
     /// Lets the link count as lossy for a while.
     pub fn take_for_lossy(&mut self, now: Instant) {
-        self.lossy_until = Some(now + CALM);
+        self.lossy_until = self.lossy_until.max(Some(now + CALM));
+    }
+
+    /// Lets the link count as clean at once, if it only waits for [`CALM`] to pass.
+    pub fn end_calm(&mut self) {
+        if self.share() < CLEAN_BELOW {
+            self.lossy_until = None;
+        }
     }
 
     pub fn is_lossy(&self) -> bool {

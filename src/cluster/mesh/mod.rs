@@ -8,6 +8,7 @@
 //! | file | job |
 //! |---|---|
 //! | `loss` | estimates the share of lost packets on a link |
+//! | `round_trips` | estimates the round trip to one node or site |
 //! | `gauge` | judges one link by its pings and its loss, and damps what is published |
 //! | `entry` | is what a node publishes of a link, and what that costs |
 //! | `graph` | has the entries of all nodes, and computes paths |
@@ -19,6 +20,7 @@ mod entry;
 mod gauge;
 mod graph;
 mod loss;
+mod round_trips;
 #[cfg(test)]
 mod tests;
 
@@ -31,6 +33,7 @@ pub use entry::{Delay, LinkEntry, Links};
 pub use gauge::{Gauge, LinkProof, Reading};
 pub use graph::{Graph, Path};
 pub use loss::{FAST, is_slow};
+pub use round_trips::UNMEASURED;
 
 /// The protocol under a link.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -41,7 +44,7 @@ pub enum Transport {
     Quic,
 }
 
-/// The transport that a node wants for the links within its site.
+/// The transport that a node wants for its links.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub enum TransportChoice {
     /// TCP, and QUIC on a link that loses packets.

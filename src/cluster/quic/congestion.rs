@@ -3,6 +3,9 @@
 //! CUBIC takes each loss for congestion, and at 30 % loss keeps two packets in flight. So its window has a floor here, which
 //! follows the round trip (as in FAST TCP). The floor grows while no queue builds up, and shrinks when one does. On a link that
 //! other traffic fills, it falls below CUBIC's window, and the connection takes the share of any other.
+//!
+//! Jitter lengthens the mean round trip as a queue does. But a queue changes little from one answer to the next, so that change is
+//! measured, and allowed for.
 
 use std::any::Any;
 use std::sync::Arc;
@@ -13,12 +16,14 @@ use quinn_proto::RttEstimator;
 
 /// The queue that the floor may cause, besides an eighth of the shortest round trip. Busy nodes answer that much later.
 const QUEUE: Duration = Duration::from_millis(4);
+/// The multiple of the jitter that is added to that queue.
+const JITTERS: u32 = 4;
 /// The shortest time for which the floor stays as it is.
 const ROUND_MIN: Duration = Duration::from_millis(8);
 /// From this share of lost bytes, only the quickest answer of a round trip tells of a queue. Slower ones may come from a lost
 /// acknowledgement. Below it, the mean does: the first packet of a burst passes before the burst has filled the queue.
 const HEAVY_LOSS: f64 = 0.15;
-/// After this time and this many round trips, the floor is left out for [`PAUSE_ROUNDS`]. If the queue is its own, the shortest
+/// After this time and this many round trips, the floor is halved for [`PAUSE_ROUNDS`]. If the queue is its own, the shortest
 /// round trip then shows. A connection that began behind a queue would otherwise never give way.
 const PAUSE_AFTER: (Duration, u32) = (Duration::from_secs(1), 10);
 const PAUSE_ROUNDS: u32 = 2;
@@ -50,6 +55,24 @@ struct Floor {
     lost: u64,
     /// Whether the last tally has reached [`HEAVY_LOSS`].
     is_heavy: bool,
+    jitter: Jitter,
+}
+
+/// The usual change of the round trip between two acknowledgements (RFC 3550, 6.4.1).
+#[derive(Clone, Copy, Debug, Default)]
+struct Jitter {
+    /// The round trip of the newest packet in the present acknowledgement, and in the one before.
+    newest: Option<Duration>,
+    former: Option<Duration>,
+    mean: Duration,
+}
+
+impl Jitter {
+    fn handle_end_of_acks(&mut self) {
+        let Some(newest) = self.newest.take() else { return };
+        let change = self.former.replace(newest).map_or(Duration::ZERO, |former| former.abs_diff(newest));
+        self.mean = (15 * self.mean + change) / 16;
+    }
 }
 
 /// The present round trip.
@@ -84,6 +107,7 @@ impl Floor {
             acked: 0,
             lost: 0,
             is_heavy: false,
+            jitter: Jitter::default(),
         }
     }
 
@@ -97,13 +121,16 @@ impl Floor {
         now: Instant,
     ) -> bool {
         self.round.is_limited |= is_limited;
-        self.round.quickest = self.round.quickest.min(now.saturating_duration_since(sent));
+        let took = now.saturating_duration_since(sent);
+        self.round.quickest = self.round.quickest.min(took);
+        self.jitter.newest = Some(self.jitter.newest.map_or(took, |newest| newest.min(took)));
         if sent > self.round.began && now >= self.round.began + ROUND_MIN {
             let Round { is_limited, quickest, .. } = std::mem::replace(&mut self.round, Round::new(now));
             let most = if is_limited && self.paused.1 > PAUSE_ROUNDS { 2.0 } else { 1.0 };
             let is_due = now >= self.paused.0 + PAUSE_AFTER.0 && self.paused.1 >= PAUSE_AFTER.1;
             self.paused = if is_due { (now, 0) } else { (self.paused.0, self.paused.1 + 1) };
-            let room = (shortest + shortest / 8 + QUEUE).div_duration_f64(if self.is_heavy {
+            let jitter = (JITTERS * self.jitter.mean).min(shortest * 3 / 4);
+            let room = (shortest + shortest / 8 + QUEUE + jitter).div_duration_f64(if self.is_heavy {
                 quickest
             } else {
                 mean
@@ -115,7 +142,7 @@ impl Floor {
     }
 
     fn window(&self) -> u64 {
-        (if self.paused.1 < PAUSE_ROUNDS { self.least } else { self.bytes }) as u64
+        (if self.paused.1 < PAUSE_ROUNDS { self.least.max(self.bytes / 2.0) } else { self.bytes }) as u64
     }
 
     fn count(&mut self, acked: u64, lost: u64) {
@@ -146,6 +173,10 @@ impl Controller for Window {
         {
             self.cubic.on_congestion_event(now, sent, false, 0);
         }
+    }
+
+    fn on_end_acks(&mut self, _: Instant, _: u64, _: bool, _: Option<u64>) {
+        self.floor.jitter.handle_end_of_acks();
     }
 
     fn on_congestion_event(&mut self, now: Instant, sent: Instant, is_persistent: bool, lost_bytes: u64) {

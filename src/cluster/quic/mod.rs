@@ -30,6 +30,7 @@ use rumormq_gossip::chitchat::Datagrams;
 use tokio::sync::oneshot;
 use tokio::time::timeout;
 
+use crate::cluster::mesh::UNMEASURED;
 use crate::cluster::wakeups::wait_while;
 use crate::machine::socket::{DatagramSocket, PacketCount};
 use crate::machine::{clock, spawn};
@@ -102,7 +103,7 @@ impl QuicEndpoint {
     /// Returns the address of the next node that connects, and the rest of its handshake. Returns `None` when the node has ended.
     pub async fn accept(
         &self,
-        delay: &(dyn Fn() -> Duration + Sync),
+        delay: &(dyn Fn(SocketAddr) -> Duration + Sync),
     ) -> Option<(SocketAddr, impl Future<Output = io::Result<QuicStream>> + use<>)> {
         let endpoint = self.endpoint()?;
         let incoming = loop {
@@ -114,13 +115,13 @@ impl QuicEndpoint {
         };
         let address = port::canonical(incoming.remote_address());
         let expected = self.port.expect(address);
-        let (mut server, delay) = (self.server.clone()?, delay());
+        let (mut server, delay) = (self.server.clone()?, delay(address));
         server.transport_config(settings::transport(delay));
         let opening = async move {
             let connection = incoming.accept_with(Arc::new(server))?.await?;
             Ok(QuicStream::new(connection.accept_bi().await?, connection, expected))
         };
-        Some((address, async move { timeout(OPEN_MAX + 16 * delay, opening).await? }))
+        Some((address, async move { timeout(OPEN_MAX + 16 * delay.max(UNMEASURED), opening).await? }))
     }
 
     /// Waits until the connections whose links have ended are closed.
@@ -165,6 +166,12 @@ impl QuicConnection {
     /// Lets the other end, which has proved to be a node, have more bytes on their way.
     pub fn trust(&self) {
         self.connection.set_receive_window(settings::WINDOW);
+    }
+
+    /// Returns a function that counts the acknowledgements of the other end.
+    pub fn acknowledgements(&self) -> impl Fn() -> u64 + Send + Sync + use<> {
+        let connection = self.connection.clone();
+        move || connection.stats().frame_rx.acks
     }
 
     /// Returns the counters of its packets.

@@ -9,8 +9,9 @@ use quinn::{Connection, SendStream};
 use tokio::io::AsyncWrite;
 
 use super::settings::WINDOW;
+use crate::cluster::mesh::FAST;
 
-/// The bytes that it takes besides one and a half congestion windows.
+/// The bytes that it takes besides its congestion windows. On a slow path, it takes an eighth of these bytes.
 const SPARE: u64 = 32 << 10;
 
 /// The half that writes.
@@ -29,7 +30,14 @@ impl QuicSender {
 
 impl AsyncWrite for QuicSender {
     fn poll_write(mut self: Pin<&mut Self>, cx: &mut Context<'_>, bytes: &[u8]) -> Poll<io::Result<usize>> {
-        let window = (self.connection.stats().path.cwnd * 3 / 2 + SPARE).min(WINDOW.into());
+        let path = self.connection.stats().path;
+        // All bytes behind a lost packet count until that one has arrived.
+        let windows = 1.5 + 12.0 * (path.lost_packets as f64 / path.sent_packets.max(1) as f64).sqrt();
+        let window = match path.rtt > FAST {
+            true => (path.cwnd as f64 * windows) as u64 + SPARE / 8,
+            false => path.cwnd * 3 / 2 + SPARE,
+        };
+        let window = window.min(WINDOW.into());
         if window.abs_diff(self.window) > self.window / 8 {
             self.window = window;
             self.connection.set_send_window(window);

@@ -19,6 +19,7 @@ use tokio_rustls::rustls::{self, DigitallySignedStruct, SignatureScheme};
 
 use super::congestion::Patient;
 use super::port::MARK;
+use crate::cluster::mesh::FAST;
 use crate::machine::clock;
 use crate::pki::tls_cryptography;
 
@@ -34,6 +35,8 @@ const INCOMING_MAX: (usize, u64) = (256, 1 << 20);
 const FIRST_ROUND_TRIP: Duration = Duration::from_millis(10);
 /// The longest time for which an acknowledgement is held back. A lost packet is repeated that much later.
 const ACK_DELAY: Duration = Duration::from_millis(1);
+/// The round trips after which an overtaken packet counts as lost on a long path.
+const LOST_AFTER: f32 = 1.4;
 /// The link above pings an idle connection, and ends a silent one, sooner.
 const IDLE_MAX_MS: VarInt = VarInt::from_u32(300_000);
 
@@ -74,11 +77,14 @@ pub(super) fn client() -> io::Result<ClientConfig> {
 pub(super) fn transport(delay: Duration) -> Arc<TransportConfig> {
     let (mut config, mut acks) = (TransportConfig::default(), AckFrequencyConfig::default());
     acks.max_ack_delay(Some(ACK_DELAY));
-    config
-        .initial_rtt(FIRST_ROUND_TRIP.max(2 * delay))
-        .ack_frequency_config(Some(acks))
-        .max_idle_timeout(Some(IDLE_MAX_MS.into()));
+    config.initial_rtt(FIRST_ROUND_TRIP.max(2 * delay)).max_idle_timeout(Some(IDLE_MAX_MS.into()));
     config.max_concurrent_bidi_streams(1_u8.into()).max_concurrent_uni_streams(0_u8.into());
+    // Long paths reorder packets by time, and so by any number. A path that is not measured may be long.
+    if delay > FAST || delay.is_zero() {
+        config.packet_threshold(u32::MAX).time_threshold(LOST_AFTER);
+        acks.reordering_threshold(0_u8.into());
+    }
+    config.ack_frequency_config(Some(acks));
     config.datagram_receive_buffer_size(None);
     config.receive_window(STRANGER_WINDOW).stream_receive_window(WINDOW).send_window(WINDOW.into());
     // All datagrams have at most 1,200 bytes, which every network carries. Loss would spoil a search for more.

@@ -291,6 +291,11 @@ impl ForwardStream {
         self.pace.delay
     }
 
+    /// Returns the longest time that an acknowledgement has taken lately, with the queues of all hops.
+    pub fn slowest_answer(&self) -> Duration {
+        self.pace.slowest
+    }
+
     /// Returns the last forward that was sent or skipped on the current way.
     pub fn sent(&self) -> u64 {
         self.sent

@@ -28,16 +28,14 @@ const GROWS_BELOW: Duration = Duration::from_millis(20);
 /// The window shrinks when the stream causes more delay than this.
 const SHRINKS_ABOVE: Duration = Duration::from_millis(80);
 
-/// Those two delays for a stream to another site, besides one and three round trips. Urgent frames overtake it on the line,
-/// so it may cause more delay, and a lost packet must not make it shrink.
-const ON_LINE: (Duration, Duration) = (Duration::from_millis(300), Duration::from_secs(1));
-
 /// The window of one stream on one link.
 #[derive(Debug)]
 pub struct SendWindow {
     window: usize,
     /// The shortest time until an acknowledgement so far.
     quickest: Option<Duration>,
+    /// The longest such time, which fades with each acknowledgement.
+    pub slowest: Duration,
     /// The forward whose acknowledgement is timed, and when it was sent.
     timed: Option<(u64, Instant)>,
     /// Whether the window has stopped more from being sent since. Otherwise the measured delay is no reason to let it
@@ -55,6 +53,7 @@ impl Default for SendWindow {
         SendWindow {
             window: START,
             quickest: None,
+            slowest: Duration::ZERO,
             timed: None,
             limited: false,
             is_tried: false,
@@ -67,16 +66,26 @@ impl Default for SendWindow {
 impl SendWindow {
     /// Begins anew, for another way.
     pub fn reset(&mut self) {
-        *self = SendWindow { delay: self.delay, is_far: self.is_far, ..SendWindow::default() };
+        *self = SendWindow {
+            slowest: self.slowest,
+            delay: self.delay,
+            is_far: self.is_far,
+            ..SendWindow::default()
+        };
     }
 
     /// Returns how many bytes may be in flight. A single message may exceed this.
     pub fn window(&self) -> usize {
         if !self.is_tried && !self.is_far && self.delay.may_be_thin() {
-            self.window.min(THIN_START)
+            self.window.min(THIN_START * self.length())
         } else {
             self.window
         }
+    }
+
+    /// Returns the factor of the small windows. A long way holds more, however thin it is.
+    fn length(&self) -> usize {
+        1 + self.delay.round_trip.div_duration_f64(THIN_QUEUE) as usize
     }
 
     /// Notes that the window is full and there is more to send.
@@ -94,18 +103,18 @@ impl SendWindow {
         let Some((_, sent)) = self.timed.take_if(|(timed, _)| *timed <= sequence) else { return };
         let took = now.saturating_duration_since(sent);
         let quickest = self.quickest.map_or(took, |quickest| quickest.min(took));
-        self.quickest = Some(quickest);
+        (self.quickest, self.slowest) = (Some(quickest), took.max(self.slowest * 3 / 4));
         let limited = std::mem::take(&mut self.limited);
-        // The time for repairs is no sign of a queue.
+        // The time for repairs is no sign of a queue. On a long way, each lost packet holds all later ones up for a round trip.
         let Delay { round_trip, repair, queue, is_thin } = self.delay;
-        let (grows_below, shrinks_above) = match self.is_far {
-            true => (ON_LINE.0 + round_trip, ON_LINE.1 + 3 * round_trip),
-            false => (GROWS_BELOW + repair, SHRINKS_ABOVE + 3 * repair),
-        };
+        let grows_below = GROWS_BELOW + 4 * round_trip + repair;
+        let shrinks_above = SHRINKS_ABOVE + 10 * round_trip + 3 * repair;
         self.window = self.window();
         self.is_tried |= limited;
         match took - quickest {
-            _ if queue > THIN_QUEUE => self.window = (self.window * 3 / 4).max(STRAINED_MIN),
+            _ if queue > THIN_QUEUE.max(round_trip) => {
+                self.window = (self.window * 3 / 4).max(STRAINED_MIN * self.length())
+            }
             caused if caused < grows_below + THIN_QUEUE && limited && is_thin => {
                 self.window = (self.window + self.window / 4).min(MAX)
             }

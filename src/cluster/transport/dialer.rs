@@ -9,6 +9,7 @@ use std::time::{Duration, Instant};
 
 use parking_lot::Mutex;
 use rumormq_gossip::chitchat::Spell;
+use rumormq_gossip::probe::Health;
 use rumormq_gossip::{MemberState, Node, NodeName, ReplicaId};
 
 use super::ClusterTransport;
@@ -18,7 +19,7 @@ use crate::machine::clock;
 pub use attempts::TargetStatus;
 use attempts::{Attempts, Urgency};
 use connect::CONNECT_MAX;
-pub use connect::{DialPlan, connect_far};
+pub use connect::{Dial, DialPlan};
 
 /// The node with the lower name dials at once. The other one waits for this time first.
 const COURTESY: Duration = Duration::from_millis(500);
@@ -42,6 +43,9 @@ const MOVE_LASTS: Duration = Duration::from_secs(10);
 const CUT_OFF_AFTER: Duration = Duration::from_secs(8);
 /// After a member of the site has been out of reach for this time, the seeds are dialled again.
 const LACKING_AFTER: Duration = Duration::from_secs(3);
+
+/// After so many failed attempts, the last round trip to a member no longer counts.
+const FAILURES_MAX: u32 = 3;
 
 /// The result of an attempt.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -269,18 +273,25 @@ impl ClusterTransport {
         let (me, peer) = (&self.context.config.replica.name, self.context.peers.find(&replica.name));
         let link = peer.as_ref().and_then(|peer| peer.link());
         let best = peer.as_ref().map_or(Transport::Tcp, |peer| peer.gauge.lock().best_transport());
-        let network = self.conditions();
+        let network = link.as_ref().map_or_else(|| self.conditions(), |link| link.pings.lock().network);
         // On a full network, a new connection would wait in the same queue.
         let silent_since = |link: &Link| link.pings.lock().silent_since().map(|at| at + 8 * network.delay);
+        // If only UDP has stopped working, a link over TCP must be there before the member is taken for dead.
+        let may_lack_udp = |link: &Link| {
+            link.transport == Transport::Quic
+                && self.health(replica).is_some_and(|health| health != Health::Alive)
+                && now > link.heard() + COURTESY + 4 * network.delay
+        };
         let needs_link = |link: &Link| {
-            silent_since(link).is_some_and(|since| match link.transport {
-                Transport::Tcp if has_moved => now > since + MUTE_AFTER,
-                Transport::Tcp => is_mute(since, vouched, spell, now),
-                Transport::Quic => now > since + QUIC_MUTE_AFTER,
-            })
+            may_lack_udp(link)
+                || silent_since(link).is_some_and(|since| match link.transport {
+                    Transport::Tcp if has_moved => now > since + MUTE_AFTER,
+                    Transport::Tcp => is_mute(since, vouched, spell, now),
+                    Transport::Quic => now > since + QUIC_MUTE_AFTER,
+                })
         };
         let held = link.as_ref().is_some_and(|link| link.dialled_by == *me);
-        let courtesy = if *me > replica.name {
+        let courtesy = if *me > replica.name && !(held && link.as_deref().is_some_and(may_lack_udp)) {
             COURTESY + (8 * network.pause()).min(16 * COURTESY)
         } else {
             Duration::ZERO
@@ -315,8 +326,14 @@ impl ClusterTransport {
         })
     }
 
+    /// Returns the round trip to a member. After repeated failures it is unknown, because the path may have become longer.
+    pub(crate) fn round_trip_to(&self, name: &NodeName) -> Option<Duration> {
+        let measured = self.context.peers.find(name)?.gauge.lock().round_trip();
+        (!measured.is_zero() && self.dialer.failures(name) < FAILURES_MAX).then_some(measured)
+    }
+
     /// Returns how to dial a member whose datagrams arrive. `best` suits the network towards it.
-    fn plan_for(&self, best: Transport) -> DialPlan {
+    pub(crate) fn plan_for(&self, best: Transport) -> DialPlan {
         match self.context.config.transport {
             TransportChoice::Auto => DialPlan::Prefer(best),
             TransportChoice::Tcp | TransportChoice::Quic => self.seed_plan(),

@@ -31,6 +31,11 @@ impl Handshakes {
         Handshakes { limit, waiting: Mutex::default() }
     }
 
+    /// Returns whether no handshake is running.
+    pub fn is_empty(&self) -> bool {
+        self.waiting.lock().is_empty()
+    }
+
     /// Begins a handshake. If there are too many, the oldest one has to end.
     pub fn enter(&self) -> HandshakePermit<'_> {
         let lost = Arc::new(Notify::new());

@@ -38,7 +38,7 @@ use crate::store::KnownPeer;
 use crate::thin::ThinCollect;
 pub use clock_check::Downtime;
 use dialer::Dialer;
-pub use dialer::{DialOutcome, DialPlan, MemberTarget, connect_far};
+pub use dialer::{Dial, DialOutcome, DialPlan, MemberTarget};
 pub(crate) use dialer::{SEED, Target};
 pub use handshakes::Handshakes;
 pub use invited::InvitationHandler;

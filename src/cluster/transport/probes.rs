@@ -16,15 +16,16 @@ impl ClusterTransport {
         self.membership.read().as_ref().map(Membership::conditions).unwrap_or_default()
     }
 
-    /// Waits for `work`, at most for `limit` and so many round trips. A queue that builds up meanwhile extends the time.
+    /// Waits for `work`, at most for `limit` and so many round trips of at least `delay`. A queue that builds up meanwhile extends the time.
     pub(crate) async fn within<T>(
         &self,
         limit: Duration,
         round_trips: u32,
+        delay: Duration,
         work: impl Future<Output = T>,
     ) -> Result<T, Elapsed> {
         let (began, mut work) = (clock::now(), std::pin::pin!(work));
-        let deadline = || began + limit + round_trips * self.conditions().delay;
+        let deadline = || began + limit + round_trips * self.conditions().delay.max(delay);
         loop {
             match tokio::time::timeout_at(deadline().into(), &mut work).await {
                 Err(_) if clock::now() < deadline() => {}

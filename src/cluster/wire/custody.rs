@@ -88,6 +88,8 @@ pub enum CustodyMessage {
     Accounted(Accounted, FoundState),
     /// Comes before an answer that names members whose routes are not known, with their last starts.
     LastStarts(Vec<ReplicaId>),
+    /// The sender has this block, and is forwarding its messages to the receiver first. Protocol 7 does not have this.
+    BlockLater(u64),
 }
 
 /// The reason why a node asks all others what they hold.

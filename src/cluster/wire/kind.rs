@@ -49,3 +49,5 @@ pub const MEMBERSHIP: u8 = 34;
 /// A part of the [streams](crate::cluster::hop) of a slow link. Without a body, both ends forget the earlier ones. Protocol 7 does not
 /// have it.
 pub const CHUNKS: u8 = 35;
+/// Asks the end that has dialled to dial again with QUIC. Protocol 7 does not have it.
+pub const WANT_QUIC: u8 = 36;

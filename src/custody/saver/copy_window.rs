@@ -18,6 +18,8 @@ const THIN_SLACK: Duration = Duration::from_secs(10);
 const PARTS_MAX: usize = 4;
 /// The most bytes of changes that wait for a silent keeper. Beyond that, its copy begins anew.
 const UNSENT_MAX: usize = 64 << 20;
+/// That limit while a slow way is cut. The changes have each waiting message twice, and a new copy has none that is delivered meanwhile.
+const SLOW_UNSENT_MAX: usize = 512 << 10;
 /// Pieces that are not acknowledged are sent again after this time and two round trips.
 const RETRY: Duration = Duration::from_millis(500);
 /// How often that time doubles while the keeper takes no piece.
@@ -59,6 +61,9 @@ pub struct CopyWindow {
     lacks_blocks: bool,
     /// The most pieces under way, if the network is thin, and whether it is full at present.
     thin: Option<(u64, bool)>,
+    /// Whether the way was slow when the keeper was last reached.
+    pub is_slow: bool,
+    is_away: bool,
 }
 
 /// The state of a copy.
@@ -165,6 +170,8 @@ impl CopyWindow {
             is_passing: false,
             lacks_blocks: false,
             thin: None,
+            is_slow: false,
+            is_away: false,
         }
     }
 
@@ -201,7 +208,8 @@ impl CopyWindow {
 
     /// Returns whether so much waits for a silent keeper that the copy has to begin anew.
     pub fn is_overflown(&self) -> bool {
-        self.state == KeeperState::Silent && self.unsent.as_ref().is_some_and(|it| it.1.len() > UNSENT_MAX)
+        let most = if self.is_slow && self.is_away { SLOW_UNSENT_MAX } else { UNSENT_MAX };
+        self.state == KeeperState::Silent && self.unsent.as_ref().is_some_and(|it| it.1.len() > most)
     }
 
     /// Returns whether the next batch is to have a further portion of the older state. One is under way at a time.
@@ -276,6 +284,7 @@ impl CopyWindow {
 
     /// Handles the passing of time. Call this periodically while the keeper [owes an answer](CopyWindow::is_busy).
     pub fn handle_way(&mut self, way: KeeperWay, now: Instant) {
+        self.is_away = !way.is_reachable;
         let Some(oldest) = self.parts.front() else { return };
         if way.answers && !way.has_room && self.has_piece() {
             self.heard_at = now;

@@ -42,10 +42,7 @@ impl SocketControl {
     /// Prepares the connection for a long line that loses packets: BBR does not take a loss for congestion.
     pub fn tune_for_line(&self) {
         self.keep_short(true);
-        #[cfg(target_os = "linux")]
-        if let Some(socket) = &self.0
-            && let Err(error) = socket.set_tcp_congestion(b"bbr")
-        {
+        if let Err(error) = self.use_bbr() {
             static WARNED: Once = Once::new();
             WARNED.call_once(|| {
                 tracing::warn!(
@@ -55,6 +52,15 @@ impl SocketControl {
                 );
             });
         }
+    }
+
+    /// Chooses BBR as the congestion control.
+    pub fn use_bbr(&self) -> io::Result<()> {
+        #[cfg(target_os = "linux")]
+        if let Some(socket) = &self.0 {
+            socket.set_tcp_congestion(b"bbr")?;
+        }
+        Ok(())
     }
 
     /// Sets whether few bytes wait in the system. Without support of the system, the connection works as usual.

@@ -315,6 +315,11 @@ impl<T: Transport> Connection<T> {
             let open = match &mut self.phase {
                 Phase::Open(open) => open,
                 Phase::Pending(pending) => {
+                    let due = self.last_read + self.broker.route_barrier.connect_patience();
+                    if pending.awaits_session() && clock::now() < due {
+                        self.timer.as_mut().reset(due.into());
+                        continue;
+                    }
                     let (reason, version) = (ReasonCode::ServerBusy, pending.version());
                     self.end(Stop::refused(reason, version), batch);
                     return self.poll_closing(cx);

@@ -14,6 +14,7 @@ use crate::admin::view::{
     WorkView,
 };
 use crate::broker::{KnownEdge, Revision};
+use crate::cluster::membership::Stall;
 use crate::cluster::sites::SiteName;
 use crate::cluster::wire::Purpose;
 use crate::thin::{ThinCollect, ThinSort};
@@ -53,6 +54,7 @@ pub(super) fn of(
         let advice = "No message passes between them. If they are in different locations, give each location its own --site; otherwise check their network.";
         found.add(true, guide::SITE_PARTITIONED, text, advice);
     }
+    found.stalls();
     found.paths();
     found.network();
     found.members();
@@ -148,6 +150,38 @@ impl<'a> Findings<'a> {
         let advice = "Messages wait, and sessions cannot move. `rumormq nodes` shows the links: check that the firewalls let TCP \
             reach the cluster ports, and that each node advertises an address that its neighbours reach.";
         self.add(true, guide::NO_PATH, format!("Alive, but without a path from {from}: {to}."), advice);
+    }
+
+    fn stalls(&mut self) {
+        for stall in [Stall::Blocked, Stall::Unconfirmed, Stall::LongMessage] {
+            let has_cause = |cause: &String| cause == stall.label();
+            let Some((_, from)) = self.sum(|it| it.stalled.values().any(has_cause).into()) else { continue };
+            let stalled = self.reports().flat_map(|it| &it.stalled).filter(|(_, cause)| has_cause(cause));
+            let to = names(stalled.map(|(to, _)| &**to).collect_set().into_iter()).unwrap_or_default();
+            let (entry, state, advice) = match stall {
+                Stall::Blocked => (
+                    guide::STUCK,
+                    "are stuck: the link opens, but large packets seem to be lost",
+                    "The network must carry packets of 1,280 bytes: test it with `ping -M do -s 1252`, and check tunnels and firewalls.",
+                ),
+                Stall::Unconfirmed => (
+                    guide::STUCK,
+                    "do not advance",
+                    "`rumormq nodes` shows the path: check its links, and the log and the disk of the receiving node.",
+                ),
+                Stall::LongMessage => (
+                    guide::BOTTLENECK,
+                    "wait behind a long message, which fills the link",
+                    "Send large payloads in parts, or on a faster network.",
+                ),
+            };
+            self.add(
+                stall == Stall::Blocked,
+                entry,
+                format!("Messages from {from} to {to} {state}."),
+                advice,
+            );
+        }
     }
 
     fn network(&mut self) {
@@ -600,6 +634,20 @@ mod tests {
         assert_eq!(text, "Alive, but without a path from a@h: b@h.");
         assert_eq!(found[0].help, "docs/guides/troubleshooting.md#a-node-has-no-path-to-a-member");
         assert!(advice.contains("firewalls"), "{advice}");
+    }
+
+    #[test]
+    fn messages_that_do_not_advance_are_no_catching_up() {
+        for (stall, cause) in [
+            (Stall::Blocked, "large packets"),
+            (Stall::Unconfirmed, "do not advance"),
+            (Stall::LongMessage, "fills the link"),
+        ] {
+            let found = findings_with(LinkKind::Relayed, |it| {
+                it.stalled = [("b@h".into(), stall.label().into())].into()
+            });
+            assert!(matches!(&found[..], [only] if only.text.contains(cause)), "{found:?}");
+        }
     }
 
     #[test]

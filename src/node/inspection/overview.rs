@@ -170,6 +170,7 @@ impl Inspector {
                 .filter(|path| stats.peers.iter().any(|it| it.node == path.to))
                 .collect(),
             without_path: self.missing_paths.lock().handle_paths(&paths, clock::now()),
+            stalled: mesh::stalls(cluster, &paths, Duration::from_secs_f64(findings::LATE), clock::now()),
             bottleneck: mesh::bottleneck(cluster, clock::now()),
             stats,
             refusing: broker.intake.exceeded_limit().or(is_full.then_some("max_connections")).map(Into::into),

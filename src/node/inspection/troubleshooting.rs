@@ -46,6 +46,7 @@ entries! {
     LOSS: "losses", "a-loss-is-reported";
     UNREACHABLE: "members", "a-node-is-down-or-unreachable";
     NO_PATH: "paths", "a-node-has-no-path-to-a-member";
+    STUCK: "paths", "messages-to-a-live-node-are-stuck";
     BAD_LINK: "members", "a-link-is-broken-or-slow";
     BOTTLENECK: "network", "the-network-is-the-bottleneck";
     SITE_PARTITIONED: "config", "a-site-is-partitioned";

@@ -37,6 +37,17 @@ pub(in crate::node) fn bottleneck(cluster: &Cluster, now: Instant) -> Option<Bot
     })
 }
 
+/// Returns the live members that have confirmed no message for `patience`, each with the cause.
+pub(in crate::node) fn stalls(
+    cluster: &Cluster,
+    live: &MemberPaths,
+    patience: Duration,
+    now: Instant,
+) -> BTreeMap<String, String> {
+    let cause = |name| cluster.context.peer(name)?.stall(patience, now);
+    live.keys().filter_map(|name| Some((name.to_string(), cause(name)?.label().to_owned()))).collect_map()
+}
+
 /// Returns the paths that exist.
 pub(in crate::node) fn path_views(paths: &MemberPaths) -> impl Iterator<Item = PathView> {
     paths.iter().filter_map(|(to, path)| {

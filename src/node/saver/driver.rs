@@ -203,10 +203,10 @@ impl Driver {
             .and_then(|(target, _)| self.cluster.copies.delay_to(target))
             .unwrap_or_default();
         self.keeper_round_trip = delay.round_trip;
-        self.saver
-            .copy
-            .iter_mut()
-            .for_each(|copy| copy.handle_network(delay.is_thin, !delay.queue.is_zero()));
+        if let Some(copy) = &mut self.saver.copy {
+            copy.handle_network(delay.is_thin, !delay.queue.is_zero());
+            copy.is_slow = delay.may_be_thin() || copy.is_slow && !copy.state().is_complete();
+        }
         if !self.broker.storage.notes_unsaved() {
             return; // There is neither a disk nor a keeper, nor was there ever one.
         }

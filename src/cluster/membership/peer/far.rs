@@ -3,7 +3,6 @@
 use std::sync::atomic::Ordering;
 use std::time::Instant;
 
-use super::route::FAR_WAIT_MAX;
 use super::{Peer, PeerState};
 
 /// A stream with more forwards to send has a backlog, and keeps in step with the others to its site.
@@ -40,6 +39,7 @@ impl Peer {
 impl PeerState {
     /// Tells the convoy where the stream is. Returns the highest number of a publish that it may send now.
     pub(super) fn keep_in_step(&mut self, now: Instant) -> u64 {
+        let patience = self.patience();
         let Some(routed) = &mut self.routed else { return u64::MAX };
         let Some(convoy) = &routed.route.convoy else { return u64::MAX };
         let (name, has_backlog) = (
@@ -51,7 +51,7 @@ impl PeerState {
         }
         let Some(next) = self.stream.peek().filter(|_| has_backlog) else { return u64::MAX };
         routed.is_in_convoy = true;
-        convoy.note(name, next.0, now + FAR_WAIT_MAX + 4 * self.stream.delay().round_trip);
+        convoy.note(name, next.0, now + patience);
         convoy.horizon(name, next, now)
     }
 }

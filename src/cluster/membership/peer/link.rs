@@ -1,5 +1,6 @@
 //! A link that is up, and the other peers that are reached through it.
 
+use std::net::SocketAddr;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::sync::{Arc, Weak};
 use std::time::{Duration, Instant};
@@ -19,6 +20,8 @@ use crate::pki::revocation::CertificateId;
 
 /// A link counts as full for this long after a sign of it, and if its answers are this late.
 const FULL_FOR: Duration = Duration::from_millis(600);
+/// With this many unconfirmed messages or bytes, a link gains more from QUIC than the handshake costs on a slow network.
+const BUSY_FROM: (usize, usize) = (12, 32 << 10);
 
 /// A link that is up.
 #[derive(Debug)]
@@ -27,6 +30,8 @@ pub struct Link {
     pub id: u64,
     /// The incarnation at the other end.
     pub replica: ReplicaId,
+    /// The address of the other end.
+    pub remote: SocketAddr,
     /// The number that stands for that incarnation in the names of publishes.
     pub origin: u64,
     /// The protocol version of the link.
@@ -57,6 +62,8 @@ pub struct Link {
     pub heard_micros: AtomicU64,
     /// When a read last ended within a frame, in the same unit.
     pub partial_micros: AtomicU64,
+    /// Whether the writer is within a long frame.
+    pub has_long_frame: AtomicBool,
     /// No other lock is taken while this is held.
     pub pings: Mutex<Pings>,
     /// Wakes the task that runs the timers of `pings`.
@@ -92,6 +99,10 @@ impl Link {
     pub fn handle_pong(&self, sent_micros: u64, now: Instant) -> Duration {
         let asked = self.started.checked_add(Duration::from_micros(sent_micros)).unwrap_or(now).min(now);
         *self.proof.lock() = LinkProof { answered: now, asked };
+        self.pings.lock().unanswered_since = None;
+        if self.has_long_frame.load(Ordering::Relaxed) {
+            self.wake.notify_one();
+        }
         let round_trip = now.saturating_duration_since(asked);
         self.shortest_round_trip.fetch_min(round_trip.as_micros() as u64, Ordering::Relaxed);
         let delay = self.queueing_delay();
@@ -139,6 +150,13 @@ impl Link {
         let partial = Duration::from_micros(self.partial_micros.load(Ordering::Relaxed));
         let is_late = now < self.heard() + FULL_FOR && self.queueing_delay() > FULL_FOR;
         is_late || !partial.is_zero() && now < self.started + partial + FULL_FOR
+    }
+
+    /// Returns whether many messages wait for the link. `end` is the peer at its other end, unless that one is carried.
+    pub fn is_busy(&self, end: Option<&Peer>, now: Instant) -> bool {
+        let (passing, carried) = (self.passing.lock().routed_bytes(), self.carried.peers());
+        let mut backlogs = carried.iter().map(|it| &**it).chain(end).map(|it| it.backlog(now));
+        passing >= BUSY_FROM.1 || backlogs.any(|it| it.messages >= BUSY_FROM.0 || it.bytes >= BUSY_FROM.1)
     }
 
     /// Changes the pings, and wakes the writer if one is due.

@@ -21,11 +21,9 @@ use crate::cluster::wire::frame::Frame;
 use crate::cluster::wire::kind;
 use crate::cluster::wire::relay::{AskPosition, Position, RoutedHead};
 
-/// The peer is asked again for its position if nothing comes back for this time and four round trips. The time doubles with
+/// The peer is asked again for its position if nothing comes back for this time, besides the measured delays. The time doubles with
 /// each further question, [`RETRIES_MAX`] times.
 const WAIT_MAX: Duration = Duration::from_millis(500);
-/// The wait for a peer in another site, with eight round trips. A line may be thin, and paid for by the byte.
-pub(super) const FAR_WAIT_MAX: Duration = Duration::from_secs(5);
 /// The wait for the first question on a route, with two round trips. Its hops may not all know the route yet.
 const FIRST_WAIT_MAX: Duration = Duration::from_millis(300);
 const RETRIES_MAX: u32 = 3;
@@ -250,18 +248,23 @@ impl PeerState {
 
     /// Returns when the peer is asked again for its position, and how often it was asked in vain.
     pub(super) fn next_question(&self) -> Option<(Instant, u32)> {
-        let Some(Routed { asked: Some((at, times)), answered_in, route, .. }) = &self.routed else {
+        let Some(Routed { asked: Some((at, times)), answered_in, .. }) = &self.routed else {
             return None;
         };
         let (at, times) = (*at, if self.progress > *at { 0 } else { *times });
-        let delay = self.stream.delay().total();
-        let patience = match (answered_in, &route.convoy) {
-            (None, _) => FIRST_WAIT_MAX + 2 * delay,
-            (Some(_), None) => WAIT_MAX + 4 * delay,
-            (Some(_), Some(_)) => FAR_WAIT_MAX + 8 * delay,
+        let patience = match answered_in {
+            None => FIRST_WAIT_MAX + 2 * self.stream.delay().total(),
+            Some(_) => self.patience(),
         };
         let since = if answered_in.is_some() { self.waiting_since() } else { Some(at) };
         Some((since?.max(at) + patience * (1 << times), times))
+    }
+
+    /// Returns the time after which a missing acknowledgement suggests that a hop has dropped frames.
+    pub(super) fn patience(&self) -> Duration {
+        let delay = self.stream.delay();
+        // On a fast way, a late answer was held up by a fault, and says nothing about the next one.
+        WAIT_MAX + 4 * delay.total() + (4 * self.stream.slowest_answer()).min(64 * delay.round_trip)
     }
 
     fn ask(&mut self, times: u32, now: Instant) {

@@ -6,10 +6,10 @@ use std::pin::pin;
 use std::time::Duration;
 
 use tokio::task::JoinSet;
-use tokio::time::{Instant, sleep, sleep_until, timeout};
+use tokio::time::{Instant, sleep, sleep_until};
 
 use crate::cluster::link::Connection;
-use crate::cluster::mesh::{Transport, TransportChoice};
+use crate::cluster::mesh::{Transport, TransportChoice, UNMEASURED};
 use crate::cluster::transport::ClusterTransport;
 use crate::machine::socket::{self, SocketStream};
 use crate::machine::spawn_in;
@@ -22,9 +22,8 @@ const CONNECT_ROUND_TRIPS: u32 = 8;
 /// this interval while none has opened. The first one that opens is used.
 const ANOTHER_AFTER: Duration = Duration::from_millis(250);
 
-/// That time for a node that may be in another site. Only the system repeats a lost SYN, because a line may be paid for by
-/// the byte.
-const FAR_CONNECT_MAX: Duration = Duration::from_millis(3800);
+/// The most connections of one attempt.
+const CONNECTIONS_MAX: usize = 6;
 
 /// The transports of one attempt.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -37,6 +36,23 @@ pub enum DialPlan {
     Change(Transport),
 }
 
+/// One attempt to open a connection.
+#[derive(Clone, Copy, Debug)]
+pub struct Dial {
+    pub plan: DialPlan,
+    /// The round trip of the path, if it is known.
+    pub round_trip: Option<Duration>,
+    /// Whether the path may be paid for by the byte. Only the system repeats a lost SYN then.
+    pub is_metered: bool,
+}
+
+impl Dial {
+    /// Returns the round trip from which the attempt's time limits follow.
+    pub fn delay(self) -> Duration {
+        self.round_trip.unwrap_or(UNMEASURED)
+    }
+}
+
 impl ClusterTransport {
     /// Returns how to dial a seed, of which nothing is known.
     pub(crate) fn seed_plan(&self) -> DialPlan {
@@ -46,21 +62,21 @@ impl ClusterTransport {
         }
     }
 
-    /// Connects to a node of this site.
-    pub(crate) async fn connect(&self, address: SocketAddr, plan: DialPlan) -> io::Result<Connection> {
-        let first = match plan {
-            DialPlan::Tcp => return self.connect_by(Transport::Tcp, address).await,
-            DialPlan::Change(transport) => return self.connect_by(transport, address).await,
+    /// Connects to a node.
+    pub(crate) async fn connect(&self, address: SocketAddr, dial: Dial) -> io::Result<Connection> {
+        let first = match dial.plan {
+            DialPlan::Tcp => return self.connect_by(Transport::Tcp, address, dial).await,
+            DialPlan::Change(transport) => return self.connect_by(transport, address, dial).await,
             DialPlan::Prefer(first) => first,
         };
         let after_turn = async |transport| {
             sleep(if transport == first {
                 Duration::ZERO
             } else {
-                ANOTHER_AFTER + 4 * self.conditions().delay
+                ANOTHER_AFTER + 4 * self.conditions().delay.max(dial.round_trip.unwrap_or_default())
             })
             .await;
-            self.connect_by(transport, address).await
+            self.connect_by(transport, address, dial).await
         };
         let (mut tcp, mut quic) = (pin!(after_turn(Transport::Tcp)), pin!(after_turn(Transport::Quic)));
         // Only TCP tells why it has failed.
@@ -76,12 +92,17 @@ impl ClusterTransport {
         }
     }
 
-    async fn connect_by(&self, transport: Transport, address: SocketAddr) -> io::Result<Connection> {
-        let delay = self.conditions().delay;
+    async fn connect_by(
+        &self,
+        transport: Transport,
+        address: SocketAddr,
+        dial: Dial,
+    ) -> io::Result<Connection> {
+        let delay = self.conditions().delay.max(dial.round_trip.unwrap_or_default());
         match (transport, self.quic.get()) {
-            (Transport::Tcp, _) => Ok(connect_tcp(address, delay).await?.into()),
+            (Transport::Tcp, _) => Ok(connect_tcp(address, delay, dial).await?.into()),
             (Transport::Quic, Some(quic)) => Ok(self
-                .within(CONNECT_MAX, 2 * CONNECT_ROUND_TRIPS, quic.connect(address, delay))
+                .within(CONNECT_MAX, 2 * CONNECT_ROUND_TRIPS, dial.delay(), quic.connect(address, delay))
                 .await??
                 .into()),
             (Transport::Quic, None) => Err(io::ErrorKind::NotConnected.into()),
@@ -89,18 +110,14 @@ impl ClusterTransport {
     }
 }
 
-/// Connects to a node that may be in another site.
-pub async fn connect_far(address: SocketAddr) -> io::Result<Connection> {
-    Ok(timeout(FAR_CONNECT_MAX, socket::connect(address)).await??.into())
-}
-
-async fn connect_tcp(address: SocketAddr, delay: Duration) -> io::Result<SocketStream> {
-    let deadline = Instant::now() + CONNECT_MAX + CONNECT_ROUND_TRIPS * delay;
+async fn connect_tcp(address: SocketAddr, delay: Duration, dial: Dial) -> io::Result<SocketStream> {
+    let deadline = Instant::now() + CONNECT_MAX + CONNECT_ROUND_TRIPS * delay.max(dial.delay());
     let mut attempts = JoinSet::new();
     let mut failure = io::Error::from(io::ErrorKind::TimedOut);
     loop {
         spawn_in(&mut attempts, socket::connect(address));
-        let another = Instant::now() + ANOTHER_AFTER + 4 * delay;
+        let is_last = dial.is_metered || attempts.len() >= CONNECTIONS_MAX;
+        let another = if is_last { deadline } else { Instant::now() + ANOTHER_AFTER + 4 * delay };
         loop {
             tokio::select! {
                 opened = attempts.join_next() => match opened {

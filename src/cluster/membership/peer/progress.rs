@@ -1,0 +1,70 @@
+//! Says whether the forwards to a peer advance.
+
+use std::sync::atomic::Ordering;
+use std::time::{Duration, Instant};
+
+use super::Peer;
+
+/// A stream advances while acknowledgements come within this time.
+const ADVANCES_WITHIN: Duration = Duration::from_secs(30);
+
+/// The reason why forwards to a live peer do not advance.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Stall {
+    /// The first link is busy with one long message.
+    LongMessage,
+    /// The first link was replaced meanwhile, and carries nothing since.
+    Blocked,
+    /// Any other reason.
+    Unconfirmed,
+}
+
+impl Stall {
+    /// Returns the name in the HTTP API.
+    pub fn label(self) -> &'static str {
+        match self {
+            Stall::LongMessage => "long_message",
+            Stall::Blocked => "blocked",
+            Stall::Unconfirmed => "unconfirmed",
+        }
+    }
+}
+
+impl Peer {
+    /// Returns why forwards to the peer have got no acknowledgement for `patience` and some round trips, if that is so.
+    pub fn stall(&self, patience: Duration, now: Instant) -> Option<Stall> {
+        let state = self.state.lock();
+        let link = state.routed.as_ref().map(|it| &it.route.via).or(state.link.as_ref())?;
+        let (patience, waiting) =
+            (patience + 8 * state.stream.delay().total(), state.stream.waiting_since()?);
+
+        if now < waiting.max(state.acknowledged) + patience {
+            return None;
+        }
+        let (works, is_new) = (
+            now < link.answered() + patience && !link.is_silent(),
+            link.started > waiting.max(state.acknowledged),
+        );
+        Some(match () {
+            // A link that has just opened may be the end of an outage.
+            () if is_new && (link.answered()..now).contains(&(link.started + patience / 4)) => Stall::Blocked,
+            () if works && link.has_long_frame.load(Ordering::Relaxed) => Stall::LongMessage,
+            () => Stall::Unconfirmed,
+        })
+    }
+
+    /// Returns the blocks of the stream, the oldest first, if that advances on a slow link to the peer.
+    pub(in crate::cluster) fn forwarded_blocks(&self, now: Instant) -> Vec<u64> {
+        let mut state = self.state.lock();
+        let link = state.link.as_ref().filter(|link| link.is_quiet());
+        let advances = link.is_some_and(|link| now < state.acknowledged.max(link.started) + ADVANCES_WITHIN);
+        if !advances
+            || !state.stream.delay().may_be_thin()
+            || state.stream.unsent() == 0
+            || state.stream.is_paused
+        {
+            return Vec::new();
+        }
+        state.stream.stored().runs().flat_map(|run| run.blocks()).map(|it| it.name()).collect()
+    }
+}
