@@ -80,9 +80,9 @@ class Channel(Carrier):
         """Returns the `COUNTERS` of each host."""
         return [Counter(dict(zip(COUNTERS, counters, strict=True))) for counters in self.counters]
 
-    def unplug(self, number: int) -> None:
-        """Loses all further frames from and to a host. No kernel notices that."""
-        self.is_unplugged[number] = True
+    def unplug(self, number: int, is_unplugged: bool = True) -> None:
+        """Loses all further frames from and to a host, or ends that. No kernel notices that."""
+        self.is_unplugged[number] = is_unplugged
 
     def carry(self) -> None:
         end_with_parent()

@@ -62,6 +62,8 @@ class RumorMq(Contender):
     def __init__(self, layout: Layout, directory: Path, binary: Path, *flags: str) -> None:
         super().__init__(layout, directory)
         self.cluster = HostedCluster(binary, self.network, directory, *flags)
+        for node in self.cluster.nodes if layout.has_sites else []:
+            node.flags += (f"--site={node.name}",)
         self.nodes, self.guest = self.cluster.nodes, self.cluster.nodes.pop()
 
     def start(self) -> None:

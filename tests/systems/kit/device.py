@@ -12,7 +12,7 @@ from kit.network import Host
 CONNACK, PUBLISH, PUBACK, PUBREC, PUBREL, PUBCOMP, SUBSCRIBE, SUBACK = 0x20, 0x30, 0x40, 0x50, 0x62, 0x70, 0x82, 0x90
 DUP = 0x08
 # Seconds after which a broker that does not answer or read counts as failed.
-PATIENCE = 15
+PATIENCE = 30
 
 
 class Device:

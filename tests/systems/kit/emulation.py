@@ -1,7 +1,8 @@
 """The named networks of `src/emulation/networks.toml`, for real processes."""
 
+import re
 import tomllib
-from dataclasses import dataclass, replace
+from dataclasses import asdict, dataclass, replace
 from pathlib import Path
 
 from kit.channel import Channel, Profile
@@ -9,6 +10,7 @@ from kit.network import Host, Namespace, Topology, chain, full_mesh
 
 TABLE = Path(__file__).resolve().parents[3] / "src/emulation/networks.toml"
 PROFILES = {name: Profile(**fields) for name, fields in tomllib.loads(TABLE.read_text()).items()}
+UNITS = {"ms": ("round_trip_ms", 1), "jitter": ("jitter_ms", 1), "kbit": ("bits_per_second", 1000), "mtu": ("mtu", 1)}
 # A gateway that does not exist. Packets for an address behind NAT go there, so they vanish without an error.
 NOWHERE = "10.77.0.254"
 # The seconds after which NAT forgets an idle flow of UDP.
@@ -21,10 +23,14 @@ class Layout:
 
     profile: Profile
     is_chain: bool = False
+    has_sites: bool = False
 
     @staticmethod
     def parse(text: str) -> "Layout":
-        """Reads a name with any variations: `radio`, `radio:chain`, `lan:16` for 16 nodes, or `lan:8:30%` with 30 % loss."""
+        """Reads a name with any variations: `radio`, `radio:chain`, `lan:16` for 16 nodes, or `lan:8:30%` with 30 % loss.
+
+        `80ms`, `20jitter`, `1000kbit` and `1400mtu` replace those properties. With `sites`, each node is a site.
+        """
         name, *variations = text.split(":")
         if name not in PROFILES:
             raise ValueError(f"there is no network {name!r}, only {', '.join(PROFILES)}")
@@ -34,9 +40,14 @@ class Layout:
                 profile = replace(profile, loss_percent=float(it[:-1]))
             elif it.isdigit() and max(1, profile.behind_nat) < int(it) <= 250:
                 profile = replace(profile, nodes=int(it))
-            elif it != "chain":
-                raise ValueError(f"{it!r} in {text!r} is not `chain`, a loss such as 30%, or a possible number of nodes")
-        return Layout(profile, "chain" in variations)
+            elif (found := re.fullmatch(r"(\d+)([a-z]+)", it)) and found[2] in UNITS:
+                field, factor = UNITS[found[2]]
+                fields = asdict(profile)
+                fields[field] = factor * int(found[1])
+                profile = Profile(**fields)
+            elif it not in ("chain", "sites"):
+                raise ValueError(f"{it!r} in {text!r} is not `chain`, `sites`, a value such as 30% or 80ms, or a possible number of nodes")
+        return Layout(profile, "chain" in variations, "sites" in variations)
 
 
 class EmulatedNetwork(Topology):

@@ -66,10 +66,10 @@ class Readings:
     def is_complete(self) -> bool:
         return len(self.arrived()) == len(self.acknowledged()) == len(self.published)
 
-    def latency(self, share: float) -> float:
-        """Returns the seconds within which this share of the readings has arrived, or infinity if too many are missing."""
+    def latency(self, share: float, first: int = 0) -> float:
+        """Returns the seconds within which this share of the readings from `first` on has arrived, or infinity if too many are missing."""
         arrivals = dict(reversed(self.subscriber.arrivals))
-        latencies = sorted(arrivals.get(number, math.inf) - at for number, at in enumerate(self.published))
+        latencies = sorted(arrivals.get(number, math.inf) - at for number, at in enumerate(self.published[first:], first))
         return latencies[math.ceil(share * len(latencies)) - 1]
 
     def disconnected(self) -> int:

@@ -9,9 +9,11 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from kit import scenarios
+from kit import link_scenarios, scenarios
 from kit.contenders import RumorMq, Serf
+from kit.device import Device
 from kit.emulation import Layout
+from kit.nodes import poll
 from kit.scenarios import Figures
 
 pytestmark = [pytest.mark.timed, pytest.mark.needs("root", "ip", "iptables")]
@@ -96,3 +98,33 @@ def test_overload(case: Case, network: str, seconds: int) -> None:
     patience = 20 * seconds
     case.all_arrive(figures := scenarios.overload(case.start(network), seconds, patience))
     case.at_most(figures, recovered_after=patience, local_slowest=1)
+
+
+@pytest.mark.parametrize("network", ["mobile:sites", "lan:2:1000kbit:1300mtu", long("mobile"), long("lan:2:1000kbit:sites")])
+def test_a_long_message_passes_a_small_mtu_and_is_overtaken(case: Case, network: str) -> None:
+    case.at_most(link_scenarios.long_message(case.start(network), 60), suback_after=2, moved_after=2, arrived_after=60)
+
+
+@pytest.mark.parametrize("network", ["satellite", long("satellite:sites"), long("mobile"), long("mobile:sites")])
+def test_an_invited_node_joins(case: Case, network: str) -> None:
+    case.at_most(scenarios.invite(case.start(network), 2 * CONVERGENCE), joined_after=2 * CONVERGENCE)
+
+
+def test_a_node_without_the_users_is_unavailable(case: Case) -> None:
+    cluster = case.stack.enter_context(closing(RumorMq(Layout.parse("lan:2"), case.directory, case.binary, "--join-grace=1s")))
+    for node in cluster.nodes:
+        node.flags = tuple(it for it in node.flags if "anonymous" not in it) + ("--allow-anonymous=false",)
+    cluster.network.channel.unplug(1)
+    cluster.start()
+
+    def is_refused_with(code: str) -> bool:
+        client = Device("stranger")
+        client.login = ("alice", "secret")
+        with pytest.raises(ConnectionError) as refusal:
+            client.connect(cluster.hosts[1])
+        return str(refusal.value).endswith(code)
+
+    assert poll(lambda: cluster.nodes[1].get("/readyz") is not None, 30)
+    assert is_refused_with("0003")
+    cluster.network.channel.unplug(1, False)
+    assert poll(lambda: is_refused_with("0004"), 30, 0.5)
