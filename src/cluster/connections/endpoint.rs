@@ -14,7 +14,7 @@ use super::observations::observe_members;
 use super::topology::follow_topology;
 use crate::cluster::Cluster;
 use crate::cluster::link::Connection;
-use crate::cluster::mesh::{TransportChoice, UNMEASURED};
+use crate::cluster::mesh::{RESOLUTION, TransportChoice, UNMEASURED};
 use crate::cluster::quic::QuicEndpoint;
 use crate::machine::socket::{DatagramSocket, SocketListener};
 use crate::machine::spawn;
@@ -88,7 +88,9 @@ async fn accept_quic(cluster: Arc<Cluster>, quic: Arc<QuicEndpoint>) {
     // A link that changes its transport has measured the path.
     let delay = |from: SocketAddr| {
         let links = cluster.context.connections().filter(|link| link.remote.ip() == from.ip());
-        links.map(|link| link.round_trip()).fold(cluster.transport.conditions().delay, Ord::max)
+        links
+            .map(|link| link.pings.lock().network.delay.min(link.round_trip()).max(RESOLUTION))
+            .fold(cluster.transport.conditions().delay, Ord::max)
     };
     while let Some((address, opening)) = quic.accept(&delay).await {
         let cluster = cluster.clone();

@@ -33,7 +33,7 @@ pub use entry::{Delay, LinkEntry, Links};
 pub use gauge::{Gauge, LinkProof, Reading};
 pub use graph::{Graph, Path};
 pub use loss::{FAST, is_slow};
-pub use round_trips::UNMEASURED;
+pub use round_trips::{RESOLUTION, UNMEASURED};
 
 /// The protocol under a link.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]

@@ -8,6 +8,8 @@ use super::loss::FAST;
 
 /// The round trip that is assumed for a path of which nothing is known (RFC 9002, 6.2.2).
 pub const UNMEASURED: Duration = Duration::from_millis(333);
+/// Probes measure shorter round trips as zero, which also stands for no measurement.
+pub const RESOLUTION: Duration = Duration::from_millis(1);
 /// The least time between two answers that count. Packets are counted twice as often.
 pub(super) const COUNT_EVERY: Duration = Duration::from_millis(350);
 /// The round trip is the shortest of the last one or two periods of this many answers.

@@ -14,7 +14,7 @@ use rumormq_gossip::{MemberState, Node, NodeName, ReplicaId};
 
 use super::ClusterTransport;
 use crate::cluster::membership::Link;
-use crate::cluster::mesh::{Transport, TransportChoice};
+use crate::cluster::mesh::{RESOLUTION, Transport, TransportChoice};
 use crate::machine::clock;
 pub use attempts::TargetStatus;
 use attempts::{Attempts, Urgency};
@@ -328,8 +328,11 @@ impl ClusterTransport {
 
     /// Returns the round trip to a member. After repeated failures it is unknown, because the path may have become longer.
     pub(crate) fn round_trip_to(&self, name: &NodeName) -> Option<Duration> {
-        let measured = self.context.peers.find(name)?.gauge.lock().round_trip();
-        (!measured.is_zero() && self.dialer.failures(name) < FAILURES_MAX).then_some(measured)
+        let (peer, network) = (self.context.peers.find(name)?, self.conditions());
+        let is_known = self.dialer.failures(name) < FAILURES_MAX;
+        let round_trips = &peer.gauge.lock().round_trips;
+        let delay = round_trips.conditions(network, Duration::ZERO).delay.max(RESOLUTION);
+        (is_known && !round_trips.shortest().is_zero()).then_some(delay)
     }
 
     /// Returns how to dial a member whose datagrams arrive. `best` suits the network towards it.
