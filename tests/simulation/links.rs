@@ -139,7 +139,13 @@ fn long_reordering_is_no_loss() {
 #[test]
 #[ignore = "slow"]
 fn a_busy_link_that_loses_30_percent_is_not_replaced() {
-    check_backlog(path(1, 200, 0, 30.0), 5 * MINUTE, 0.2);
+    isolated(|seed| {
+        for (ends, [default, ..]) in ENDS {
+            let (share, replaced) = drain(seed, path(1, 200, 0, 30.0), default, 10 * MINUTE);
+            println!("{ends}: {share:.2} of the rate; {replaced} links replaced");
+            assert!(share >= 0.2 && replaced == 0);
+        }
+    });
 }
 
 /// Moves a session from node 1 to node 2 behind a message of this size, and subscribes. Checks that each takes at most `limit`.

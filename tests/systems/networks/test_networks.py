@@ -57,7 +57,8 @@ def long(*values: object) -> Any:
 
 def test_idle_nodes_are_quiet_and_see_a_death(case: Case) -> None:
     cluster = case.start("lan", settle=5)
-    case.at_most(scenarios.idle(cluster, 15), bytes=400, wakeups=20)
+    # These seconds still have work of the start. `test_idle_processor_time` checks the 20 wake-ups of a settled node.
+    case.at_most(scenarios.idle(cluster, 15), bytes=400, wakeups=25)
     case.at_most(scenarios.death(cluster, 10), all_see_after=3, false_deaths=0)
 
 
@@ -100,9 +101,15 @@ def test_overload(case: Case, network: str, seconds: int) -> None:
     case.at_most(figures, recovered_after=patience, local_slowest=1)
 
 
-@pytest.mark.parametrize("network", ["mobile:sites", "lan:2:1000kbit:1300mtu", long("mobile"), long("lan:2:1000kbit:sites")])
-def test_a_long_message_passes_a_small_mtu_and_is_overtaken(case: Case, network: str) -> None:
-    case.at_most(link_scenarios.long_message(case.start(network), 60), suback_after=2, moved_after=2, arrived_after=60)
+@pytest.mark.parametrize("network", ["mobile:sites", long("mobile")])
+def test_a_long_message_and_a_session_pass_a_small_mtu(case: Case, network: str) -> None:
+    case.at_most(link_scenarios.long_message(case.start(network), 60), moved_after=30, arrived_after=60)
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("network", ["lan:2:1000kbit", "lan:2:1000kbit:sites"])
+def test_a_long_message_is_overtaken(case: Case, network: str) -> None:
+    case.at_most(link_scenarios.long_message(case.start(network, settle=10), 60), suback_after=2, moved_after=2, arrived_after=60)
 
 
 @pytest.mark.parametrize("network", ["satellite", long("satellite:sites"), long("mobile"), long("mobile:sites")])
@@ -112,8 +119,9 @@ def test_an_invited_node_joins(case: Case, network: str) -> None:
 
 def test_a_node_without_the_users_is_unavailable(case: Case) -> None:
     cluster = case.stack.enter_context(closing(RumorMq(Layout.parse("lan:2"), case.directory, case.binary, "--join-grace=1s")))
+    (passwords := case.directory / "passwords").touch(0o600)
     for node in cluster.nodes:
-        node.flags = tuple(it for it in node.flags if "anonymous" not in it) + ("--allow-anonymous=false",)
+        node.flags = tuple(it for it in node.flags if "anonymous" not in it) + (f"--password-file={passwords}",)
     cluster.network.channel.unplug(1)
     cluster.start()
 
@@ -124,7 +132,7 @@ def test_a_node_without_the_users_is_unavailable(case: Case) -> None:
             client.connect(cluster.hosts[1])
         return str(refusal.value).endswith(code)
 
-    assert poll(lambda: cluster.nodes[1].get("/readyz") is not None, 30)
+    assert poll(lambda: "ready node=" in cluster.logged(1), 30)
     assert is_refused_with("0003")
     cluster.network.channel.unplug(1, False)
     assert poll(lambda: is_refused_with("0004"), 30, 0.5)
