@@ -151,7 +151,7 @@ impl fmt::Display for Denial {
             Denial::NoService => "the authentication service does not answer",
             Denial::NoKeys => "the keys for its JWT have not been fetched",
             Denial::NoUsers => "the node does not have the users of its cluster yet",
-Denial::Banned => "it is banned",
+            Denial::Banned => "it is banned",
             Denial::Disabled => "its user is disabled",
             Denial::Connections => "its user has all the connections that it may have",
             Denial::Edge => "the edge is unknown or revoked, has no grant, or another edge node has used its enrolment token",

@@ -17,7 +17,7 @@ use crate::cluster::mesh::Gauge;
 use crate::cluster::sites::{LineEntry, SiteName};
 use crate::cluster::wire::relay::RoutedHead;
 
-/// The time between two pings. Only the end that has dialled sends them.
+/// The time between two pings. On an idle line, only the end that has dialled sends them.
 pub const PING_EVERY: Duration = Duration::from_secs(4);
 /// The longest time for which frames are gathered.
 const GATHER_MAX: Duration = Duration::from_millis(100);

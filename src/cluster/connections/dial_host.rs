@@ -167,15 +167,10 @@ pub async fn dial_site(cluster: &Arc<Cluster>, site: &SiteName, host: &str) {
 }
 
 /// Opens a line over another transport, in place of one that works. Returns when it has ended.
-pub fn change_transport(
-    cluster: Arc<Cluster>,
-    line: &Arc<Line>,
-    address: SocketAddr,
-    to: Transport,
-) -> Pending<()> {
+pub fn change_transport(cluster: Arc<Cluster>, line: &Line, to: Transport) -> Pending<()> {
     let dial =
         Dial { plan: DialPlan::Change(to), round_trip: Some(line.link.round_trip()), is_metered: false };
-    let (end, id) = (line.link.replica.clone(), line.id);
+    let (end, address, id) = (line.link.replica.clone(), line.link.remote, line.id);
     Box::pin(async move {
         let is_wanted = || cluster.context.sites.line_to(&end).is_some_and(|present| present.id == id);
         match cluster.transport.connect(address, dial).await {

@@ -53,7 +53,7 @@ pub async fn watch(cluster: &Arc<Cluster>, line: &Arc<Line>, dialled: bool) -> L
         line.counters.packets.fetch_add(packets.0.saturating_sub(sent), Ordering::Relaxed);
         line.counters.lost_packets.fetch_add(packets.1.saturating_sub(lost), Ordering::Relaxed);
         match changes.poll(link, best_transport(line, packets, now), now) {
-            Some(to) if dialled => drop(spawn(change_transport(cluster.clone(), line, link.remote, to))),
+            Some(to) if dialled => drop(spawn(change_transport(cluster.clone(), line, to))),
             Some(Transport::Quic) => line.send_control(Control::WantQuic),
             _ => {}
         }

@@ -203,11 +203,8 @@ impl Copies {
         let ((answered, mut answer), began) = (oneshot::channel(), clock::now());
         self.blocks.0.lock().asked.insert((name, node.clone()), answered);
         let is_slow = self.context.peer(&node.name).is_some_and(|it| it.is_far() || it.delay().may_be_thin());
-        let bytes = if is_slow {
-            (8 * self.context.blocks().size_of(name)).min(self.context.blocks().size_of(name) + WINDOW.1)
-        } else {
-            0
-        };
+        let size = if is_slow { self.context.blocks().size_of(name) } else { 0 };
+        let bytes = (8 * size).min(size + WINDOW.1);
         let (mut due, mut way, transfer) =
             (Duration::ZERO, None, Duration::from_secs((bytes / SLOW_RATE) as u64));
         while self.context.is_understood(node)

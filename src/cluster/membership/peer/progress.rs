@@ -34,7 +34,7 @@ impl Peer {
     /// Returns why forwards to the peer have got no acknowledgement for `patience` and some round trips, if that is so.
     pub fn stall(&self, patience: Duration, now: Instant) -> Option<Stall> {
         let state = self.state.lock();
-        let link = state.routed.as_ref().map(|it| &it.route.via).or(state.link.as_ref())?;
+        let link = state.first_link()?;
         let (patience, waiting) =
             (patience + 8 * state.stream.delay().total(), state.stream.waiting_since()?);
 

@@ -127,8 +127,7 @@ impl Peer {
     /// Returns the link or line on which frames for this incarnation of the peer set out.
     pub fn first_link_to(&self, replica: &ReplicaId) -> Option<Arc<Link>> {
         let state = self.state.lock();
-        let link = state.routed.as_ref().map(|routed| &routed.route.via).or(state.link.as_ref());
-        link.filter(|_| state.destination() == Some(replica)).cloned()
+        state.first_link().filter(|_| state.destination() == Some(replica)).cloned()
     }
 
     /// Returns the time that a question and its answer take.
@@ -198,6 +197,11 @@ impl Peer {
 }
 
 impl PeerState {
+    /// Returns the link or line on which frames for the peer set out.
+    pub(super) fn first_link(&self) -> Option<&Arc<Link>> {
+        self.routed.as_ref().map(|routed| &routed.route.via).or(self.link.as_ref())
+    }
+
     fn begin_route(&mut self, route: Route, now: Instant) {
         let mut queue = Vec::new();
         if let Some(former) = self.routed.take().filter(|former| former.route.head.to == route.head.to) {
