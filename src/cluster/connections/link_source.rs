@@ -41,6 +41,11 @@ impl LinkSource {
         self.is_probe_due = self.probes.handle_due(self.link.heard(), round_trip(&self.link), now);
     }
 
+    /// Returns whether the peer's queue is not taken at present. Pongs wait there, too.
+    pub fn is_backed_up(&self) -> bool {
+        self.link.passing.lock().direct_bytes() >= DIRECT_MAX
+    }
+
     /// Has a ping go with the next write.
     pub fn ping(&mut self) {
         match &self.end {
@@ -113,11 +118,8 @@ impl LinkSource {
 
 impl Source for LinkSource {
     fn refill(&mut self, now: Instant) -> bool {
-        let (mut own, (direct, routed)) = (Vec::new(), {
-            let queue = self.link.passing.lock();
-            (queue.direct_bytes(), queue.routed_bytes())
-        });
-        if direct < DIRECT_MAX {
+        let (mut own, routed) = (Vec::new(), self.link.passing.lock().routed_bytes());
+        if !self.is_backed_up() {
             self.take_own(&mut own, now);
         }
         let carried = self.link.carried.take(self.link.id, now);

@@ -147,8 +147,8 @@ impl Writer {
                 none.insert(Box::new(StreamWriter::new(self.compression, link.started)?))
             }
         };
-        // QUIC's own window follows the queue.
-        let is_paced = streams.has_long() && link.transport == Transport::Tcp;
+        // QUIC's own window follows the queue. Two ends that are backed up would wait for each other's pongs.
+        let is_paced = streams.has_long() && link.transport == Transport::Tcp && !self.source.is_backed_up();
         streams.holds_long = is_paced && self.flight.is_full(*link.proof.lock(), link.round_trip());
         if streams.holds_long {
             self.held_since.get_or_insert(now);
