@@ -10,6 +10,12 @@ use crate::delta::SetId;
 use crate::event::Event;
 use crate::replica::ReplicaId;
 
+/// A member that answers gets this many times the part of the round trip beyond that of a LAN in addition, up to a limit. On a slow
+/// network, TCP can take longer than the usual timeout to repeat one packet.
+const SLOW_FACTOR: u32 = 400;
+const LAN_ROUND_TRIP: Duration = Duration::from_millis(15);
+const SLOW_MAX: Duration = Duration::from_secs(10);
+
 /// Local changes of one set that are being followed.
 #[derive(Debug, Default)]
 pub(super) struct Settlement {
@@ -168,7 +174,9 @@ impl Node {
     fn has_missed(&self, replica: &ReplicaId, since: Instant, now: Instant) -> bool {
         let waited = now.saturating_duration_since(since + 2 * self.round_trip);
         let answers = self.vouches_for(replica, now) || self.is_far(replica);
-        waited >= self.config.settle_timeout || (!answers && waited >= self.config.settle_timeout_silent)
+        let slack = (SLOW_FACTOR * self.round_trip.saturating_sub(LAN_ROUND_TRIP)).min(SLOW_MAX);
+        waited >= self.config.settle_timeout + slack
+            || (!answers && waited >= self.config.settle_timeout_silent)
     }
 
     /// Reports how long changes took to reach the last linked peer.
