@@ -6,16 +6,18 @@ from contextlib import closing
 
 from kit.contenders import Contender
 from kit.nodes import poll
-from kit.readings import MOST_IN_FLIGHT, Readings, Sensor
+from kit.readings import MOST_IN_FLIGHT, READING_BYTES, Readings, Sensor
 from kit.scenarios import Figures, Meter, paced
 
 BACKLOG_BYTES, LONG_BYTES = 1000, 1_000_000
+# The rest of a message is a reading, which a link compresses.
+RANDOM_BYTES = BACKLOG_BYTES - READING_BYTES
 # The readings a second that are tried, from all nodes together.
 RATES = (20, 30, 45, 60, 80, 100, 125, 150, 180, 220, 260, 320, 400)
 
 
 def backlog(cluster: Contender, seconds: float, patience: float) -> Figures:
-    """Sends the backlog of a partition from the first node to the second. Its random bytes take `seconds` at the network's rate.
+    """Sends the backlog of a partition from the first node to the second. Its payloads take `seconds` at the network's rate.
 
     The goodput counts from the first message on. Links count as replaced after a quarter of the time.
     """
@@ -40,7 +42,7 @@ def backlog(cluster: Contender, seconds: float, patience: float) -> Figures:
         opened = opened_links(cluster)
         time.sleep(seconds * 3 / 4)
         rate = (len(arrivals) - first) / meter.elapsed()
-        return figures | meter.traffic() | {"rate": rate, "filled": 800 * rate * BACKLOG_BYTES / bits, "replaced": opened_links(cluster) - opened}
+        return figures | meter.traffic() | {"rate": rate, "filled": 800 * rate * RANDOM_BYTES / bits, "replaced": opened_links(cluster) - opened}
 
 
 def long_message(cluster: Contender, patience: float) -> Figures:
