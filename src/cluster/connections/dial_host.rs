@@ -14,7 +14,7 @@ use super::link;
 use crate::cluster::Cluster;
 use crate::cluster::line::Line;
 use crate::cluster::link::{Accepts, Connection, Hello, LinkError};
-use crate::cluster::mesh::{Transport, UNMEASURED};
+use crate::cluster::mesh::{FAST, Transport, UNMEASURED};
 use crate::cluster::sites::SiteName;
 use crate::cluster::transport::{Dial, DialOutcome, DialPlan};
 use crate::machine::{Pending, socket, spawn_in};
@@ -25,6 +25,9 @@ const RESOLVE_MAX: Duration = Duration::from_secs(5);
 const ADDRESSES_MAX: usize = 16;
 /// The next address of a name is tried if the one before has not led to a link in this time.
 const NEXT_ADDRESS_AFTER: Duration = Duration::from_millis(250);
+/// The most attempts side by side when a link on a fast network changes to QUIC. A handshake doubles its wait with each lost
+/// packet, so a new one is often done sooner.
+const CHANGES_MAX: usize = 5;
 
 /// Resolves a host name and dials its addresses one after the other, with a short wait in between, until a link is up.
 /// Returns when all of these attempts have ended. The result is [`DialOutcome::Itself`] if every address leads to this
@@ -100,7 +103,12 @@ pub async fn dial_node(
     let is_open = || is_wanted() && !is_found.load(Ordering::Relaxed);
     let accepts =
         |hello: &Hello| hello.replica.name == *name && is_wanted() && !is_found.swap(true, Ordering::Relaxed);
-    let (mut attempts, mut untried) = (FuturesUnordered::new(), addresses.iter().copied());
+    let is_urgent = plan == DialPlan::Change(Transport::Quic)
+        && dial.delay() <= FAST
+        && cluster.transport.dialer().failures(name) == 0;
+    let count = addresses.len().max(if is_urgent { CHANGES_MAX } else { 0 });
+    let (mut attempts, mut untried) =
+        (FuturesUnordered::new(), addresses.iter().copied().cycle().take(count).peekable());
     let mut outcome = DialOutcome::Failed("no address is known".to_owned());
     loop {
         if let Some(address) = untried.next().filter(|_| is_open()) {
@@ -119,7 +127,7 @@ pub async fn dial_node(
                 Some(_) => {}
                 None => return outcome,
             },
-            () = tokio::time::sleep(NEXT_ADDRESS_AFTER), if untried.len() > 0 => {}
+            () = tokio::time::sleep(NEXT_ADDRESS_AFTER), if untried.peek().is_some() => {}
         }
     }
 }
