@@ -9,7 +9,7 @@ use std::time::{Duration, Instant};
 
 use parking_lot::Mutex;
 use rumormq_gossip::Message;
-use rumormq_gossip::probe::Conditions;
+use rumormq_gossip::probe::{Conditions, Meter};
 
 use crate::cluster::hop::Control;
 use crate::cluster::membership::Link;
@@ -21,6 +21,8 @@ use crate::cluster::wire::relay::RoutedHead;
 pub const PING_EVERY: Duration = Duration::from_secs(4);
 /// The longest time for which frames are gathered.
 const GATHER_MAX: Duration = Duration::from_millis(100);
+/// A line that carries more bytes between two pings has made its queue itself, and gains nothing from fuller packets.
+const THIN_BYTES_MAX: u64 = 32 << 10;
 
 /// A line that is up.
 pub struct Line {
@@ -36,6 +38,8 @@ pub struct Line {
     pub counters: Arc<LineCounters>,
     /// Judges the lines to that site. No other lock is taken while this is held.
     pub(super) gauge: Arc<Mutex<Gauge>>,
+    /// Measures the queue of the network, with the bytes of the line at the last answer.
+    meter: Mutex<(Meter, u64)>,
     /// The round trip that other nodes were told, in milliseconds. It changes only by large steps.
     told_ms: AtomicU32,
 }
@@ -71,7 +75,7 @@ impl Line {
         counters: Arc<LineCounters>,
         gauge: Arc<Mutex<Gauge>>,
     ) -> Line {
-        Line { link, site, id, rate, counters, gauge, told_ms: 0.into() }
+        Line { link, site, id, rate, counters, gauge, meter: Mutex::default(), told_ms: 0.into() }
     }
 
     /// Sends whole frames of one node to another.
@@ -111,17 +115,29 @@ impl Line {
     }
 
     pub(super) fn note_round_trip(&self, round_trip: Duration, now: Instant) {
+        let round_trip = round_trip.clamp(Duration::from_micros(1), Duration::from_secs(60));
+        self.measure_queue(round_trip, now);
         let round_trips = &mut self.gauge.lock().round_trips;
-        round_trips.handle_answer(
-            round_trip.clamp(Duration::from_micros(1), Duration::from_secs(60)),
-            Conditions::default(),
-            now,
-        );
+        round_trips.handle_answer(round_trip, Conditions::default(), now);
         self.counters.round_trip_micros.store(round_trips.smoothed().as_micros() as u64, Ordering::Relaxed);
         self.link.shortest_round_trip.store(round_trips.shortest().as_micros() as u64, Ordering::Relaxed);
     }
 
-    /// Returns the time for which frames are gathered.
+    fn measure_queue(&self, round_trip: Duration, now: Instant) {
+        let bytes =
+            self.counters.sent.load(Ordering::Relaxed) + self.counters.received.load(Ordering::Relaxed);
+        let (meter, before) = &mut *self.meter.lock();
+        let is_light = bytes.saturating_sub(std::mem::replace(before, bytes)) <= THIN_BYTES_MAX;
+        let shortest = self.link.round_trip();
+        meter.handle_answer(if is_light || shortest.is_zero() { round_trip } else { shortest }, None, now);
+    }
+
+    /// Returns the state of the network, as pings show it. Unlike probes, they also wait for lost packets.
+    pub(super) fn conditions(&self) -> Conditions {
+        self.meter.lock().0.conditions
+    }
+
+    /// Returns the least time for which frames are gathered.
     pub(super) fn gather(&self) -> Duration {
         (self.link.round_trip() / 2).min(GATHER_MAX)
     }

@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 use std::ops::RangeInclusive;
 
 use rumormq::admin::view::MemberState;
+use rumormq::config::Config;
 use rumormq::emulation::{NetworkProfile, SentBytes};
 use rustix::time::{ClockId, clock_gettime};
 
@@ -198,6 +199,19 @@ fn long_readings_arrive_in_time_on_wifi() {
 #[ignore = "slow"]
 fn readings_arrive_in_time_on_radio() {
     check_readings(named("radio"), 10 * MINUTE);
+}
+
+#[test]
+#[ignore = "slow"]
+fn sites_on_radio_carry_more_readings_than_single_packets_could() {
+    isolated(|seed| {
+        let as_site =
+            |config: &mut Config| config.site = format!("s{}", config.cluster.ip()).replace('.', "-");
+        let mut script = Script::configured_on(seed, 8, named("radio"), 3 * MINUTE, as_site);
+        script.nodes.world.run(MINUTE);
+        let delays = carry(&mut script, Load { bytes: 40, every: 100, lasts: 3 * MINUTE }, MINUTE);
+        assert!(percentile(&delays, 80) <= 2_000);
+    });
 }
 
 #[test]

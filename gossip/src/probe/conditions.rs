@@ -104,7 +104,7 @@ impl RoundTrips {
 
 /// Turns answers into [`Conditions`].
 #[derive(Debug, Default)]
-pub(super) struct Meter {
+pub struct Meter {
     all: RoundTrips,
     /// The last round trips, each with its time in queues.
     recent: VecDeque<(Duration, Duration)>,
@@ -117,6 +117,7 @@ pub(super) struct Meter {
     strained: Option<Instant>,
     /// How often the network has become thin.
     relapses: u32,
+    /// The result of the answers so far.
     pub conditions: Conditions,
 }
 

@@ -29,7 +29,7 @@ mod rumours;
 mod tests;
 mod trickle;
 
-pub use conditions::Conditions;
+pub use conditions::{Conditions, Meter};
 pub use detector::{Detector, DetectorEvent, Hop};
 pub use member::{Health, Way, WayKind};
 pub use packet::{MemberId, Packet, Summary};

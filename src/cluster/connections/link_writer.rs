@@ -84,14 +84,13 @@ impl Writer {
                 () = link.wake.notified() => {}
                 () = &mut probe, if due.is_some() => self.source.handle_probe_due(clock::now()),
             }
-            let mut in_a_row = 0_u32;
+            let mut steady = Duration::ZERO;
             while let Some(content) = self.poll_write(&mut frames, clock::now())? {
                 sealed.clear();
                 sealer.iter_mut().try_for_each(|sealer| sealer.seal(&frames, &mut sealed))?;
                 self.write(&mut write, if sealer.is_some() { &sealed } else { &frames }, content).await?;
-                if let Some(time) = self.gathering_after(frames.len(), in_a_row) {
+                if let Some(time) = self.gathering_after(frames.len(), &mut steady) {
                     sleep(time).await;
-                    in_a_row = in_a_row.saturating_add(1);
                 }
             }
             for buffer in [&mut frames, &mut sealed] {
@@ -214,16 +213,25 @@ impl Writer {
         Ok(())
     }
 
-    /// Returns the time for which frames gather after a write of so many bytes, which has followed `in_a_row` others.
-    fn gathering_after(&self, written: usize, in_a_row: u32) -> Option<Duration> {
+    /// Returns the time for which frames gather after a write of so many bytes. `steady` grows with each write in a row.
+    fn gathering_after(&self, written: usize, steady: &mut Duration) -> Option<Duration> {
         self.streams.as_ref().filter(|streams| !streams.has_more())?;
-        if let End::Site(line) = &self.source.end {
-            return Some(line.gather());
+        let (network, least) = match &self.source.end {
+            End::Peer(_) => (self.source.link.pings.lock().network, None),
+            End::Site(line) => (line.conditions(), Some(line.gather())),
+        };
+        if written >= SMALL_WRITE {
+            return least;
         }
-        let network = self.source.link.pings.lock().network;
-        let steady = (STEADY_GATHER_MAX / 20 * in_a_row).min(STEADY_GATHER_MAX).min(10 * network.shortest());
-        (network.is_thin && written < SMALL_WRITE)
-            .then(|| (2 * network.shortest()).min(GATHER_MAX).max(steady))
+        // No window holds messages for another site back. So gathering begins in full there, and ends gradually.
+        let before = if least.is_some() && network.is_strained() { STEADY_GATHER_MAX } else { *steady };
+        let time = before.min(10 * network.shortest());
+        if !network.is_thin {
+            *steady -= *steady / 256;
+            return least.map(|least| least.max(time));
+        }
+        *steady = (before + STEADY_GATHER_MAX / 20).min(STEADY_GATHER_MAX);
+        Some((2 * network.shortest()).min(GATHER_MAX).max(time))
     }
 }
 
