@@ -21,8 +21,8 @@ use crate::cluster::wire::relay::RoutedHead;
 pub const PING_EVERY: Duration = Duration::from_secs(4);
 /// The longest time for which frames are gathered.
 const GATHER_MAX: Duration = Duration::from_millis(100);
-/// A line that carries more bytes between two pings has made its queue itself, and gains nothing from fuller packets.
-const THIN_BYTES_MAX: u64 = 32 << 10;
+/// A line that carries more bytes a second has made its queue itself, and gains nothing from fuller packets.
+const THIN_RATE_MAX: u64 = 8 << 10;
 
 /// A line that is up.
 pub struct Line {
@@ -127,7 +127,9 @@ impl Line {
         let bytes =
             self.counters.sent.load(Ordering::Relaxed) + self.counters.received.load(Ordering::Relaxed);
         let (meter, before) = &mut *self.meter.lock();
-        let is_light = bytes.saturating_sub(std::mem::replace(before, bytes)) <= THIN_BYTES_MAX;
+        let passed = meter.measured.map_or(PING_EVERY, |at| now.saturating_duration_since(at));
+        let is_light =
+            bytes.saturating_sub(std::mem::replace(before, bytes)) <= THIN_RATE_MAX * passed.as_secs().max(1);
         let shortest = self.link.round_trip();
         meter.handle_answer(if is_light || shortest.is_zero() { round_trip } else { shortest }, None, now);
     }

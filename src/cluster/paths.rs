@@ -170,7 +170,7 @@ impl Paths {
         }
         let network = peer.gauge.lock().round_trips.conditions(network, link.handshake / 2);
         let reading = Reading {
-            is_busy: is_slow(network) && link.is_busy(Some(peer), now),
+            is_busy: is_slow(network) && link.is_busy(Some(peer), network.is_thin, now),
             id: link.id,
             end: link.origin,
             moved,

@@ -24,6 +24,8 @@ use crate::machine::{clock, spawn};
 
 /// A line on which nothing arrives for two pings and this many round trips is closed.
 const SILENT_ROUND_TRIPS: u32 = 8;
+/// With so many packets between two readings, a ping adds little.
+const STEADY_PACKETS: u64 = 4;
 
 /// Pings a line that this node has dialled, and chooses its transport, until it has been silent for too long.
 pub async fn watch(cluster: &Arc<Cluster>, line: &Arc<Line>, dialled: bool) -> LinkError {
@@ -52,6 +54,11 @@ pub async fn watch(cluster: &Arc<Cluster>, line: &Arc<Line>, dialled: bool) -> L
         packets = link.packets.read().unwrap_or(packets);
         line.counters.packets.fetch_add(packets.0.saturating_sub(sent), Ordering::Relaxed);
         line.counters.lost_packets.fetch_add(packets.1.saturating_sub(lost), Ordering::Relaxed);
+        // A network that fills up must show before its queue is seconds long.
+        let has_messages = || link.carried.peers().iter().any(|it| it.backlog(now).messages > 0);
+        if packets.0 >= sent + STEADY_PACKETS && has_messages() {
+            line.ping();
+        }
         match changes.poll(link, best_transport(line, packets, now), now) {
             Some(to) if dialled => drop(spawn(change_transport(cluster.clone(), line, to))),
             Some(Transport::Quic) => line.send_control(Control::WantQuic),
@@ -77,7 +84,7 @@ fn best_transport(line: &Line, packets: (u64, u64), now: Instant) -> Transport {
     let (link, delay) = (&line.link, line.round_trip());
     let network = Conditions { delay, measured: delay, ..Conditions::default() };
     link.pings.lock().network = network;
-    let is_busy = link.is_busy(None, now);
+    let is_busy = link.is_busy(None, line.conditions().is_thin, now);
     let mut gauge = line.gauge.lock();
     if link.is_quiet() {
         let reading = Reading {

@@ -153,10 +153,12 @@ impl Link {
     }
 
     /// Returns whether many messages wait for the link. `end` is the peer at its other end, unless that one is carried.
-    pub fn is_busy(&self, end: Option<&Peer>, now: Instant) -> bool {
+    pub fn is_busy(&self, end: Option<&Peer>, is_thin: bool, now: Instant) -> bool {
         let (passing, carried) = (self.passing.lock().routed_bytes(), self.carried.peers());
         let mut backlogs = carried.iter().map(|it| &**it).chain(end).map(|it| it.backlog(now));
-        passing >= BUSY_FROM.1 || backlogs.any(|it| it.messages >= BUSY_FROM.0 || it.bytes >= BUSY_FROM.1)
+        // On a thin network, small messages wait because they are gathered.
+        passing >= BUSY_FROM.1
+            || backlogs.any(|it| !is_thin && it.messages >= BUSY_FROM.0 || it.bytes >= BUSY_FROM.1)
     }
 
     /// Changes the pings, and wakes the writer if one is due.
