@@ -175,16 +175,19 @@ pub async fn dial_site(cluster: &Arc<Cluster>, site: &SiteName, host: &str) {
 }
 
 /// Opens a line over another transport, in place of one that works. Returns when it has ended.
-pub fn change_transport(cluster: Arc<Cluster>, line: &Line, to: Transport) -> Pending<()> {
+///
+/// The former line loses its last frames, which breaks off a session's move. With `may_yield`, it stays while there is one.
+pub fn change_transport(cluster: Arc<Cluster>, line: &Line, to: Transport, may_yield: bool) -> Pending<()> {
     let dial =
         Dial { plan: DialPlan::Change(to), round_trip: Some(line.link.round_trip()), is_metered: false };
     let (end, address, id) = (line.link.replica.clone(), line.link.remote, line.id);
     Box::pin(async move {
         let is_wanted = || cluster.context.sites.line_to(&end).is_some_and(|present| present.id == id);
+        let accepts = |hello: &Hello| hello.replica == end && !(may_yield && cluster.handovers.has_moves());
         match cluster.transport.connect(address, dial).await {
             _ if !is_wanted() => {}
             Err(_) if to == Transport::Quic => cluster.transport.warn_of_quic(&end.name, address),
-            opened => drop(run_opened(&cluster, address, opened, dial, &|hello| hello.replica == end).await),
+            opened => drop(run_opened(&cluster, address, opened, dial, &accepts).await),
         }
     })
 }

@@ -60,7 +60,9 @@ pub async fn watch(cluster: &Arc<Cluster>, line: &Arc<Line>, dialled: bool) -> L
             line.ping();
         }
         match changes.poll(link, best_transport(line, packets, now), now) {
-            Some(to) if dialled => drop(spawn(change_transport(cluster.clone(), line, to))),
+            Some(to) if dialled => {
+                drop(spawn(change_transport(cluster.clone(), line, to, changes.may_yield())))
+            }
             Some(Transport::Quic) => line.send_control(Control::WantQuic),
             _ => {}
         }

@@ -37,6 +37,11 @@ pub struct TransportChanges {
 impl TransportChanges {
     const PAUSES: Backoff = Backoff::from_millis(10_000, 3_600_000);
 
+    /// Returns whether the present attempt may give way to other work. Later ones do not, since a node may always have some.
+    pub fn may_yield(&self) -> bool {
+        self.count <= 2
+    }
+
     /// Returns the transport to change to now, if any. `best` suits the network.
     pub fn poll(&mut self, link: &Link, best: Transport, now: Instant) -> Option<Transport> {
         let wanted = link.forced.unwrap_or(best);
