@@ -75,7 +75,13 @@ impl<T: Transport> Connection<T> {
         let request = Request { connect, frame, attachment, certificate, internal };
         match self.broker.connector.connect(request, batch) {
             Ok(ConnectProgress::Open(connected)) => self.open(version, connected, batch),
-            Ok(ConnectProgress::Pending(pending)) => self.phase = Phase::Pending(pending),
+            Ok(ConnectProgress::Pending(pending)) => {
+                // The search for the session plans with the present round trip, even if that shrinks meanwhile.
+                let due = batch.now + self.broker.route_barrier.connect_patience();
+                let due = self.timer.deadline().max(due.into());
+                self.timer.as_mut().reset(due);
+                self.phase = Phase::Pending(pending);
+            }
             Err(Refused(reason)) => return Err(refused(reason)),
         }
         Ok(())
