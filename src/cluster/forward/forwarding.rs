@@ -190,7 +190,7 @@ impl Streams {
         });
         for Loss { reason, dropped } in losses {
             // The broker does not promise to deliver these.
-            if matches!(reason, "no_link" | "link_full" | "expired") {
+            if matches!(reason, "no_link" | "link_full" | "overtaken" | "expired") {
                 tracing::debug!(reason, dropped, "messages for other nodes were dropped");
                 continue;
             }
