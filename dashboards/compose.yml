@@ -59,7 +59,8 @@ services:
     restart: unless-stopped
     ports: ["127.0.0.1:9090:9090"]
     volumes:
-      - ./prometheus:/etc/prometheus:ro
+      - ./compose/prometheus.yml:/etc/prometheus/prometheus.yml:ro
+      - ./prometheus/rumormq.rules.yml:/etc/prometheus/rumormq.rules.yml:ro
       - prometheus:/prometheus
 
   grafana:

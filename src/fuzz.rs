@@ -137,6 +137,7 @@ fn router(data: &[u8]) {
         retain_as_published: false,
         identifier: None,
         restricted: false,
+        corrected_after: 0,
     };
     for line in text.lines() {
         if let Some(sign) = "+-()[]".chars().position(|sign| line.starts_with(sign)) {

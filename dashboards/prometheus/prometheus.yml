@@ -1,5 +1,5 @@
-# Configure the address of any one node. It lists all nodes, with the name of the node and of the cluster for each
-# target. With several URLs, one of the nodes may be down.
+# For a Prometheus on the machine of any one node. That node lists all members, and passes on the metrics of those that
+# Prometheus cannot reach. On a slow or metered network, set scrape_interval to 30s.
 global:
   scrape_interval: 5s
   evaluation_interval: 5s
@@ -10,7 +10,5 @@ rule_files:
 scrape_configs:
   - job_name: rumormq
     http_sd_configs:
-      - url: http://node1:18083/api/v1/prometheus/targets
-        refresh_interval: 15s
-      - url: http://node2:18083/api/v1/prometheus/targets
+      - url: http://127.0.0.1:18083/api/v1/prometheus/targets
         refresh_interval: 15s

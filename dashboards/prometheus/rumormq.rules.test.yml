@@ -143,8 +143,8 @@ tests:
             exp_annotations:
               summary: "n1@h does not answer Prometheus"
               description: >-
-                It is down or unreachable. Messages for its clients wait on the other nodes. If it does not return, it
-                stays a Prometheus target until the other nodes have forgotten it (forget_after).
+                It is down or unreachable. Messages for its clients wait on the other nodes. If it will not return, remove
+                it with `rumormq forget`. If no node answers, check the node through which Prometheus scrapes them.
               runbook: "docs/guides/troubleshooting.md#a-node-is-down-or-unreachable"
 
   - name: a cluster of three is partitioned, and one of another cluster is not
@@ -395,3 +395,25 @@ tests:
               summary: "The link from n1@h to n2@h loses 25% of its packets"
               description: Messages still arrive, but later. Check the cable, the radio or the VPN between the two nodes.
               runbook: "docs/guides/troubleshooting.md#a-link-is-broken-or-slow"
+
+  - name: with a scrape every 30 s, one dropped QoS 0 message or one bad sample fires nothing
+    interval: 30s
+    input_series:
+      - {series: 'rumormq_messages_dropped_total{cluster="c", node="n1@h", reason="slow_consumer"}', values: "0 1x20"}
+      - {series: 'rumormq_forward_dropped_total{cluster="c", node="n1@h", peer="n2@h", reason="no_link"}', values: "0 1x20"}
+      - {series: 'rumormq_path_hops{cluster="c", node="n1@h", peer="n2@h"}', values: "1 0 1x19"}
+      - {series: 'up{job="rumormq", cluster="c", node="n2@h"}', values: "1 0 1x19"}
+    promql_expr_test:
+      - {eval_time: 10m, expr: 'count_over_time(ALERTS{alertstate="firing"}[10m])', exp_samples: []}
+
+  - name: with a scrape every 30 s through n1, a partition fires an alert, and the heal ends it
+    interval: 30s
+    input_series:
+      - {series: 'up{job="rumormq", cluster="c", node="n1@h"}', values: "1x8"}
+      - {series: 'up{job="rumormq", cluster="c", node="n2@h"}', values: "1 0 0 0 0 1x3"}
+    promql_expr_test:
+      - eval_time: 90s
+        expr: count by (alertname, node) (ALERTS{alertstate="firing"})
+        exp_samples:
+          - {labels: '{alertname="RumorMQNodeUnreachable", node="n2@h"}', value: 1}
+      - {eval_time: 150s, expr: ALERTS, exp_samples: []}

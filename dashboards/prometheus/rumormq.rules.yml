@@ -48,7 +48,7 @@ groups:
 
       - alert: RumorMQNoPath
         expr: max by (cluster, node, peer) (rumormq_path_hops) == 0
-        for: 30s
+        for: 45s # Longer than one sample lasts if nodes are scraped every 30 s.
         labels:
           severity: critical
         annotations:
@@ -140,10 +140,11 @@ groups:
           description: "`rumormq backlogs` lists their receivers. At 100 %, messages are dropped or refused."
           runbook: "docs/guides/troubleshooting.md#a-backlog-grows"
 
+      # QoS 0 may drop a few messages. A single lost acknowledged message fires RumorMQMessagesLost.
       - alert: RumorMQMessagesDropped
         expr: >-
           sum by (cluster, node, reason)
-          (increase(rumormq_messages_dropped_total{reason!~"offline|expired|denied"}[5m])) > 0
+          (increase(rumormq_messages_dropped_total{reason!~"offline|expired|denied"}[5m])) > 10
         for: 1m
         labels:
           severity: warning
@@ -267,8 +268,8 @@ groups:
         annotations:
           summary: "{{ $labels.node }} does not answer Prometheus"
           description: >-
-            It is down or unreachable. Messages for its clients wait on the other nodes. If it does not return, it stays
-            a Prometheus target until the other nodes have forgotten it (forget_after).
+            It is down or unreachable. Messages for its clients wait on the other nodes. If it will not return, remove
+            it with `rumormq forget`. If no node answers, check the node through which Prometheus scrapes them.
           runbook: "docs/guides/troubleshooting.md#a-node-is-down-or-unreachable"
 
       # The CA certificates of a bridge are often the system's whole trust store, in which some always expire soon.

@@ -17,7 +17,7 @@ use super::handlers::{
     backlogs, backup, bans, clients, leaving, queues, routes, stream, top_topics, trace, users,
 };
 use super::handlers::{
-    configuration, diagnosis, edges, histories, invitations, revisions, sinks, tables, topics,
+    configuration, diagnosis, edges, histories, invitations, metrics, revisions, sinks, tables, topics,
 };
 use super::parameters::LimitParameter;
 use super::parameters::{
@@ -41,7 +41,7 @@ use super::view::{
     AddedOperatorView, AuditPage, LoginRequest, LoginView, OperatorRequest, OperatorsView, PasswordRequest,
     RemovedOperatorView,
 };
-use super::view::{BacklogsView, SeenLossesView, SitesView};
+use super::view::{BacklogsView, ClearedLossesView, SitesView};
 use super::view::{
     BackupPage, BackupRequest, BanRequest, BanView, BansPage, ClearedView, ClientView, ClientsPage,
     ClusterView, Confirmed, EventsView, HealthView, KickedView, LeavingView, PublishRequest, PublishedView,
@@ -62,7 +62,6 @@ use super::view::{PurgedQueueView, QueueActedView, QueueRequest, QueueStatesView
 use super::view::{RetainedMessagesView, RetainedTopicsView, SystemTopicsView};
 use super::view::{SinkActedView, SinkRequest, SinksView};
 use super::{LeaveRequest, NodeView, Readiness, console, proxy};
-use crate::machine::spawn_blocking;
 use crate::team::{AuditKind, Right};
 
 /// Creates the router. `view` provides the answers, and `guard` decides which requests are allowed.
@@ -99,8 +98,11 @@ fn endpoints() -> Vec<ApiEndpoint> {
     vec![
         ApiEndpoint::get("/", "statusPage", "The console, for people.", console::show).needs(Right::None)
             .answers_text("text/html", "The page; it asks for what it shows."),
-        ApiEndpoint::get("/metrics", "metrics", "All metrics, for Prometheus.", metrics).needs(Right::Metrics)
-            .answers_text("text/plain", "In the text format of Prometheus."),
+        ApiEndpoint::get("/metrics", "metrics", "All metrics, for Prometheus.", metrics::page).needs(Right::Metrics)
+            .query::<metrics::MetricsParameter>()
+            .answers_text("text/plain", "In the text format of Prometheus.")
+            .refuses(StatusCode::NOT_FOUND, "There is no such member.")
+            .refuses(StatusCode::SERVICE_UNAVAILABLE, "The member has not answered."),
         ApiEndpoint::get("/healthz", "health", "Whether the process is up.", healthz).needs(Right::None)
             .answers::<HealthView>(OK, "It is."),
         ApiEndpoint::get("/readyz", "readiness", "Whether clients should be sent to this node.", readyz).needs(Right::None)
@@ -252,8 +254,9 @@ fn endpoints() -> Vec<ApiEndpoint> {
         ApiEndpoint::get("/api/v1/backlogs", "backlogs", "The node's largest backlogs, its budgets for them, and its losses.", backlogs::list)
             .query::<LimitParameter>()
             .answers::<BacklogsView>(OK, "The backlogs."),
-        ApiEndpoint::delete("/api/v1/backlogs/losses", "seeLosses", "Marks the node's reported losses as seen.", backlogs::see_losses)
-            .answers::<SeenLossesView>(OK, "They are no longer shown."),
+        ApiEndpoint::delete("/api/v1/backlogs/losses", "seeLosses", "Marks the reported losses of the node, or of all nodes, as seen.", backlogs::see_losses)
+            .query::<ScopeParameter>()
+            .answers::<ClearedLossesView>(OK, "They are no longer shown."),
         ApiEndpoint::get("/api/v1/sinks", "sinks", "The sinks with their backlogs and errors, and the SQL rules.", sinks::list)
             .query::<ScopeParameter>()
             .answers::<SinksView>(OK, "The sinks and the SQL rules."),
@@ -328,9 +331,9 @@ fn endpoints() -> Vec<ApiEndpoint> {
             "/api/v1/prometheus/targets",
             "prometheusTargets",
             "All members of the cluster, dead ones included, for Prometheus' http_sd.",
-            targets,
+            metrics::targets,
         ).needs(Right::Metrics)
-        .answers::<Vec<TargetGroup>>(OK, "The members that others reach over HTTP, sorted by name."),
+        .answers::<Vec<TargetGroup>>(OK, "The members, sorted by name. This node serves those with the label `__param_node`."),
         ApiEndpoint::get("/api/v1/openapi.json", "openapi", "This description.", openapi)
             .answers::<serde_json::Map<String, serde_json::Value>>(OK, "OpenAPI 3.1."),
     ]
@@ -586,16 +589,6 @@ fn team_endpoints() -> Vec<ApiEndpoint> {
         .refuses(NOT_FOUND, "There is no such revision.")
         .refuses(StatusCode::CONFLICT, "The revision in force is not the base."),
     ]
-}
-
-async fn metrics(State(shared): ApiView) -> impl IntoResponse {
-    let page = spawn_blocking(move || shared.view.metrics()).await;
-    // The task does not panic. If it did, the answer would be empty.
-    ([(header::CONTENT_TYPE, "text/plain; version=0.0.4; charset=utf-8")], page.unwrap_or_default())
-}
-
-async fn targets(State(shared): ApiView) -> Json<Vec<TargetGroup>> {
-    Json(shared.view.targets())
 }
 
 async fn healthz() -> Json<HealthView> {

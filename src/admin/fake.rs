@@ -16,13 +16,14 @@ use super::view::{
 use super::{
     Answers, Ban, BanTarget, BansFull, ClientsQuery, FirstEntries, ForgetRefused, Later, LeaveRefused,
     LeaveRequest, NodeView, PageRange, Readiness, RetainedQuery, RoutesQuery, SlowQuery, SubscriptionsQuery,
-    UserRefused, answer,
+    UserRefused,
 };
 use super::{MemberPageError, MemberPageRequest};
 use crate::access::bans::Bans;
 use crate::access::password::file::User;
 use crate::broker::{Kick, Published, Unpublished};
 use crate::cluster::observe::Newest;
+use crate::cluster::requests::Dispatcher;
 use crate::message::Message;
 use crate::observation::top_topics::{Counted, CountsFull, TopTopics};
 use crate::observation::trace::{Happening, Order, Part as TracePart, TraceEvent, Tracer, TracerFull};
@@ -345,10 +346,23 @@ impl NodeView for FakeNode {
     }
 
     fn ask_members(&self, question: Vec<u8>) -> Later<Answers> {
-        let ask = |other: &std::sync::Arc<FakeNode>| (other.name(), Ok(answer(&**other, &question, 1 << 20)));
-        let mut answers: Answers = self.others.lock().iter().map(ask).collect();
-        answers.push(("silent@h".to_owned(), Err("it has not answered".to_owned())));
-        Box::pin(async move { answers })
+        let others = self.others.lock().clone();
+        Box::pin(async move {
+            let mut answers = Answers::new();
+            for other in others {
+                let (dispatcher, other): (Dispatcher, std::sync::Arc<dyn NodeView>) =
+                    (Dispatcher::default(), other);
+                super::serve_questions(&dispatcher, &other);
+                let (_, handler) =
+                    dispatcher.find(crate::cluster::wire::kind::QUESTION, &question).expect("a question");
+                answers.push((
+                    other.name(),
+                    handler(question.clone()).await.ok_or_else(|| "it cannot answer".to_owned()),
+                ));
+            }
+            answers.push(("silent@h".to_owned(), Err("it has not answered".to_owned())));
+            answers
+        })
     }
 
     /// The fake node has no other node to drain to.

@@ -1,9 +1,7 @@
-//! The data of a node for the console, and the questions about it that go to all nodes.
+//! The data of a node for the console.
 
 use std::sync::Arc;
 use std::time::Duration;
-
-use serde::{Deserialize, Serialize};
 
 use super::refusal::ApiError;
 use super::view::{
@@ -156,60 +154,4 @@ pub struct RetainedSearch {
 /// Returns the inspection of a node, or the answer for one that has none.
 pub(super) fn of(view: &Arc<dyn NodeView>) -> Result<Arc<dyn Inspection>, ApiError> {
     view.inspection().ok_or_else(|| ApiError::not_found("this node has no such function"))
-}
-
-/// A question that each node answers from its [`Inspection`].
-#[derive(Clone, Debug, Serialize, Deserialize)]
-#[serde(rename_all = "snake_case")]
-pub(super) enum InspectionQuestion {
-    History {
-        after: u64,
-    },
-    Search {
-        text: String,
-        limit: usize,
-    },
-    Diagnose {
-        id: String,
-        topic: Option<String>,
-    },
-    Messages {
-        id: String,
-    },
-    CheckConfig {
-        text: String,
-        site: String,
-    },
-    SystemTopics {
-        asker: String,
-    },
-    /// Every node confirms this, so it finds the nodes that do not answer.
-    HasTeam {},
-    DeniedPublishes {
-        filters: Vec<String>,
-    },
-    CountSessions {
-        beginnings: Vec<(String, Option<u64>)>,
-    },
-}
-
-impl InspectionQuestion {
-    pub(super) fn answer(&self, node: &dyn Inspection) -> super::question::Reply {
-        use super::question::Reply;
-        match self {
-            InspectionQuestion::History { after } => Reply::History(node.history(*after)),
-            InspectionQuestion::Search { text, limit } => Reply::Clients(node.search(text, *limit)),
-            InspectionQuestion::Diagnose { id, topic } => {
-                Reply::Diagnosis(Box::new(node.diagnose(id, topic.as_deref())))
-            }
-            InspectionQuestion::Messages { id } => Reply::Messages(node.waiting_messages(id)),
-            InspectionQuestion::CheckConfig { text, site } => Reply::Faults(node.check_config(text, site)),
-            InspectionQuestion::SystemTopics { asker } => Reply::SystemTopics(node.system_topics(asker)),
-            InspectionQuestion::HasTeam {} => Reply::Enforced(true),
-            InspectionQuestion::DeniedPublishes { filters } => {
-                Reply::DeniedPublishes(node.denied_publishes(filters))
-            }
-            InspectionQuestion::CountSessions { beginnings } => Reply::Count(node.count_sessions(beginnings)),
-        }
-    }
 }

@@ -50,8 +50,7 @@ pub use page::{
 pub type Part = PageRange;
 #[doc(hidden)]
 pub use page::{FirstEntries, next_page};
-#[doc(hidden)]
-pub use question::answer;
+pub(crate) use question::serve_questions;
 #[doc(hidden)]
 pub use server::HttpServer;
 pub(crate) use server::RunningServer;
@@ -222,7 +221,7 @@ pub trait NodeView: Send + Sync + 'static {
     fn reload(&self) -> Later<Option<view::ReloadAnswer>> {
         Box::pin(async { None })
     }
-    /// Sends a question to all other nodes, which [`answer`] answers there.
+    /// Sends an encoded request to all other nodes.
     #[doc(hidden)]
     fn ask_members(&self, question: Vec<u8>) -> Later<Answers>;
     /// Leaves the cluster for good, soon after this returns or after a drain. A second request ends a drain early.
@@ -238,7 +237,15 @@ pub trait NodeView: Send + Sync + 'static {
     /// Returns all metrics in the text format of Prometheus. It may take a while, and is called where it delays nothing
     /// else.
     fn metrics(&self) -> String;
-    /// Returns all members that can be reached over HTTP, including this one, sorted by name.
+    /// Fetches the metrics of another member through the cluster. The result is `None` if there is no such member.
+    #[doc(hidden)]
+    fn member_metrics(&self, member: String) -> Later<Option<Result<String, String>>> {
+        let _ = member;
+        Box::pin(async { None })
+    }
+
+    /// Returns all members as targets for Prometheus, including this one, sorted by name. A target with the label `__param_node`
+    /// has the address of this node, which fetches that member's metrics.
     fn targets(&self) -> Vec<TargetGroup>;
     /// Returns whether clients should be sent to this node.
     fn readiness(&self) -> Readiness;

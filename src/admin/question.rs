@@ -6,7 +6,6 @@ use std::sync::Arc;
 use serde::{Deserialize, Serialize};
 
 use super::cursor::Cursor;
-use super::inspection::InspectionQuestion;
 use super::page::{ClientsQuery, SlowQuery, SubscriptionsQuery};
 use super::parameters::Scope;
 use super::topic_count::CountedReply;
@@ -15,230 +14,196 @@ use super::view::{
     ClientView, ClientsPage, DeniedPublishView, DiagnosisView, MessageView, Missing, NodeStats, Sample,
     SlowSubscriberView, SlowSubscribersPage, StatsView, SubscriptionView, SubscriptionsPage,
 };
-use super::{Kick, NodeView};
+use super::{Answers, Kick, NodeView};
 use crate::cluster::AccessWatermark;
+use crate::cluster::requests::{Dispatcher, Format, Request, Unanswered, decode_response, encode_request};
 use crate::machine::spawn_blocking;
 use crate::thin::ThinSort;
 
-/// A question that every node answers for itself. Nodes of other versions may not know it, or may know more fields.
-#[derive(Clone, Debug, Serialize, Deserialize)]
-#[serde(rename_all = "snake_case")]
-pub(super) enum Question {
-    Clients(ClientsQuery),
-    Client { id: String },
-    Kick { id: String, kick: Kick },
-    Subscriptions(SubscriptionsQuery),
-    Slow(SlowQuery),
-    Stats {},
-    CountTopics { count: String, seconds: u64 },
-    TopTopics { count: String },
-    Trace(TraceQuestion),
-    EnforceAccess(AccessWatermark),
-    Inspect(InspectionQuestion),
+/// A request that every node answers from its view.
+pub(super) trait Question: Request {
+    /// Returns the answer, or `None` if the node has no such function. It may take a while.
+    fn answer(&self, view: &dyn NodeView) -> Option<Self::Response>;
 }
 
-/// The answer to a question.
-#[derive(Clone, Debug, Serialize, Deserialize)]
-#[serde(rename_all = "snake_case")]
-pub(super) enum Reply {
-    Clients(ClientsPage),
-    Client(Option<Box<ClientView>>),
-    Kicked(bool),
-    Subscriptions(SubscriptionsPage),
-    Slow(SlowSubscribersPage),
-    Stats(Box<NodeStats>),
-    /// The reason why the node does not count, or `None` if it does.
-    Counting(Option<String>),
-    TopTopics(Option<Box<CountedReply>>),
-    Trace(TraceReply),
-    /// Whether the users and bans up to the watermark are in force.
-    Enforced(bool),
-    History(Vec<Sample>),
-    Diagnosis(Box<DiagnosisView>),
-    Messages(Vec<MessageView>),
-    /// The reasons why the node would not run with a configuration.
-    Faults(Vec<String>),
-    /// Topics below `$SYS` with their values.
-    SystemTopics(Vec<(String, String)>),
-    DeniedPublishes(Vec<DeniedPublishView>),
-    Count(usize),
-    /// The node does not know the question.
-    Unknown,
+/// Declares each question: its fields, its keys in JSON, its response with its key, the field to halve if that is too long, and
+/// the answer.
+macro_rules! questions {
+    ($($(#[$about:meta])* $name:ident $({ $($field:ident: $type:ty),* })? as $keys:expr => $response:ty as $key:literal,
+        $(halves $($size:ident).+,)? |$it:pat_param, $view:pat_param| $answer:expr;)*) => {
+        $(
+            $(
+                #[derive(Clone, Serialize, Deserialize)]
+                pub(super) struct $name { $(pub $field: $type),* }
+            )?
+
+            $(#[$about])*
+            impl Request for $name {
+                type Response = $response;
+                const FORMAT: Format = Format::Json(&$keys);
+                const RESPONSE_FORMAT: Format = Format::Json(&[$key]);
+                $(
+                    fn shrink(&mut self) -> bool {
+                        self.$($size).+ /= 2;
+                        self.$($size).+ > 0
+                    }
+                )?
+            }
+
+            impl Question for $name {
+                fn answer(&self, $view: &dyn NodeView) -> Option<$response> {
+                    let $it = self;
+                    Some($answer)
+                }
+            }
+        )*
+
+        /// Has a view answer the questions of other nodes.
+        pub(crate) fn serve_questions(dispatcher: &Dispatcher, view: &Arc<dyn NodeView>) {
+            $(dispatcher.serve(view, |it: &$name, view| Question::answer(it, view));)*
+        }
+    };
+}
+
+questions! {
+    ClientsQuery as ["clients"] => ClientsPage as "clients", halves part.limit,
+        |it, view| view.clients(it);
+    FindClient { id: String } as ["client"] => Option<ClientView> as "client",
+        |it, view| view.client(&it.id);
+    KickClient { id: String, kick: Kick } as ["kick"] => bool as "kicked",
+        |it, view| view.kick(&it.id, it.kick);
+    SubscriptionsQuery as ["subscriptions"] => SubscriptionsPage as "subscriptions", halves part.limit,
+        |it, view| view.subscriptions(it);
+    SlowQuery as ["slow"] => SlowSubscribersPage as "slow", halves part.limit,
+        |it, view| view.slow_subscribers(it);
+    GetStats {} as ["stats"] => NodeStats as "stats",
+        |_, view| view.stats();
+    /// The response is the reason why the node does not count.
+    CountTopics { count: String, seconds: u64 } as ["count_topics"] => Option<String> as "counting",
+        |it, view| view.count_topics(&it.count, it.seconds).err().map(|full| full.to_string());
+    GetTopTopics { count: String } as ["top_topics"] => Option<CountedReply> as "top_topics",
+        |it, view| view.counted_topics(&it.count).map(Into::into);
+    TraceQuestion as ["trace"] => TraceReply as "trace", halves bytes,
+        |it, view| it.events(view);
+    /// The response says whether the users and bans up to the watermark are in force.
+    AccessWatermark as ["enforce_access"] => bool as "enforced",
+        |it, view| view.enforce_access(it);
+    /// The response is the number of lost messages that count as seen now.
+    SeeLosses {} as ["see_losses"] => u64 as "count",
+        |_, view| view.note_losses_seen();
+    GetSamples { after: u64 } as ["inspect", "history"] => Vec<Sample> as "history",
+        |it, view| view.inspection()?.history(it.after);
+    SearchClients { text: String, limit: usize } as ["inspect", "search"] => ClientsPage as "clients", halves limit,
+        |it, view| view.inspection()?.search(&it.text, it.limit);
+    Diagnose { id: String, topic: Option<String> } as ["inspect", "diagnose"] => DiagnosisView as "diagnosis",
+        |it, view| view.inspection()?.diagnose(&it.id, it.topic.as_deref());
+    GetMessages { id: String } as ["inspect", "messages"] => Vec<MessageView> as "messages",
+        |it, view| view.inspection()?.waiting_messages(&it.id);
+    /// The response has the reasons why the node would not run with the configuration.
+    CheckConfig { text: String, site: String } as ["inspect", "check_config"] => Vec<String> as "faults",
+        |it, view| view.inspection()?.check_config(&it.text, &it.site);
+    GetSystemTopics { asker: String } as ["inspect", "system_topics"] => Vec<(String, String)> as "system_topics",
+        |it, view| view.inspection()?.system_topics(&it.asker);
+    /// Every node confirms this, so it finds the nodes that do not answer.
+    RollCall {} as ["inspect", "has_team"] => bool as "enforced",
+        |_, _| true;
+    GetDenied { filters: Vec<String> } as ["inspect", "denied_publishes"] => Vec<DeniedPublishView> as "denied_publishes",
+        |it, view| view.inspection()?.denied_publishes(&it.filters);
+    CountSessions { beginnings: Vec<(String, Option<u64>)> } as ["inspect", "count_sessions"] => usize as "count",
+        |it, view| view.inspection()?.count_sessions(&it.beginnings);
 }
 
 /// The answers to a question, of this node and of others.
-pub(super) struct Replies {
+pub(super) struct Replies<T> {
     /// The answers with the names of the nodes, this one's first.
-    pub(super) replies: Vec<(String, Reply)>,
+    pub(super) replies: Vec<(String, T)>,
     /// The nodes that have not answered, sorted.
     pub(super) missing: Vec<Missing>,
 }
 
-impl Question {
-    fn answer(&self, view: &dyn NodeView) -> Reply {
-        match self {
-            Question::Clients(query) => Reply::Clients(view.clients(query)),
-            Question::Client { id } => Reply::Client(view.client(id).map(Box::new)),
-            Question::Kick { id, kick } => Reply::Kicked(view.kick(id, *kick)),
-            Question::Subscriptions(query) => Reply::Subscriptions(view.subscriptions(query)),
-            Question::Slow(query) => Reply::Slow(view.slow_subscribers(query)),
-            Question::Stats {} => Reply::Stats(Box::new(view.stats())),
-            Question::CountTopics { count, seconds } => {
-                Reply::Counting(view.count_topics(count, *seconds).err().map(|full| full.to_string()))
-            }
-            Question::TopTopics { count } => {
-                Reply::TopTopics(view.counted_topics(count).map(|counted| Box::new(counted.into())))
-            }
-            Question::Trace(question) => Reply::Trace(question.answer(view)),
-            Question::EnforceAccess(watermark) => Reply::Enforced(view.enforce_access(watermark)),
-            Question::Inspect(question) => {
-                view.inspection().map_or(Reply::Unknown, |node| question.answer(&*node))
-            }
-        }
+/// Asks the nodes in the scope.
+pub(super) async fn ask<Q: Question>(
+    view: &Arc<dyn NodeView>,
+    question: Q,
+    scope: Scope,
+) -> Replies<Q::Response> {
+    let (others, own) =
+        ((scope == Scope::Cluster).then(|| view.ask_members(encode_request(&question))), view.clone());
+    let own = spawn_blocking(move || question.answer(&*own));
+    let mut all = read_answers::<Q>(if let Some(others) = others { others.await } else { Vec::new() });
+    match own.await {
+        Ok(Some(reply)) => all.replies.insert(0, (view.name(), reply)),
+        _ => all.missing.push(Missing { node: view.name(), reason: Unanswered::Busy.to_string() }),
     }
-
-    /// Halves the requested page. Returns false if the question has no page, or if the page cannot be smaller.
-    fn ask_for_less(&mut self) -> bool {
-        let part = match self {
-            Question::Clients(query) => &mut query.part,
-            Question::Subscriptions(query) => &mut query.part,
-            Question::Slow(query) => &mut query.part,
-            Question::Trace(question) => return question.ask_for_less(),
-            Question::Inspect(InspectionQuestion::Search { limit, .. }) => {
-                *limit /= 2;
-                return *limit > 0;
-            }
-            Question::Inspect(_)
-            | Question::Client { .. }
-            | Question::Kick { .. }
-            | Question::EnforceAccess(_)
-            | Question::Stats {}
-            | Question::CountTopics { .. }
-            | Question::TopTopics { .. } => return false,
-        };
-        part.limit /= 2;
-        part.limit > 0
-    }
-
-    /// Asks this node.
-    pub(super) async fn ask_node(self, view: &Arc<dyn NodeView>) -> Reply {
-        let view = view.clone();
-        let answer = spawn_blocking(move || self.answer(&*view)).await;
-        // The task does not panic. If it did, there would be no answer.
-        answer.unwrap_or(Reply::Unknown)
-    }
-
-    /// Asks the nodes in the scope.
-    pub(super) async fn ask(self, view: &Arc<dyn NodeView>, scope: Scope) -> Replies {
-        match scope {
-            Scope::Node => {
-                let reply = self.ask_node(view).await;
-                Replies { replies: vec![(view.name(), reply)], missing: Vec::new() }
-            }
-            Scope::Cluster => self.ask_cluster(view).await,
-        }
-    }
-
-    /// Asks this node and all others.
-    pub(super) async fn ask_cluster(self, view: &Arc<dyn NodeView>) -> Replies {
-        // Plain data can always be converted to JSON.
-        let text = serde_json::to_vec(&self).unwrap_or_default();
-        let (own, others) = tokio::join!(self.ask_node(view), view.ask_members(text));
-        let mut replies = vec![(view.name(), own)];
-        let mut missing = Vec::new();
-        for (node, answer) in others {
-            let reply = answer.map(|text| serde_json::from_slice(&text).unwrap_or(Reply::Unknown));
-            match reply {
-                Ok(Reply::Unknown) => missing.push(Missing { node, reason: UNKNOWN.to_owned() }),
-                Ok(reply) => replies.push((node, reply)),
-                Err(reason) => missing.push(Missing { node, reason }),
-            }
-        }
-        missing.thin_sort();
-        Replies { replies, missing }
-    }
+    all.missing.thin_sort();
+    all
 }
 
-pub(super) const UNKNOWN: &str = "its version answers no such question";
-
-/// Answers a question of another node, in at most `max` bytes. If a page would be longer, it has fewer entries than
-/// requested.
-pub fn answer(view: &dyn NodeView, question: &[u8], max: usize) -> Vec<u8> {
-    let question: Result<Question, _> = serde_json::from_slice(question);
-    let Ok(mut question) = question else { return Reply::Unknown.to_text() };
-    loop {
-        let text = question.answer(view).to_text();
-        if text.len() <= max || !question.ask_for_less() {
-            return text;
+/// Decodes the answers of other nodes.
+pub(super) fn read_answers<Q: Question>(answers: Answers) -> Replies<Q::Response> {
+    let mut all = Replies { replies: Vec::new(), missing: Vec::new() };
+    for (node, answer) in answers {
+        match answer.and_then(|bytes| decode_response::<Q>(&bytes).map_err(|why| why.to_string())) {
+            Ok(reply) => all.replies.push((node, reply)),
+            Err(reason) => all.missing.push(Missing { node, reason }),
         }
     }
+    all
 }
 
-impl Reply {
-    fn to_text(&self) -> Vec<u8> {
-        // Plain data can always be converted to JSON.
-        serde_json::to_vec(self).unwrap_or_default()
-    }
-}
-
-impl Replies {
+impl Replies<NodeStats> {
     /// Returns the statistics of all nodes.
     pub(super) fn into_stats(self) -> StatsView {
-        let stats = self.replies.into_iter().filter_map(|(_, reply)| match reply {
-            Reply::Stats(stats) => Some(*stats),
-            _ => None,
-        });
-        let mut nodes: Vec<NodeStats> = stats.collect();
+        let mut nodes: Vec<NodeStats> = self.replies.into_iter().map(|(_, stats)| stats).collect();
         nodes.thin_sort_by(|a, b| a.node.cmp(&b.node));
         StatsView { nodes, missing: self.missing }
     }
+}
 
+impl Replies<ClientsPage> {
     /// Returns the clients of all nodes: the first `limit`, and those with the same identifier as the last one.
     pub(super) fn into_clients(self, limit: usize) -> ClientsPage {
-        let pages = self.replies.into_iter().filter_map(|(_, reply)| match reply {
-            Reply::Clients(page) => Some((page.clients, page.next)),
-            _ => None,
-        });
+        let pages = self.replies.into_iter().map(|(_, page)| (page.clients, page.next));
         let (clients, next) = join(pages, limit, |client| client.client.clone());
         ClientsPage { clients, next, missing: self.missing }
     }
+}
 
-    /// Returns the subscriptions of all nodes, limited in the same way.
+impl Replies<SubscriptionsPage> {
+    /// Returns the first `limit` subscriptions of all nodes.
     pub(super) fn into_subscriptions(self, limit: usize) -> SubscriptionsPage {
-        let pages = self.replies.into_iter().filter_map(|(_, reply)| match reply {
-            Reply::Subscriptions(page) => Some((page.subscriptions, page.next)),
-            _ => None,
-        });
+        let pages = self.replies.into_iter().map(|(_, page)| (page.subscriptions, page.next));
         let key = |it: &SubscriptionView| SubscriptionsQuery::key(&it.client, &it.filter);
         let (subscriptions, next) = join(pages, limit, key);
         SubscriptionsPage { subscriptions, next, missing: self.missing }
     }
+}
 
-    /// Returns the slow subscribers of all nodes, limited in the same way.
+impl Replies<SlowSubscribersPage> {
+    /// Returns the first `limit` slow subscribers of all nodes.
     pub(super) fn into_slow(self, limit: usize) -> SlowSubscribersPage {
-        let pages = self.replies.into_iter().filter_map(|(_, reply)| match reply {
-            Reply::Slow(page) => Some((page.slow_subscribers, page.next)),
-            _ => None,
-        });
+        let pages = self.replies.into_iter().map(|(_, page)| (page.slow_subscribers, page.next));
         let (slow_subscribers, next) = join(pages, limit, SlowSubscriberView::key);
         SlowSubscribersPage { slow_subscribers, next, missing: self.missing }
     }
+}
 
+impl Replies<Option<ClientView>> {
     /// Returns a client from the node where it is connected, or was last.
     pub(super) fn into_client(self) -> (Option<ClientView>, Vec<Missing>) {
-        let clients = self.replies.into_iter().filter_map(|(_, reply)| match reply {
-            Reply::Client(client) => client,
-            _ => None,
-        });
-        let newest =
-            clients.max_by_key(|client| (client.connected, client.connected_ms, client.disconnected_ms));
-        (newest.map(|client| *client), self.missing)
+        let clients = self.replies.into_iter().filter_map(|(_, client)| client);
+        (
+            clients.max_by_key(|client| (client.connected, client.connected_ms, client.disconnected_ms)),
+            self.missing,
+        )
     }
+}
 
+impl Replies<bool> {
     /// Returns the nodes where a client was kicked, sorted.
     pub(super) fn into_kicked(self) -> (Vec<String>, Vec<Missing>) {
-        let kicked = self.replies.into_iter().filter(|(_, reply)| matches!(reply, Reply::Kicked(true)));
-        let mut nodes: Vec<String> = kicked.map(|(node, _)| node).collect();
+        let mut nodes: Vec<String> =
+            self.replies.into_iter().filter_map(|(node, kicked)| kicked.then_some(node)).collect();
         nodes.thin_sort();
         (nodes, self.missing)
     }

@@ -48,7 +48,7 @@ impl TraceQuestion {
     }
 
     /// Begins the trace unless it is running, and returns its events.
-    pub(super) fn answer(&self, view: &dyn NodeView) -> TraceReply {
+    pub(super) fn events(&self, view: &dyn NodeView) -> TraceReply {
         let after = self.after.get(&view.name()).copied().unwrap_or(0);
         let traced = match self.order() {
             Ok(order) => view.trace(order, after, self.bytes).map_err(|full| full.to_string()),
@@ -58,11 +58,5 @@ impl TraceQuestion {
             Ok(part) => TraceReply { events: part.events, refused: None },
             Err(why) => TraceReply { events: Vec::new(), refused: Some(why) },
         }
-    }
-
-    /// Halves the number of requested bytes. Returns false if it cannot be lower.
-    pub(super) fn ask_for_less(&mut self) -> bool {
-        self.bytes /= 2;
-        self.bytes > 0
     }
 }

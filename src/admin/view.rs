@@ -31,7 +31,7 @@ mod top_topics;
 mod trace;
 mod users;
 
-pub use backlogs::{BacklogView, BacklogsView, BudgetView, ReceiverKind, SeenLossesView};
+pub use backlogs::{BacklogView, BacklogsView, BudgetView, ClearedLossesView, ReceiverKind, SeenLossesView};
 pub use backup::{
     AccessBackup, BackupList, BackupPage, BackupRequest, Encoded, ImportedView, RestoredView, RetainedBackup,
     SessionBackup,
@@ -61,7 +61,7 @@ pub use leaving::{
 pub use mesh::{LinkView, MeshView, PathView};
 pub use overview::{
     BottleneckView, DeclinedView, Difference, Finding, HistoryView, NodeOverview, NodeReport, OverviewView,
-    Sample, WorkView,
+    Sample, TrafficView, WorkView,
 };
 pub use publish::{PublishProperties, PublishRequest, PublishedView, UserProperties};
 pub use queues::{

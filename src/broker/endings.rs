@@ -1,7 +1,7 @@
 //! The ends of sessions, and of wills and tokens that wait for their time.
 
 use std::sync::Arc;
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use rumormq_gossip::Stamp;
 
@@ -24,6 +24,9 @@ pub(crate) const DEPARTING: Duration = Duration::from_secs(1);
 
 /// How often to check whether a will that is due may be published.
 const WILL_IN_DOUBT: Duration = Duration::from_millis(100);
+
+/// The shortest and the longest time between two checks whether a session that was taken over may expire.
+const EXPIRY_IN_DOUBT: (Duration, Duration) = (Duration::from_secs(5), Duration::from_secs(60));
 
 /// The treatment of the session when an operator disconnects its client.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
@@ -60,7 +63,11 @@ impl SessionEndings {
         loop {
             let Some((key, due, client)) = self.sessions.pop_timer(batch.now) else { break };
             let Some(client) = client.upgrade() else { continue };
-            let waits = matches!(due, Due::Will) && self.is_will_in_doubt(client.id());
+            let waits = match due {
+                Due::Will => self.is_will_in_doubt(client.id()),
+                Due::SessionExpiry => self.is_expiry_in_doubt(&client, batch.now),
+                Due::TokenExpiry => false,
+            };
             let mut state = client.lock();
             match due {
                 Due::Will if state.record.timers.will == Some(key) && waits => {
@@ -81,6 +88,10 @@ impl SessionEndings {
                 Due::SessionExpiry if state.record.timers.expiry == Some(key) && state.record.departs => {
                     let timer = self.sessions.set_timer(batch.now + DEPARTING, due, &client);
                     state.record.timers.allocate().expiry = Some(timer);
+                }
+                Due::SessionExpiry if state.record.timers.expiry == Some(key) && waits => {
+                    let again = batch.now + state.record.expiry.clamp(EXPIRY_IN_DOUBT.0, EXPIRY_IN_DOUBT.1);
+                    self.sessions.set_expiry_timer_at(&client, &mut state, again);
                 }
                 Due::SessionExpiry if state.record.timers.expiry == Some(key) => {
                     self.context.metrics.sessions_expired.inc();
@@ -116,6 +127,16 @@ impl SessionEndings {
         self.end_holding(client, state, Some(connected), batch);
     }
 
+    /// Returns whether this node has taken a session over, and cannot know that its client is offline.
+    fn is_expiry_in_doubt(&self, client: &Client, now: Instant) -> bool {
+        let state = client.lock();
+        let is_adopted =
+            !state.record.lineage.ancestry.is_served && state.connected(client) != client.last_claim();
+        let expiry = state.record.expiry;
+        drop(state);
+        is_adopted && self.context.cluster().is_some_and(|it| it.sets.may_be_connected_afar(expiry, now))
+    }
+
     /// Returns whether another holding of the session may publish its will, or may have done so.
     fn is_will_in_doubt(&self, id: &str) -> bool {
         self.context.phase() < Phase::Serving
@@ -124,13 +145,24 @@ impl SessionEndings {
 
     /// Notes that the messages of a session end with it, and do not move to another place.
     pub(crate) fn note_session_end(&self, client: &Client, state: &ClientState, reason: EndReason) {
+        self.shares.note_leaving(state, false);
+        self.note_exits(client, state, reason);
+    }
+
+    /// Like [`SessionEndings::note_session_end`], for a session that ends with its connection.
+    pub(crate) fn note_closed_session(&self, client: &Client, state: &ClientState, has_disconnected: bool) {
+        self.shares.note_leaving(state, has_disconnected);
+        self.note_exits(client, state, EndReason::SessionEnded);
+    }
+
+    fn note_exits(&self, client: &Client, state: &ClientState, reason: EndReason) {
         self.context
             .blocks
             .note_exit(Exit::End(reason), Receiver::Client(client.id()), || state.session.owed());
-        // The group has not chosen this end, and cannot have these messages [MQTT-4.8.2-5]. The member may have got them.
+        // No other member can have these messages [MQTT-4.8.2-5]. The member may have got them.
         for (share, queued) in state.session.bound_shares() {
             let (exit, lost) =
-                (Exit::PossibleLoss(LossReason::NoMember), || Publishes::one(queued.message.publish));
+                (self.shares.exit_without_member(share), || Publishes::one(queued.message.publish));
             self.context.blocks.note_exit(exit, Receiver::Group(share), lost);
         }
     }

@@ -20,7 +20,7 @@
 //! | `shared` | `ShareGroups` | gives each message of a shared subscription to one member |
 //! | `queues` | `Queues` | lends each job of a queue to one worker, until it is done or a dead letter |
 //! | `histories` | `Histories` | records publishes, ends old records, and gives records to their readers |
-//! | `delivery` | `Deliverer` | gives a client its copy of a message |
+//! | `delivery` | `Deliverer`, `Corrector` | gives a client its copy of a message, and the last retained one after a partition |
 //! | `rules` | `RuleRunner` | makes rows of messages and events, and keeps them for the sinks |
 //! | `persistence` | `Storage` | collects changes for the disk and the keeper, and has the copies of other nodes |
 //! | `delayed`, `retained` | `Delayed`, `RetainedMessages` | keep these messages |
@@ -143,6 +143,7 @@ pub struct Broker {
     pub rules: Arc<RuleRunner>,
     /// The way of a message into a client's session.
     pub delivery: Arc<Deliverer>,
+    corrector: delivery::Corrector,
     /// The recorded publishes.
     pub histories: Arc<Histories>,
     /// The declared queues.
@@ -323,6 +324,7 @@ impl Broker {
             permissions.clone(),
             topics.clone(),
             storage.clone(),
+            delivery.clone(),
             shares.clone(),
             publishing.clone(),
             system.clone(),
@@ -345,6 +347,7 @@ impl Broker {
             histories.clone(),
         ));
         Broker {
+            corrector: delivery::Corrector::new(router.clone(), delivery.clone()),
             edges: EdgeLinks::new(context.clone(), permissions.clone(), retained.clone()),
             context,
             router,
@@ -397,6 +400,7 @@ impl Broker {
     /// Returns whether [`Broker::handle_tick`] may have work before `until`, even without activity.
     pub fn has_work_before(&self, until: Instant) -> bool {
         self.sessions.has_due_timer(until)
+            || self.corrector.has_work(until)
             || self.system.is_due(until)
             || self.storage.has_orphaned_wills()
             || self.delayed.len() > 0
@@ -420,6 +424,7 @@ impl Broker {
         self.endings.handle_timers(&mut batch);
         self.subscriptions.end_lost_exclusive(now);
         if self.context.phase() >= Phase::Serving {
+            self.corrector.handle_tick(&mut batch);
             self.shares.reassign_held_shares(&mut batch);
             self.shares.rebalance(&mut batch);
             self.histories.end_old_records();

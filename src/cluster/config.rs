@@ -12,7 +12,7 @@ use super::link::{Addresses, LinkTls, SPOKEN};
 use super::mesh::TransportChoice;
 use super::sites::SiteConfig;
 use super::stream::ForwardLimits;
-use super::wire::{PROTOCOL, STATUS, ZONE};
+use super::wire::{DISKLESS, PROTOCOL, STATUS, ZONE};
 use crate::backlog::Blocks;
 use crate::store::KnownPeer;
 
@@ -33,6 +33,10 @@ pub struct ClusterConfig {
     pub seeds: Vec<String>,
     /// Members that this node met before it was restarted.
     pub known: Vec<KnownPeer>,
+    /// Further facts about these members.
+    pub hints: std::collections::BTreeMap<rumormq_gossip::NodeName, crate::store::MemberHints>,
+    /// Whether this node has no data directory.
+    pub is_diskless: bool,
     /// When the cluster of its earlier starts was founded, in milliseconds since 1970.
     pub founded: Option<u64>,
     /// Whether all other members had left that cluster.
@@ -82,6 +86,7 @@ impl ClusterConfig {
         let zone = self.zone.clone().map(|zone| (ZONE.to_owned(), zone));
         let others =
             [(STATUS.to_owned(), "running".to_owned()), (PROTOCOL.to_owned(), SPOKEN.max.to_string())];
-        zone.into_iter().chain(others).collect()
+        let diskless = self.is_diskless.then(|| (DISKLESS.to_owned(), "1".to_owned()));
+        zone.into_iter().chain(diskless).chain(others).collect()
     }
 }

@@ -104,6 +104,20 @@ impl Fences {
         result
     }
 
+    /// Returns a channel that gets a value when this node has delivered all that an origin has sent to it by now. It is closed
+    /// without one if that takes long, or the origin cannot be reached.
+    pub fn await_publishes_of(self: &Arc<Self>, origin: ReplicaId) -> oneshot::Receiver<()> {
+        let ((done, awaited), fences) = (oneshot::channel(), self.clone());
+        spawn(timeout(4 * self.context.move_timeout_with(Some(&origin)), async move {
+            let peer = fences.context.peers.find(&origin.name)?;
+            let fenced = fences.ask_fence(&origin, None).await?;
+            fences.streams.receive(&peer, &origin, fenced.sequence).await;
+            grace_period::wait().await;
+            done.send(()).ok()
+        }));
+        awaited
+    }
+
     /// Answers when this node knows the routes of the new owner `to`, if there is one, and when all publishes that it
     /// matched before are in its streams.
     pub(super) fn answer_fence(self: &Arc<Self>, asker: ReplicaId, token: u64, to: Option<(ReplicaId, u64)>) {

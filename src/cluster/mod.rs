@@ -11,7 +11,7 @@
 //! | `readers` | `Readers` | reads streams for sessions that are behind in them |
 //! | `pins` | `Pins` | has origins keep what sessions that have left may still read |
 //! | `fences` | `Fences` | waits for publishes that are on their way |
-//! | `admin_rpc` | `AdminRpc` | asks other nodes an operator's questions |
+//! | `requests` | `Requests` | sends requests to other nodes, and answers theirs |
 //! | `shared` | `SharedCopies` | keeps messages of shared subscriptions until a member has them |
 //! | `paths` | `Paths` | publishes this node's links, and gives each peer its way |
 //! | `sets` | `Sets` | has the data of all nodes: subscribers of this node become elements, and those of other nodes become routes of the trie |
@@ -36,7 +36,6 @@
 
 pub mod activity;
 pub mod addresses;
-mod admin_rpc;
 pub mod config;
 mod connections;
 pub mod context;
@@ -58,6 +57,7 @@ mod paths;
 mod pins;
 pub mod quic;
 pub mod readers;
+pub mod requests;
 pub mod sets;
 pub mod shared;
 pub mod sites;
@@ -72,8 +72,6 @@ use std::sync::{Arc, Weak};
 
 use rumormq_gossip::Winner;
 
-use admin_rpc::AdminRpc;
-pub use admin_rpc::{Answered, Answerer, IncomingCall, Unanswered};
 pub use config::ClusterConfig;
 pub use connections::Endpoint;
 use connections::Review;
@@ -90,6 +88,7 @@ pub use membership::Peer;
 use paths::Paths;
 use pins::Pins;
 use readers::Readers;
+use requests::Requests;
 use sets::SetWatcher;
 pub use sets::{AccessWatermark, ClusterStatus, RetainAt, Sets, state_label};
 use shared::SharedCopies;
@@ -119,13 +118,15 @@ pub struct Cluster {
     pub readers: Arc<Readers>,
     /// Sessions that have left, and may still read the streams to this node.
     pub pins: Arc<Pins>,
+    /// Waits for publishes that are on their way.
+    pub fences: Arc<Fences>,
     heirs: Arc<Heirs>,
     /// Copies of sessions.
     pub copies: Arc<Copies>,
     /// When the cluster was founded.
     pub age: Arc<ClusterAge>,
-    /// Questions of operators.
-    pub admin_rpc: Arc<AdminRpc>,
+    /// Requests between nodes.
+    pub requests: Arc<Requests>,
     /// The sites as last reviewed. The lock of the replicated sets is taken under this one.
     site_review: parking_lot::Mutex<Review>,
 }
@@ -142,7 +143,7 @@ impl Cluster {
             let sets =
                 Arc::new(Sets::new(context.clone(), transport.clone(), streams.clone(), cluster.clone()));
             let shared = Arc::new(SharedCopies::new(context.clone(), sets.clone()));
-            let admin_rpc = Arc::new(AdminRpc::new(context.clone(), transport.clone(), sets.clone()));
+            let requests = Arc::new(Requests::new(context.clone(), transport.clone(), sets.clone()));
             let fences = Arc::new(Fences::new(context.clone(), streams.clone(), sets.clone()));
             let pins = Arc::new(Pins::new(context.clone(), streams.clone(), sets.clone()));
             let readers =
@@ -181,9 +182,10 @@ impl Cluster {
                 streams,
                 sets,
                 shared,
-                admin_rpc,
+                requests,
                 readers,
                 pins,
+                fences,
                 heirs,
                 handovers,
                 copies,

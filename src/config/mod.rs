@@ -382,8 +382,8 @@ pub struct Config {
     /// it assumes a partition: it publishes no wills of their clients, and takes over none of their sessions. A shorter time
     /// causes false wills in a partition. A longer time delays true wills after the loss of most machines.
     pub minority_wait: Duration,
-    /// How long the cluster remembers a dead or stopped node. The node's routes and its forward buffer are kept for its
-    /// return. A node that still owns persistent sessions is remembered for `forward_buffer_age`, with the routes of those
+    /// How long the cluster waits for a dead or stopped node. The node's routes and its forward buffer are kept for its
+    /// return. A node that still owns persistent sessions is waited for up to `forward_buffer_age`, with the routes of those
     /// sessions. A shorter time loses messages for other sessions in a long partition. A longer time collects messages for
     /// machines that never return.
     pub forget_after: Duration,

@@ -52,6 +52,11 @@ impl Standstill {
         now < self.recent_until
     }
 
+    /// Returns its beginning.
+    pub fn began(&self) -> Stamp {
+        self.began
+    }
+
     /// Returns whether such a CONNECT may be older than the client's connection with this claim.
     pub fn may_precede(&self, connected: Stamp) -> bool {
         connected >= self.began
@@ -99,6 +104,11 @@ impl Waking {
         }
     }
 
+    /// Returns whether the time for the peers is over.
+    pub fn is_overdue(&self, now: Instant) -> bool {
+        now >= self.deadline
+    }
+
     /// Returns whether the wait is over. `has_claims` says whether this node has a peer's claims up to one, and `has_acted`
     /// whether it has closed the connections that these end.
     pub fn is_over(
@@ -107,7 +117,7 @@ impl Waking {
         has_acted: impl FnOnce() -> bool,
         now: Instant,
     ) -> bool {
-        now >= self.deadline
+        self.is_overdue(now)
             || self.awaited.is_empty()
                 && self.claims.iter().all(|(peer, last)| has_claims(peer, *last))
                 && has_acted()

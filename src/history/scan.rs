@@ -306,11 +306,6 @@ impl Wanted {
 }
 
 impl Answer {
-    /// Returns the answer of a node without records.
-    pub fn none() -> Answer {
-        Answer { until: u64::MAX, is_exhausted: true, ..Answer::default() }
-    }
-
     /// Returns whether it has neither a record nor a span.
     pub fn is_empty(&self) -> bool {
         self.items.is_empty()

@@ -19,7 +19,8 @@ use tokio::task::AbortHandle;
 
 use crate::admin::view::{BackupList, BackupPage};
 use crate::admin::{Guard, MemberPageError, MemberPageRequest};
-use crate::cluster::{Cluster, Unanswered};
+use crate::cluster::Cluster;
+use crate::cluster::requests::{Format, Request, Unanswered};
 use crate::machine::{clock, spawn};
 use crate::text_file::Kind;
 
@@ -36,7 +37,7 @@ const PACE: Duration = Duration::from_millis(500);
 const RETRY: Duration = Duration::from_millis(100);
 
 /// A question for a piece of a page.
-#[derive(Serialize, Deserialize)]
+#[derive(Clone, Serialize, Deserialize)]
 pub(super) struct PieceQuestion {
     transfer: u64,
     list: BackupList,
@@ -48,8 +49,14 @@ pub(super) struct PieceQuestion {
     bytes: usize,
 }
 
+impl Request for PieceQuestion {
+    type Response = PieceAnswer;
+    const FORMAT: Format = Format::Fields("transfer");
+    const RESPONSE_FORMAT: Format = Format::Postcard(&[]);
+}
+
 #[derive(Debug, PartialEq, Serialize, Deserialize)]
-enum PieceAnswer {
+pub(super) enum PieceAnswer {
     /// The length of the page, and its bytes from the offset on.
     Piece(usize, #[serde(with = "serde_bytes")] Vec<u8>),
     /// The member is making the page, or has no room for it yet.
@@ -78,15 +85,7 @@ impl OfferedPages {
     }
 
     /// Answers a question of another node. It blocks while `make` makes the page.
-    pub fn answer(
-        &self,
-        question: PieceQuestion,
-        make: impl FnOnce(BackupList, Option<String>) -> BackupPage,
-    ) -> Vec<u8> {
-        postcard::to_stdvec(&self.piece(question, make)).expect("memory takes any bytes")
-    }
-
-    fn piece(
+    pub fn piece(
         &self,
         PieceQuestion { transfer, list, after, token, is_of_operator, offset, bytes }: PieceQuestion,
         make: impl FnOnce(BackupList, Option<String>) -> BackupPage,
@@ -136,10 +135,8 @@ pub(super) async fn fetch(cluster: &Cluster, request: MemberPageRequest) -> Resu
     let (mut page, began) = (Vec::new(), clock::now());
     while clock::since(began) < TRANSFER_MAX {
         let asked = clock::now();
-        let answer = match ask(cluster, &member, &question).await {
-            Some(Ok(answer)) => {
-                postcard::from_bytes(&answer).map_err(|_| unavailable("its answer is malformed"))?
-            }
+        let answer = match cluster.requests.ask_one(&question, &member).await {
+            Some(Ok(answer)) => answer,
             Some(Err(Unanswered::Late | Unanswered::Busy | Unanswered::NoWay)) => PieceAnswer::Wait,
             Some(Err(dead)) => return Err(unavailable(&dead.to_string())),
             None => return Err(unavailable("it is no running member of this cluster")),
@@ -149,7 +146,7 @@ pub(super) async fn fetch(cluster: &Cluster, request: MemberPageRequest) -> Resu
                 page.extend(piece);
                 question.offset = page.len();
                 if page.len() >= length {
-                    ask(cluster, &member, &question).await;
+                    cluster.requests.ask_one(&question, &member).await;
                     return Ok(page);
                 }
                 if clock::since(asked) < PACE + cluster.context.round_trip() {
@@ -166,16 +163,6 @@ pub(super) async fn fetch(cluster: &Cluster, request: MemberPageRequest) -> Resu
         }
     }
     Err(unavailable(&format!("its page has not arrived within {} s", TRANSFER_MAX.as_secs())))
-}
-
-/// Returns the answer of a member, or `None` if there is no such member.
-async fn ask(
-    cluster: &Cluster,
-    member: &str,
-    question: &PieceQuestion,
-) -> Option<Result<Vec<u8>, Unanswered>> {
-    let question = serde_json::to_vec(question).expect("a question is plain data");
-    Some(cluster.admin_rpc.ask_some(&question, |name| name.as_str() == member).await.pop()?.result)
 }
 
 #[cfg(test)]

@@ -62,6 +62,7 @@ impl Start {
         let is_last = former.as_ref().is_some_and(|former| former.is_last);
         let (departed, last_starts) =
             former.as_ref().map(|it| (it.departed.clone(), it.last_starts.clone())).unwrap_or_default();
+        let hints = former.as_ref().map(|it| it.hints.clone()).unwrap_or_default();
         let (last, peers) = former.map_or((0, Vec::new()), |former| (former.incarnation.0, former.peers));
         // If the clock was set back, the incarnation must not be one that was used before.
         let now = wall_clock_ms();
@@ -72,7 +73,17 @@ impl Start {
                 "the clock is behind this node's last start, and the node goes on as if it were later: check the clock (NTP)"
             );
         }
-        StoredIdentity { node, incarnation, peers, founded_ms, is_last, departed, last_starts }
+        StoredIdentity {
+            node,
+            incarnation,
+            peers,
+            founded_ms,
+            is_last,
+            departed,
+            last_starts,
+            hints,
+            has_left: false,
+        }
     }
 }
 
@@ -115,9 +126,10 @@ impl IdentityWriter {
         written: StoredIdentity,
         cluster: Arc<Cluster>,
         errors: IntCounter,
+        is_founder: bool,
     ) -> IdentityWriter {
         let (stop, stopping) = oneshot::channel();
-        let book = Book { dir, cluster, written, failing: false, errors };
+        let book = Book { dir, cluster, written, failing: false, errors, is_founder };
         IdentityWriter { stop, task: spawn(book.keep(stopping)) }
     }
 
@@ -150,6 +162,8 @@ struct Book {
     cluster: Arc<Cluster>,
     written: StoredIdentity,
     failing: bool,
+    /// Whether the node runs with `new_cluster`.
+    is_founder: bool,
     errors: IntCounter,
 }
 
@@ -164,6 +178,8 @@ impl Book {
                     if let Ok(last) = asked {
                         let mut present = self.present();
                         if last == Last::Incarnation {
+                            present.has_left = self.is_founder && !present.peers.is_empty();
+                            present.hints.clear();
                             (present.peers, present.founded_ms, present.is_last) = (Vec::new(), None, false);
                             (present.departed, present.last_starts) = (Vec::new(), Vec::new());
                         }
@@ -189,6 +205,8 @@ impl Book {
             is_last: self.cluster.transport.is_last(),
             departed: self.cluster.sets.departed(),
             last_starts: self.cluster.sets.last_starts(),
+            hints: self.cluster.transport.member_hints(),
+            has_left: false,
         }
     }
 
@@ -222,4 +240,5 @@ fn has_news(written: &StoredIdentity, present: &StoredIdentity) -> bool {
         || written.founded_ms != present.founded_ms
         || written.departed != present.departed
         || written.last_starts != present.last_starts
+        || written.hints != present.hints
 }

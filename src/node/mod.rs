@@ -20,7 +20,7 @@ mod members;
 mod metrics;
 mod paging;
 mod preflight;
-mod questions;
+mod requests;
 mod saver;
 mod sinks;
 mod slow;
@@ -53,7 +53,7 @@ use crate::cluster::observe::{EventSubject, News};
 use crate::cluster::sites::{SiteConfig, SiteGreeting};
 use crate::cluster::stream::ForwardLimits;
 use crate::cluster::wakeups::SLOW_ROUND;
-use crate::cluster::{Answerer, Cluster, ClusterConfig, Endpoint, NameTaken, SecretsError};
+use crate::cluster::{Cluster, ClusterConfig, Endpoint, NameTaken, SecretsError};
 use crate::config::{Config, ConfigError, HostPort, SETTINGS};
 use crate::edge::{self, Uplink};
 use crate::machine::{clock, spawn, spawn_blocking};
@@ -355,8 +355,7 @@ impl Node {
             // Clients behind a proxy may not reach other nodes by their own addresses.
             names_nodes: config.trusted_proxies.is_empty(),
         };
-        let answerer: Arc<dyn Answerer> = view.clone();
-        cluster.admin_rpc.answer_by(Arc::downgrade(&answerer));
+        view.serve_requests();
         let http_server = http.spawn(view.clone(), guard.clone());
         let mut tasks = vec![
             spawn(tick(broker.clone(), audit.clone())),
@@ -377,8 +376,15 @@ impl Node {
         ];
         cluster.start(endpoint).await?;
         tasks.extend(enrolled.open.map(|open| spawn(open.redeem(cookies.clone()))));
-        let identity_writer =
-            dir.map(|(dir, errors)| IdentityWriter::start(dir, start.identity, cluster.clone(), errors));
+        let identity_writer = dir.map(|(dir, errors)| {
+            IdentityWriter::start(
+                dir,
+                start.identity,
+                cluster.clone(),
+                errors,
+                configuration.in_force().config.new_cluster,
+            )
+        });
         cluster.transport.ready(|| cluster.sets.arriving_lanes()).await?;
         configuration.catch_up().await;
         cluster.copies.await_serving().await;
@@ -745,6 +751,8 @@ fn cluster_config(
         addressing: own.addressing,
         seeds: config.join.iter().map(ToString::to_string).collect(),
         known: start.peers.clone(),
+        hints: start.hints.clone(),
+        is_diskless: config.data_dir.is_none(),
         founded: start.founded_ms,
         was_last: start.is_last,
         departed: start.departed.clone(),

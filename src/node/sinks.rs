@@ -2,10 +2,8 @@
 
 use std::sync::atomic::Ordering::Relaxed;
 
-use serde::de::DeserializeOwned;
-
-use super::questions::NodeQuestion;
-use crate::admin::view::{Missing, RuleView, SinkActedView, SinkAction, SinkErrorView, SinkView, SinksView};
+use super::requests::{ActOnSink, GetSinks, split};
+use crate::admin::view::{RuleView, SinkActedView, SinkAction, SinkErrorView, SinkView, SinksView};
 use crate::broker::Broker;
 use crate::cluster::Cluster;
 use crate::rules::Value;
@@ -53,7 +51,9 @@ pub(super) fn of_node(sinks: &Sinks, broker: &Broker, node: &str) -> SinksView {
 
 /// Adds the numbers of all other nodes to those of this one.
 pub(super) async fn of_cluster(mut view: SinksView, cluster: &Cluster) -> SinksView {
-    for part in ask::<SinksView>(cluster, NodeQuestion::Sinks, &mut view.missing).await {
+    let (parts, missing) = split(cluster.requests.ask(&GetSinks, &|_| true).await);
+    view.missing = missing;
+    for (_, part) in parts {
         view.sinks.extend(part.sinks);
         view.rules.extend(part.rules);
     }
@@ -78,34 +78,17 @@ pub(super) async fn act(
     name: &str,
     action: SinkAction,
 ) -> Option<SinkActedView> {
-    let (question, mut missing) = (NodeQuestion::ActOnSink { name: name.to_owned(), action }, Vec::new());
-    let (here, others) = tokio::join!(
-        act_here(sinks, name, action),
-        ask::<Option<SinkActedView>>(cluster, question, &mut missing)
-    );
-    let mut parts = here.into_iter().chain(others.into_iter().flatten());
+    let request = ActOnSink { name: name.to_owned(), action };
+    let (here, others) =
+        tokio::join!(act_here(sinks, name, action), cluster.requests.ask(&request, &|_| true));
+    let (others, missing) = split(others);
+    let mut parts = here.into_iter().chain(others.into_iter().filter_map(|(_, part)| part));
     let mut sum = SinkActedView { missing, ..parts.next()? };
     for part in parts {
         sum.count = sum.count.saturating_add(part.count);
         sum.letters.extend(part.letters.into_iter().take(LETTERS_MAX.saturating_sub(sum.letters.len())));
     }
     Some(sum)
-}
-
-/// Returns the answers of all other nodes, and notes those that are missing.
-async fn ask<T: DeserializeOwned>(
-    cluster: &Cluster,
-    question: NodeQuestion,
-    missing: &mut Vec<Missing>,
-) -> Vec<T> {
-    let mut parts = Vec::new();
-    for (node, answer) in question.ask(cluster, |_| true).await {
-        match answer {
-            Ok(part) => parts.push(part),
-            Err(reason) => missing.push(Missing { node, reason }),
-        }
-    }
-    parts
 }
 
 fn add_sink(sum: &mut SinkView, part: SinkView) -> bool {

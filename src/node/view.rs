@@ -15,7 +15,7 @@ use super::clients::{self, ClientPages};
 use super::departure::NodeExit;
 use super::inspection::{Inspected, Inspector};
 use super::members::{link_of, sites, state_of};
-use super::questions::NodeQuestion;
+use super::metrics::gateway;
 use super::sinks;
 use super::tls_files::TlsFilesInUse;
 use super::{backup, metrics, slow};
@@ -33,13 +33,14 @@ use crate::admin::view::{SinkActedView, SinkAction, SinksView};
 use crate::admin::{
     Answers, ClientsQuery, FirstEntries, ForgetRefused, Guard, Later, LeaveRefused, LeaveRequest,
     MemberPageError, MemberPageRequest, NodeView, PageRange, Readiness, RetainedQuery, RoutesQuery,
-    SlowQuery, SubscriptionsQuery, answer,
+    SlowQuery, SubscriptionsQuery,
 };
 use crate::broker::{BansFull, Broker, Kick, NotPublished, Published, Unpublished, UserRefused};
 use crate::cluster::observe::{EventSubject, Newest, Occurrence};
+use crate::cluster::requests::Outgoing;
 use crate::cluster::sets::SETS;
 use crate::cluster::sets::is_shown;
-use crate::cluster::{AccessWatermark, Answerer, Cluster, ClusterStatus};
+use crate::cluster::{AccessWatermark, Cluster, ClusterStatus};
 use crate::machine::{clock, spawn};
 use crate::message::Message;
 use crate::observation::top_topics::{Counted, CountsFull};
@@ -108,20 +109,17 @@ impl View {
     pub fn set_ready(&self) {
         self.ready.store(true, Ordering::Release);
     }
-}
 
-impl Answerer for View {
-    fn answer(&self, question: &[u8], max: usize) -> Vec<u8> {
-        if let Some(reply) = self.inspector.node.histories.answer(question) {
-            return reply;
-        }
-        match serde_json::from_slice::<NodeQuestion>(question) {
-            Ok(question) => question.answer(&self.inspector),
-            Err(_) if let Ok(piece) = serde_json::from_slice(question) => {
-                self.offered_pages.answer(piece, |list, after| self.back_up(list, after))
-            }
-            Err(_) => answer(self, question, max),
-        }
+    /// Has the node answer the requests of other nodes.
+    pub(super) fn serve_requests(self: &Arc<Self>) {
+        let dispatcher = &self.cluster.requests.dispatcher;
+        crate::admin::serve_questions(dispatcher, &(self.clone() as Arc<dyn NodeView>));
+        super::requests::serve(&self.inspector);
+        self.inspector.node.histories.serve_requests();
+        dispatcher.serve(self, |_: &gateway::GetMetrics, view| gateway::pack(&view.metrics()));
+        dispatcher.serve(self, |piece: &backup_transfer::PieceQuestion, view| {
+            Some(view.offered_pages.piece(piece.clone(), |list, after| view.back_up(list, after)))
+        });
     }
 }
 
@@ -139,7 +137,7 @@ impl NodeView for View {
         for (view, replica) in members.iter_mut().zip(replicas) {
             view.copy = self.cluster.copies.copy_of(replica);
         }
-        members.extend(self.cluster.sets.unheard_members().iter().map(unheard));
+        members.extend(self.cluster.sets.missing_members().iter().map(unheard));
         members.thin_sort_by(|a, b| (&a.name, a.incarnation).cmp(&(&b.name, b.incarnation)));
         ClusterView {
             node: me.name.to_string(),
@@ -395,8 +393,11 @@ impl NodeView for View {
     fn ask_members(&self, question: Vec<u8>) -> Later<Answers> {
         let cluster = self.cluster.clone();
         Box::pin(async move {
-            let answers = cluster.admin_rpc.ask_members(&question).await.into_iter();
-            answers.map(|it| (it.node.to_string(), it.result.map_err(|error| error.to_string()))).collect()
+            let answers = cluster.requests.ask_encoded(Outgoing::of_operator(question), &|_| true).await;
+            answers
+                .into_iter()
+                .map(|(node, answer)| (node.to_string(), answer.map_err(|why| why.to_string())))
+                .collect()
         })
     }
 
@@ -441,12 +442,12 @@ impl NodeView for View {
     }
 
     fn targets(&self) -> Vec<TargetGroup> {
-        let group = |(node, address): (NodeName, String)| {
-            let labels = [("cluster", self.cluster.context.name()), ("node", node.as_str())];
-            let labels = labels.map(|(name, value)| (name.to_owned(), value.to_owned())).into();
-            TargetGroup { targets: vec![address], labels }
-        };
-        self.cluster.sets.http_addresses().into_iter().map(group).collect()
+        gateway::targets(&self.cluster)
+    }
+
+    fn member_metrics(&self, member: String) -> Later<Option<Result<String, String>>> {
+        let cluster = self.cluster.clone();
+        Box::pin(async move { Some(gateway::fetch(&cluster, &member).await?.map_err(|why| why.to_string())) })
     }
 
     fn readiness(&self) -> Readiness {
@@ -591,7 +592,7 @@ fn own(snapshot: &ClusterStatus) -> MemberView {
     }
 }
 
-/// Returns the view of a member that has been away since all nodes were restarted.
+/// Returns the view of a member that is not in the replicated sets.
 fn unheard(name: &NodeName) -> MemberView {
     MemberView {
         name: name.to_string(),

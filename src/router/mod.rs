@@ -61,6 +61,19 @@ pub struct MatchOptions {
     /// node checks its own rules, so other nodes are not told.
     #[serde(skip)]
     pub restricted: bool,
+    /// The subscriber gets corrections of retained messages for the changes after this one. Each node numbers its own changes.
+    #[serde(skip)]
+    pub corrected_after: u64,
+}
+
+impl MatchOptions {
+    /// The value of `corrected_after` for Retain Handling 2.
+    pub const UNCORRECTED: u64 = u64::MAX;
+
+    /// Notes that the subscriber needs no corrections for the changes up to this one.
+    pub fn skip_changes(&mut self, through: u64) {
+        self.corrected_after = self.corrected_after.max(through);
+    }
 }
 
 /// The topic trie with the subscribers and peers of each filter. Methods that change it block the readers of one shard

@@ -18,6 +18,11 @@ impl Session {
         &self.queue
     }
 
+    /// Returns the highest number that a message has got.
+    pub fn last_number(&self) -> u64 {
+        self.numbered
+    }
+
     /// Returns whether the operator has limited the queue.
     pub fn has_queue_limit(&self) -> bool {
         self.limits.max_queued_messages.min(self.limits.max_queued_bytes) < UNLIMITED

@@ -7,13 +7,13 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use serde::{Deserialize, Serialize};
-use serde_bytes::Bytes;
+use serde_bytes::ByteBuf;
 
 use super::delivery::{BATCH_BYTES, Sink};
 use super::writing::{Attempt, Away, Blame, Failure, Purpose};
 use super::{SinkConfig, Sinks};
 use crate::broker::StoredRow;
-use crate::cluster::IncomingCall;
+use crate::cluster::requests::{Format, Request, RequestClass, Unanswered};
 use crate::machine::clock;
 use crate::rules::Row;
 
@@ -26,9 +26,30 @@ const ROWS_MAX: usize = 1000;
 /// The time for a request of a sink that is not configured here.
 pub(super) const TIMEOUT: Duration = Duration::from_secs(30);
 
+/// The request to write rows. Its response is `None` if the other node does not run the sink.
+#[derive(Serialize, Deserialize)]
+pub(super) struct WriteRows {
+    sink: String,
+    rows: Vec<ByteBuf>,
+    purpose: Purpose,
+    #[serde(skip)]
+    patience: Duration,
+}
+
+impl Request for WriteRows {
+    type Response = Option<Answer>;
+    const FORMAT: Format = Format::Postcard(&[]);
+    const RESPONSE_FORMAT: Format = Format::Postcard(&[]);
+    const CLASS: RequestClass = RequestClass::Rows;
+
+    fn patience(&self) -> Duration {
+        self.patience
+    }
+}
+
 /// An [`Attempt`] as it is sent.
 #[derive(Serialize, Deserialize)]
-struct Answer {
+pub(super) struct Answer {
     done: usize,
     refused: Vec<(usize, String)>,
     away: Option<Away>,
@@ -73,21 +94,22 @@ impl Courier {
                 .map_or_else(unknown, |_| Away::because(format!("no node of the site {site} can be reached")))
                 .into();
         };
-        let rows: Vec<&Bytes> = rows.iter().take(ROWS_MAX).map(|(_, row)| Bytes::new(row)).collect();
-        let question =
-            postcard::to_stdvec(&(sink.keys.sink(), &rows, purpose)).expect("memory takes any bytes");
-        let (length, began) = (question.len(), clock::now());
-        let answer = sink
-            .cluster
-            .admin_rpc
-            .call(peer, question, 3 * config.map_or(TIMEOUT, |config| config.timeout))
-            .await;
-        let mut attempt = match answer.map(|answer| decode(&answer, rows.len())) {
-            Ok(Some(attempt)) => attempt,
-            Ok(None) if config.is_none() => unknown().into(),
-            Ok(None) => Away::because("it does not run this sink: give it the same [[sink]]").into(),
-            Err(unanswered) => Away::because(unanswered).into(),
+        let request = WriteRows {
+            sink: sink.keys.sink().to_owned(),
+            rows: rows.iter().take(ROWS_MAX).map(|(_, row)| row.to_vec().into()).collect(),
+            purpose,
+            patience: 3 * config.map_or(TIMEOUT, |config| config.timeout),
         };
+        let (length, began) = (request.rows.iter().map(|row| row.len()).sum::<usize>(), clock::now());
+        let answer = sink.cluster.requests.ask_one(&request, peer.name().as_str()).await;
+        let read = |answer: Answer| answer.into_attempt(request.rows.len()).ok_or(Unanswered::Malformed);
+        let mut attempt =
+            match answer.unwrap_or(Err(Unanswered::NoWay)).and_then(|it| it.map(read).transpose()) {
+                Ok(Some(attempt)) => attempt,
+                Ok(None) if config.is_none() => unknown().into(),
+                Ok(None) => Away::because("it does not run this sink: give it the same [[sink]]").into(),
+                Err(unanswered) => Away::because(unanswered).into(),
+            };
         let pace = PACE + 2 * context.round_trip();
         match &mut attempt.failure {
             Some(failure) => {
@@ -107,39 +129,36 @@ impl Courier {
     }
 }
 
-/// Sends the rows of another node to the target, and tells that node the result.
-pub(super) async fn answer(sinks: Arc<Sinks>, call: IncomingCall) {
-    let Ok((name, rows, purpose)) = postcard::from_bytes::<(&str, Vec<&Bytes>, Purpose)>(call.body()) else {
-        return call.answer(Vec::new());
-    };
-    let rows: Vec<Row> = rows.iter().take(ROWS_MAX).map_while(|row| Row::decode(row)).collect();
-    let target = sinks.find(name).and_then(|sink| Some((sink.own_target()?, sink)));
-    let attempt = match target {
-        Some(_) if rows.is_empty() => Some(Away::because("it cannot read the rows: upgrade it").into()),
-        Some((config, sink)) => Some(sink.attempt(config, &rows, purpose).await),
-        None => None,
-    };
-    call.answer(encode(attempt));
+/// Sends the rows of another node to the target.
+pub(super) async fn answer(
+    WriteRows { sink, rows, purpose, .. }: WriteRows,
+    sinks: Arc<Sinks>,
+) -> Option<Answer> {
+    let rows: Vec<Row> = rows.into_iter().take(ROWS_MAX).map_while(|row| Row::decode(&row)).collect();
+    let sink = sinks.find(&sink)?;
+    let config = sink.own_target()?;
+    Some(Answer::of(match rows.is_empty() {
+        true => Away::because("it cannot read the rows: upgrade it").into(),
+        false => sink.attempt(config, &rows, purpose).await,
+    }))
 }
 
-fn encode(attempt: Option<Attempt>) -> Vec<u8> {
-    let answer = attempt.map(|Attempt { done, mut refused, skipped, is_rehearsal, failure }| {
+impl Answer {
+    fn of(Attempt { done, mut refused, skipped, is_rehearsal, failure }: Attempt) -> Answer {
         refused.iter_mut().for_each(|(_, reason)| reason.truncate(reason.floor_char_boundary(REASON_MAX)));
         let (blame, among) = failure.as_ref().map(|it| (it.blame, it.among)).unwrap_or_default();
         Answer { done, refused, away: failure.map(|it| it.away), skipped, is_rehearsal, blame, among }
-    });
-    postcard::to_stdvec(&answer).expect("memory takes any bytes")
-}
+    }
 
-/// Reads the answer for so many rows. Returns `None` if it is no result for them.
-fn decode(answer: &[u8], rows: usize) -> Option<Attempt> {
-    let Answer { done, refused, away, skipped, is_rehearsal, blame, among } =
-        postcard::from_bytes::<Option<Answer>>(answer).ok()??;
-    let failure = away.map(|away| Failure { away, blame, among: among.max(1) });
-    let fits = failure.as_ref().map_or(0, |it| it.among) <= rows.checked_sub(done)?
-        && skipped <= done.checked_sub(refused.len())?
-        && refused.iter().all(|(index, _)| *index < done);
-    fits.then_some(Attempt { done, refused, skipped, is_rehearsal, failure })
+    /// Returns the result for so many rows, or `None` if the answer does not fit them.
+    fn into_attempt(self, rows: usize) -> Option<Attempt> {
+        let Answer { done, refused, away, skipped, is_rehearsal, blame, among } = self;
+        let failure = away.map(|away| Failure { away, blame, among: among.max(1) });
+        let fits = failure.as_ref().map_or(0, |it| it.among) <= rows.checked_sub(done)?
+            && skipped <= done.checked_sub(refused.len())?
+            && refused.iter().all(|(index, _)| *index < done);
+        fits.then_some(Attempt { done, refused, skipped, is_rehearsal, failure })
+    }
 }
 
 #[cfg(test)]
@@ -154,15 +173,14 @@ mod tests {
     #[test]
     fn an_answer_has_the_bytes_of_the_release_before() {
         let released = [1, 3, 1, 1, 1, b'x', 1, 2, b'n', b'o', 0, 0, 1, 1, Blame::Data as u8, 2];
-        assert_eq!(encode(Some(attempt())), released);
+        assert_eq!(postcard::to_stdvec(&Some(Answer::of(attempt()))).unwrap(), released);
     }
 
     #[test]
     fn an_answer_about_more_rows_than_were_sent_is_none() {
-        let answer = encode(Some(attempt()));
         assert_eq!(
-            (decode(&answer, 5), decode(&answer, 4), decode(&answer, 2)),
-            (Some(attempt()), None, None)
+            [5, 4, 2].map(|rows| Answer::of(attempt()).into_attempt(rows)),
+            [Some(attempt()), None, None]
         );
     }
 }

@@ -35,11 +35,10 @@ pub use dead_letters::{SinkActed, SinkAction};
 use delivery::Sink;
 pub use delivery::SinkStatus;
 use parking_lot::Mutex;
-use tokio::sync::mpsc;
 use tokio::task::JoinSet;
 
 use crate::broker::Broker;
-use crate::cluster::{Cluster, IncomingCall, wakeups};
+use crate::cluster::{Cluster, wakeups};
 use crate::machine::{clock, spawn_in};
 use crate::rules::{RuleConfig, SinkKeys};
 use crate::topic::SubscriptionFilter;
@@ -48,8 +47,6 @@ use crate::topic::SubscriptionFilter;
 const REVIEW_EVERY: Duration = Duration::from_secs(1);
 /// The time in which sinks may empty their backlogs when the node stops.
 const STOP_MAX: Duration = Duration::from_secs(2);
-/// The most batches of other nodes that are being written, and that wait for it.
-const CALLS_MAX: usize = 256;
 
 /// The sinks of a node: those that are configured, and those for which rows wait. They end when this is dropped.
 pub struct Sinks {
@@ -64,10 +61,13 @@ type Running = (Arc<Sink>, JoinSet<()>);
 impl Sinks {
     /// Creates the sinks of a node, which has none yet. The future serves them for as long as they exist.
     pub fn new(broker: Arc<Broker>, cluster: Arc<Cluster>) -> (Arc<Sinks>, impl Future<Output = ()> + use<>) {
-        let (calls, incoming) = mpsc::channel(CALLS_MAX);
-        cluster.admin_rpc.take_calls(calls);
         let sinks = Arc::new(Sinks { broker, cluster, running: Mutex::new(Some(BTreeMap::new())) });
-        let serving = serve(Arc::downgrade(&sinks), incoming);
+        sinks
+            .cluster
+            .requests
+            .dispatcher
+            .serve_async(&sinks, |rows, sinks| Box::pin(courier::answer(rows, sinks)));
+        let serving = serve(Arc::downgrade(&sinks));
         (sinks, serving)
     }
 
@@ -145,19 +145,11 @@ impl Sinks {
     }
 }
 
-async fn serve(sinks: Weak<Sinks>, mut calls: mpsc::Receiver<IncomingCall>) {
-    let mut answering = JoinSet::new();
+async fn serve(sinks: Weak<Sinks>) {
     loop {
-        let call = tokio::select! {
-            Some(call) = calls.recv(), if answering.len() < CALLS_MAX => Some(call),
-            Some(_) = answering.join_next() => continue,
-            () = wakeups::sleep(REVIEW_EVERY) => None,
-        };
+        wakeups::sleep(REVIEW_EVERY).await;
         let Some(sinks) = sinks.upgrade() else { return };
-        match call {
-            Some(call) => _ = spawn_in(&mut answering, courier::answer(sinks, call)),
-            None => sinks.review(),
-        }
+        sinks.review();
     }
 }
 

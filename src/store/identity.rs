@@ -1,6 +1,9 @@
 //! The file `identity`: the node's name, its last incarnation, and the members that it knew. It has one line with
 //! format and checksum, then JSON that operators can read.
 
+use std::collections::BTreeMap;
+use std::net::SocketAddr;
+
 use ring::digest::{SHA256, digest};
 use rumormq_gossip::{Incarnation, NodeName, ReplicaId};
 use serde::{Deserialize, Serialize};
@@ -33,6 +36,12 @@ pub struct StoredIdentity {
     /// The last known start of each other member.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub last_starts: Vec<ReplicaId>,
+    /// Further facts about the members in `peers`.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub hints: BTreeMap<NodeName, MemberHints>,
+    /// Whether the node has left a cluster that has other members, while it ran with `new_cluster`.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub has_left: bool,
 }
 
 /// Another member, as last known.
@@ -47,6 +56,20 @@ pub struct KnownPeer {
     /// Its site, if it has one.
     #[serde(default)]
     pub site: Option<String>,
+}
+
+/// The facts that help to find a member again.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct MemberHints {
+    /// The last addresses at which this node has reached it, the latest first.
+    pub worked: Vec<SocketAddr>,
+    /// The first addresses that it has announced, or that other members have told of.
+    pub untried: Vec<SocketAddr>,
+    /// Whether this node has ever had a link to it.
+    pub was_linked: bool,
+    /// Whether it has no data directory.
+    pub is_diskless: bool,
 }
 
 /// The reason why the file's content cannot be read.

@@ -51,6 +51,8 @@ fn identity(incarnation: u64) -> StoredIdentity {
         is_last: false,
         departed: Vec::new(),
         last_starts: Vec::new(),
+        hints: Default::default(),
+        has_left: false,
     }
 }
 

@@ -11,6 +11,7 @@ use support::random::Random;
 use crate::isolation::isolated;
 use crate::rules::{lasting, leave_session};
 use crate::script::{SOON, Script};
+use crate::timers::only_lists;
 use crate::world::HostId;
 
 fn payloads(numbers: Range<usize>) -> Vec<String> {
@@ -84,7 +85,7 @@ fn the_end_of_that_wait_is_an_announced_loss() {
         publish(script, 2, "a", 0..3);
         assert_eq!((script.state(2, 1), unseen_losses(script, 2)), (Some(MemberState::Dead), 0));
         script.nodes.world.run(40_000);
-        assert_eq!((script.state(2, 1), unseen_losses(script, 2)), (None, 3));
+        assert_eq!((only_lists(script, 2, 1), unseen_losses(script, 2)), (true, 3));
     });
 }
 
@@ -98,7 +99,10 @@ fn a_node_whose_sessions_have_moved_is_forgotten_without_a_loss() {
         script.nodes.world.kill(1);
         publish(script, 2, "a", 0..3);
         script.nodes.world.run(90_000);
-        assert_eq!([2, 3].map(|node| (script.state(node, 1), unseen_losses(script, node))), [(None, 0); 2]);
+        assert_eq!(
+            [2, 3].map(|node| (only_lists(script, node, 1), unseen_losses(script, node))),
+            [(true, 0); 2]
+        );
         let client = script.connect(2, lasting("c"));
         assert_eq!(script.payloads(&client), payloads(0..3));
     });

@@ -45,6 +45,9 @@ const BAD_MAX: usize = 3;
 /// The device that gets what the sink writes, and what boxes send up.
 pub const ROW_READER: DeviceId = 1;
 
+/// The device with a clean session that watches the announcements of all.
+const DISPLAY: DeviceId = 10;
+
 /// How a device uses the cluster.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Habit {
@@ -288,6 +291,7 @@ impl Device {
     /// Repeats what the last connection has left unfinished, and announces the device.
     async fn resume(&mut self, connection: &mut Connection, is_present: bool) -> io::Result<()> {
         if !is_present {
+            self.plant.lock().history.last_values.retain(|(device, _), _| *device != self.id);
             (self.unfinished, self.unreleased) = Default::default();
             (self.is_subscribed, self.option.1) = (false, false);
         }
@@ -307,7 +311,7 @@ impl Device {
             filters.extend(reads_rows.then_some("written"));
             let reads_boxes = self.id == ROW_READER && self.plant.lock().history.has(Feature::Edges);
             filters.extend(reads_boxes.then_some(FROM_BOXES));
-            filters.extend((self.id == 0).then_some("status/+"));
+            filters.extend([0, DISPLAY].contains(&self.id).then_some("status/+"));
             filters.extend((self.habit == Habit::Sleeping).then_some(WORKERS));
             let qos =
                 if matches!(self.habit, Habit::Reader(_)) { QoS::AtLeastOnce } else { QoS::ExactlyOnce };
@@ -564,6 +568,9 @@ impl Device {
     fn take(&self, publish: &Publish<'_>) {
         let payload = std::str::from_utf8(publish.payload).expect("all payloads are text");
         let history = &mut self.plant.lock().history;
+        if let Some(topic) = publish.topic.as_ref().filter(|it| it.as_str().starts_with("status/")) {
+            history.last_values.insert((self.id, topic.as_str().to_owned()), payload.to_owned());
+        }
         match payload.split_once(' ') {
             _ if publish.topic.as_ref().is_some_and(|topic| topic.as_str() == GAP) => {
                 history.gaps.push((now(), self.connection))

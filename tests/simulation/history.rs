@@ -44,6 +44,10 @@ pub struct History {
     pub wirings: Vec<(Millis, bool)>,
     /// The retained messages of each node at the end, by topic.
     pub retained: BTreeMap<HostId, BTreeMap<String, String>>,
+    /// The last message of each topic below `status` that a device has got in its present session.
+    pub last_values: BTreeMap<(DeviceId, String), String>,
+    /// The nodes at the end, each with a member that it does not see alive, or a former one that it still misses.
+    pub apart: Vec<(HostId, String)>,
     /// The dead letters at the end.
     pub dead_letters: Vec<MessageId>,
     /// The `session_copies` of each node at the end.

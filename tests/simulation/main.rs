@@ -15,7 +15,7 @@
 //! | [`check`] | judges a history |
 //! | [`custody`] | has schedules that must have no finding |
 //! | [`search`] | tries random schedules |
-//! | [`script`] | lets a test say each step, as those in [`addresses`], [`alarms`], [`backlogs`], [`bridges`], [`edges`], [`endings`], [`histories`], [`idle`], [`interruptions`], [`kills`], [`laws`], [`mesh`], [`networks`], [`queues`], [`rules`], [`sinks`], [`sites`], [`timers`] and [`traps`] do |
+//! | [`script`] | lets a test say each step, as those in [`addresses`], [`alarms`], [`backlogs`], [`bridges`], [`edges`], [`endings`], [`histories`], [`idle`], [`interruptions`], [`kills`], [`last_values`], [`laws`], [`mesh`], [`networks`], [`queues`], [`reunion`], [`rules`], [`sinks`], [`sites`], [`timers`] and [`traps`] do |
 //! | [`worker`] | takes jobs in such tests |
 //! | [`readings`] | are a steady load for such tests |
 //! | [`isolation`] | runs each history in a process of its own, so that a seed repeats it |
@@ -42,6 +42,7 @@ mod interruptions;
 mod isolation;
 mod journal;
 mod kills;
+mod last_values;
 mod laws;
 mod layout;
 mod links;
@@ -54,6 +55,7 @@ mod operator;
 mod queues;
 mod readers;
 mod readings;
+mod reunion;
 mod rules;
 mod scenario;
 mod script;

@@ -17,7 +17,7 @@ use crate::history::{BULK_BYTES, History, Kind, Message};
 use crate::journal::Journal;
 use crate::layout::Layout;
 use crate::mqtt::{self, Connection, Login};
-use crate::nodes::Nodes;
+use crate::nodes::{Nodes, name_of};
 use crate::operator::Fault;
 use crate::operator::{Operator, Step};
 use crate::world::{HostId, Line, Millis};
@@ -202,6 +202,13 @@ impl Scenario {
             let names = members.iter().filter(|it| it.state != MemberState::Left).map(|it| &it.name);
             let is_unsettled = names.clone().count() > names.collect::<BTreeSet<_>>().len();
             let history = &mut plant.lock().history;
+            let expected = BTreeSet::from_iter(nodes.members().into_iter().map(|it| name_of(it).to_string()));
+            let is_live =
+                |name: &String| members.iter().any(|it| it.name == *name && it.state < MemberState::Dead);
+            let shown_names = members.iter().filter(|it| it.state != MemberState::Left).map(|it| &it.name);
+            history
+                .apart
+                .extend(shown_names.chain(&expected).filter(|it| !is_live(it)).map(|it| (node, it.clone())));
             history.unsettled.extend(is_unsettled.then_some(node));
             history.copies.extend((!is_alone).then_some((node, copies as u64)));
             history.shown_losses.insert(node, (nodes.world.now(), shown as u64));

@@ -8,6 +8,7 @@ use std::time::Duration;
 use parking_lot::Mutex;
 use rumormq::admin::view::{ClusterView, MemberState};
 use rumormq::codec::Packet;
+use rumormq::codec::packet::SubscriptionOptions;
 use rumormq::codec::packet::{PacketId, Properties, ProtocolVersion, Publish, QoS, Unsubscribe};
 use rumormq::config::Config;
 use rumormq::emulation::NetworkProfile;
@@ -40,6 +41,7 @@ pub struct Client {
 enum Order {
     Subscribe { filter: &'static str, no_local: bool },
     Unsubscribe(&'static str),
+    Send(Packet<'static>),
     Publish { topic: String, payload: String, retain: bool },
 }
 
@@ -49,6 +51,8 @@ struct Seen {
     answers: usize,
     /// The number of PUBACKs with an error.
     refusals: usize,
+    /// The number of messages with the retain flag.
+    flagged: usize,
     had_session: bool,
     payloads: Vec<String>,
     topics: BTreeSet<String>,
@@ -206,6 +210,13 @@ impl Script {
         self.order(client, Order::Subscribe { filter, no_local: true });
     }
 
+    pub fn subscribe_with(&mut self, client: &Client, filter: &'static str, options: SubscriptionOptions) {
+        self.order(
+            client,
+            Order::Send(Packet::Subscribe(support::packets::subscribe(1, &[(filter, options)]))),
+        );
+    }
+
     pub fn unsubscribe(&mut self, client: &Client, filter: &'static str) {
         self.order(client, Order::Unsubscribe(filter));
     }
@@ -239,6 +250,24 @@ impl Script {
 }
 
 impl Client {
+    /// Publishes a retained message, and does not wait.
+    pub fn retain(&self, topic: &'static str, payload: &'static str, qos: QoS) {
+        let publish = Publish { retain: true, ..mqtt::publish(topic, payload, qos, PacketId::MIN) };
+        assert!(
+            self.orders.send(Order::Send(Packet::Publish(publish))).is_ok(),
+            "the client is disconnected"
+        );
+    }
+
+    /// Returns the number of messages that the client has got with the retain flag.
+    pub fn flagged(&self) -> usize {
+        self.seen.lock().flagged
+    }
+
+    pub fn is_connected(&self) -> bool {
+        !self.orders.is_closed()
+    }
+
     /// Publishes with QoS 1, and does not wait.
     pub fn send(&self, topic: &str, payload: &str) {
         let order = Order::Publish { topic: topic.to_owned(), payload: payload.to_owned(), retain: false };
@@ -277,6 +306,7 @@ async fn serve(
                     }
                     connection.send(packet).await?;
                 }
+                Order::Send(packet) => connection.send(packet).await?,
                 Order::Unsubscribe(filter) => {
                     let packet = Unsubscribe { packet_id: id, filters: vec![filter], properties: Properties::NONE };
                     connection.send(Packet::Unsubscribe(packet)).await?;
@@ -290,8 +320,14 @@ async fn serve(
                 Packet::Publish(publish) => {
                     seen.lock().topics.extend(publish.topic.as_ref().map(|topic| topic.as_str().to_owned()));
                     seen.lock().payloads.push(String::from_utf8_lossy(publish.payload).into_owned());
-                    connection.send(Packet::PubAck(mqtt::ack(publish.packet_id.expect("QoS 1")))).await?;
+                    seen.lock().flagged += usize::from(publish.retain);
+                    let answer = if publish.qos == QoS::ExactlyOnce { Packet::PubRec } else { Packet::PubAck };
+                    if let Some(id) = publish.packet_id {
+                        connection.send(answer(mqtt::ack(id))).await?;
+                    }
                 }
+                Packet::PubRec(ack) => connection.send(Packet::PubRel(mqtt::ack(ack.packet_id))).await?,
+                Packet::PubRel(ack) => connection.send(Packet::PubComp(mqtt::ack(ack.packet_id))).await?,
                 Packet::PubAck(ack) if ack.reason.is_error() => {
                     let mut seen = seen.lock();
                     (seen.answers, seen.refusals) = (seen.answers + 1, seen.refusals + 1);

@@ -29,10 +29,24 @@ fn publish_numbers(script: &mut Script, publisher: &Client) -> Vec<String> {
 
 #[track_caller]
 fn await_state(script: &mut Script, nodes: &[HostId], of: HostId, state: Option<MemberState>) {
-    let limit = SOON + if state.is_none() { FORGET_AFTER } else { 0 };
-    script.awaits(&format!("n{of} is {state:?}"), limit, |it| {
+    script.awaits(&format!("n{of} is {state:?}"), SOON, |it| {
         nodes.iter().all(|node| it.state(*node, of) == state)
     });
+}
+
+#[track_caller]
+fn await_forgotten(script: &mut Script, nodes: &[HostId], of: HostId) {
+    script.awaits(&format!("n{of} is forgotten"), SOON + FORGET_AFTER, |it| {
+        nodes.iter().all(|node| only_lists(it, *node, of))
+    });
+}
+
+/// Returns whether a node has stopped waiting for a member, and still lists it as dead.
+pub fn only_lists(script: &mut Script, node: HostId, of: HostId) -> bool {
+    let members = script.view(node).members;
+    members
+        .iter()
+        .any(|it| it.name == name_of(of).as_str() && it.state == MemberState::Dead && it.incarnation == 0)
 }
 
 /// Checks that a publish to `a` on each node reaches these clients once.
@@ -75,7 +89,7 @@ fn p6_death_and_leave_a_forgotten_node_returns_with_its_clients() {
         for _ in 0..2 {
             let before = script.view(3).incarnation;
             script.nodes.world.pause(3);
-            await_state(script, &[1, 2], 3, None);
+            await_forgotten(script, &[1, 2], 3);
             assert_eq!(script.nodes.metric(1, "trie_filters"), Some(0.0));
             script.nodes.world.resume(3);
             script.await_converged(2 * SOON);
@@ -143,7 +157,7 @@ fn two_halves_that_have_forgotten_each_other_become_one_again() {
         let (left, right) = (script.subscriber(1, "left", "a"), script.subscriber(4, "right", "a"));
         script.separate(&[1, 2], &[3, 4], true);
         for (nodes, of) in [([1, 2], 3), ([1, 2], 4), ([3, 4], 1), ([3, 4], 2)] {
-            await_state(script, &nodes, of, None);
+            await_forgotten(script, &nodes, of);
         }
         script.separate(&[1, 2], &[3, 4], false);
         script.await_converged(40_000);
@@ -184,7 +198,7 @@ fn buffers_of_forgotten_nodes_are_dropped() {
     isolated(|seed| {
         let script = &mut Script::new(seed, 2, forgetful);
         fill_buffer(script);
-        await_state(script, &[1], 2, None);
+        await_forgotten(script, &[1], 2);
         let label = "peer=\"gone\",reason=\"forgotten\"";
         assert_eq!(script.nodes.labelled(1, "forward_dropped_total", label), Some(50.0));
         assert_eq!(script.nodes.metric(1, "forward_unacked").unwrap_or(0.0), 0.0);

@@ -36,7 +36,8 @@ impl Node {
     /// # Panics
     /// If there is no such set, or it is not stamped.
     pub fn write(&mut self, set: SetId, key: &[u8], value: &[u8], wall_ms: u64, now: Instant) -> Written {
-        self.write_version(set, key, Some(value), wall_ms, now)
+        let stamp = self.next_stamp(set, key, wall_ms);
+        self.write_element(set, Entry::write(key, Some(value), stamp, None), stamp, now)
     }
 
     /// Writes a value with the stamp that directly follows the known one. It replaces the known value of the key and
@@ -59,7 +60,23 @@ impl Node {
     /// # Panics
     /// If there is no such set, or it is not stamped.
     pub fn clear(&mut self, set: SetId, key: &[u8], wall_ms: u64, now: Instant) -> Written {
-        let written = self.write_version(set, key, None, wall_ms, now);
+        self.clear_saying(set, key, &[], wall_ms, now)
+    }
+
+    /// Like [`clear`](Node::clear), with a remark in the tombstone, which [`latest`](Node::latest) returns.
+    ///
+    /// # Panics
+    /// If there is no such set, or it is not stamped.
+    pub fn clear_saying(
+        &mut self,
+        set: SetId,
+        key: &[u8],
+        remark: &[u8],
+        wall_ms: u64,
+        now: Instant,
+    ) -> Written {
+        let stamp = self.next_stamp(set, key, wall_ms);
+        let written = self.write_element(set, Entry::write_tombstone(key, remark, stamp, None), stamp, now);
         let until = now + self.config.tombstone_ttl;
         let (lanes, registers) = self.stamped_mut(set);
         registers.cleared(lanes, written.seq, until);
@@ -176,18 +193,9 @@ impl Node {
         Some(seq)
     }
 
-    fn write_version(
-        &mut self,
-        set: SetId,
-        key: &[u8],
-        value: Option<&[u8]>,
-        wall_ms: u64,
-        now: Instant,
-    ) -> Written {
-        let (lanes, registers) = self.stamped(set);
-        let replaced = registers.latest(lanes, key).map(|latest| latest.entry.stamp());
-        let stamp = self.clock.tick(wall_ms, replaced);
-        self.write_element(set, Entry::write(key, value, stamp, None), stamp, now)
+    fn next_stamp(&mut self, set: SetId, key: &[u8], wall_ms: u64) -> Stamp {
+        let replaced = self.latest(set, key).map(|latest| latest.entry.stamp());
+        self.clock.tick(wall_ms, replaced)
     }
 
     fn write_element(&mut self, set: SetId, element: Element, stamp: Stamp, now: Instant) -> Written {

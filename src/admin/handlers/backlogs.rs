@@ -5,10 +5,11 @@ use axum::extract::State;
 use axum::http::StatusCode;
 
 use crate::admin::authorization::Requester;
-use crate::admin::parameters::LimitParameter;
+use crate::admin::parameters::{LimitParameter, Scope, ScopeParameter};
+use crate::admin::question::{Replies, SeeLosses, ask};
 use crate::admin::refusal::ApiError;
 use crate::admin::shared::ApiView;
-use crate::admin::view::{BacklogsView, SeenLossesView};
+use crate::admin::view::{BacklogsView, ClearedLossesView};
 use crate::admin::{DEFAULT_LIMIT, MAX_LIMIT};
 use crate::machine::spawn_blocking;
 
@@ -27,7 +28,12 @@ pub(in crate::admin) async fn list(
 pub(in crate::admin) async fn see_losses(
     State(shared): ApiView,
     requester: Requester,
-) -> Json<SeenLossesView> {
-    requester.begins(shared.view.name());
-    Json(SeenLossesView { seen_losses: shared.view.note_losses_seen() })
+    given: ScopeParameter,
+) -> Json<ClearedLossesView> {
+    requester.begins(if given.scope == Scope::Node { shared.view.name() } else { "all nodes".to_owned() });
+    let Replies { replies, missing } = ask(&shared.view, SeeLosses {}, given.scope).await;
+    Json(ClearedLossesView {
+        seen_losses: replies.iter().map(|(_, seen)| *seen).fold(0, u64::saturating_add),
+        missing,
+    })
 }

@@ -12,9 +12,9 @@ use axum::response::{IntoResponse, Response};
 use super::confirmation::confirm_access;
 use crate::admin::authorization::{Requester, bearer};
 use crate::admin::body::{json, whole, whole_of};
-use crate::admin::inspection::InspectionQuestion;
+use crate::admin::parameters::Scope;
 use crate::admin::parameters::part;
-use crate::admin::question::{Question, Reply};
+use crate::admin::question::{CountSessions, ask};
 use crate::admin::refusal::ApiError;
 use crate::admin::shared::ApiView;
 use crate::admin::view::{BackupList, BackupPage, BackupRequest, ImportedView, SessionBackup};
@@ -107,14 +107,8 @@ pub(in crate::admin) async fn restore(
     if restored.sessions_kept > 0 {
         let beginning = |it: &SessionBackup| Some((it.client.clone(), session_beginning(&it.session.0)?));
         let beginnings = sessions.iter().filter(|it| !it.client.is_empty()).filter_map(beginning).collect();
-        let counted = Question::Inspect(InspectionQuestion::CountSessions { beginnings })
-            .ask_cluster(&shared.view)
-            .await;
-        same = counted
-            .replies
-            .iter()
-            .map(|(_, reply)| if let Reply::Count(count) = reply { *count } else { 0 })
-            .sum();
+        let counted = ask(&shared.view, CountSessions { beginnings }, Scope::Cluster).await;
+        same = counted.replies.iter().map(|(_, count)| count).sum();
     }
     let sessions_replaced =
         (restored.sessions + restored.sessions_kept).saturating_sub(same).min(restored.sessions_kept);

@@ -13,7 +13,7 @@ use crate::admin::page::{ClientsQuery, SlowQuery, SubscriptionsQuery};
 use crate::admin::parameters::{
     ClientsParameters, KickParameters, Scope, ScopeParameter, SlowParameters, SubscriptionsParameters, part,
 };
-use crate::admin::question::{Question, Replies, Reply};
+use crate::admin::question::{FindClient, GetStats, KickClient, Question, Replies, ask};
 use crate::admin::refusal::ApiError;
 use crate::admin::shared::ApiView;
 use crate::admin::view::{
@@ -26,7 +26,7 @@ use crate::machine::clock;
 const MOVED_WITHIN: Duration = Duration::from_secs(2);
 
 pub(in crate::admin) async fn stats(view: &Arc<dyn NodeView>, scope: Scope) -> StatsView {
-    Question::Stats {}.ask(view, scope).await.into_stats()
+    ask(view, GetStats {}, scope).await.into_stats()
 }
 
 pub(in crate::admin) async fn list(
@@ -36,8 +36,8 @@ pub(in crate::admin) async fn list(
     let part = part(given.limit, given.cursor)?;
     let limit = part.limit;
     let ClientsParameters { prefix, username, connected, scope, .. } = given;
-    let question = Question::Clients(ClientsQuery { prefix, username, connected, part });
-    Ok(Json(question.ask(&shared.view, scope).await.into_clients(limit)))
+    let question = ClientsQuery { prefix, username, connected, part };
+    Ok(Json(ask(&shared.view, question, scope).await.into_clients(limit)))
 }
 
 pub(in crate::admin) async fn subscriptions(
@@ -47,8 +47,8 @@ pub(in crate::admin) async fn subscriptions(
     let part = part(given.limit, given.cursor)?;
     let limit = part.limit;
     let SubscriptionsParameters { client, filter, scope, .. } = given;
-    let question = Question::Subscriptions(SubscriptionsQuery { client, filter, part });
-    Ok(Json(question.ask(&shared.view, scope).await.into_subscriptions(limit)))
+    let question = SubscriptionsQuery { client, filter, part };
+    Ok(Json(ask(&shared.view, question, scope).await.into_subscriptions(limit)))
 }
 
 pub(in crate::admin) async fn slow(
@@ -57,8 +57,8 @@ pub(in crate::admin) async fn slow(
 ) -> Result<Json<SlowSubscribersPage>, ApiError> {
     let part = part(given.limit, given.cursor)?;
     let limit = part.limit;
-    let question = Question::Slow(SlowQuery { threshold_ms: given.threshold_ms, part });
-    Ok(Json(question.ask(&shared.view, given.scope).await.into_slow(limit)))
+    let question = SlowQuery { threshold_ms: given.threshold_ms, part };
+    Ok(Json(ask(&shared.view, question, given.scope).await.into_slow(limit)))
 }
 
 pub(in crate::admin) async fn find(
@@ -67,7 +67,8 @@ pub(in crate::admin) async fn find(
     given: ScopeParameter,
 ) -> Result<Json<ClientView>, ApiError> {
     let Path(id) = id?;
-    let replies = ask_owner(&shared.view, Question::Client { id: id.clone() }, &id, given.scope).await;
+    let replies =
+        ask_owner(&shared.view, FindClient { id: id.clone() }, &id, given.scope, Option::is_some).await;
     let (client, missing) = replies.into_client();
     client.map(Json).ok_or_else(|| no_client(&id, given.scope, &missing, "session"))
 }
@@ -80,8 +81,15 @@ pub(in crate::admin) async fn kick(
 ) -> Result<Json<KickedView>, ApiError> {
     let Path(client) = id?;
     requester.begins(format_args!("{} of {client}", given.session.what_goes()));
-    let question = Question::Kick { id: client.clone(), kick: given.session.into() };
-    let (nodes, missing) = ask_owner(&shared.view, question, &client, given.scope).await.into_kicked();
+    let question = KickClient { id: client.clone(), kick: given.session.into() };
+    let replies = match question.kick {
+        // A session that moves has no connection.
+        Kick::Connection => ask(&shared.view, question, given.scope).await,
+        Kick::Session => {
+            ask_owner(&shared.view, question, &client, given.scope, |is_kicked| *is_kicked).await
+        }
+    };
+    let (nodes, missing) = replies.into_kicked();
     match nodes.is_empty() {
         true => Err(no_client(&client, given.scope, &missing, given.session.what_goes())),
         false => Ok(Json(KickedView { client, nodes, missing })),
@@ -89,17 +97,18 @@ pub(in crate::admin) async fn kick(
 }
 
 /// Asks about a client, and again while its session is on its way from one node to another.
-async fn ask_owner(view: &Arc<dyn NodeView>, question: Question, id: &str, scope: Scope) -> Replies {
+async fn ask_owner<Q: Question + Clone>(
+    view: &Arc<dyn NodeView>,
+    question: Q,
+    id: &str,
+    scope: Scope,
+    is_found: fn(&Q::Response) -> bool,
+) -> Replies<Q::Response> {
     let deadline = clock::now() + MOVED_WITHIN;
-    // A session that moves has no connection.
-    let may_wait =
-        scope == Scope::Cluster && !matches!(question, Question::Kick { kick: Kick::Connection, .. });
     loop {
-        let answers = question.clone().ask(view, scope).await;
-        let is_found =
-            answers.replies.iter().any(|it| matches!(it.1, Reply::Kicked(true) | Reply::Client(Some(_))));
-        if is_found
-            || !may_wait
+        let answers = ask(view, question.clone(), scope).await;
+        if answers.replies.iter().any(|(_, reply)| is_found(reply))
+            || scope == Scope::Node
             || clock::now() >= deadline
             || !view.inspection().is_some_and(|it| it.is_claimed(id))
         {

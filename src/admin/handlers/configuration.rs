@@ -13,9 +13,9 @@ use super::confirmation::confirm_access;
 use super::diagnosis::blocking;
 use crate::admin::authorization::Requester;
 use crate::admin::body::{json, whole_of};
-use crate::admin::inspection::{self, InspectionQuestion};
+use crate::admin::inspection::{self};
 use crate::admin::parameters::Scope;
-use crate::admin::question::{Question, Reply};
+use crate::admin::question::{CheckConfig, ask};
 use crate::admin::refusal::ApiError;
 use crate::admin::shared::{ApiView, Shared};
 use crate::admin::view::{AppliedView, ApplyRequest, ConfigView, Missing};
@@ -125,18 +125,16 @@ pub(super) async fn check(shared: &Shared, text: &str) -> Result<Vec<Missing>, A
         return Err(ApiError(StatusCode::PAYLOAD_TOO_LARGE, why));
     }
     let node = inspection::of(&shared.view)?;
-    let question =
-        Question::Inspect(InspectionQuestion::CheckConfig { text: text.to_owned(), site: node.site() });
-    let checked = question.ask(&shared.view, Scope::Cluster).await;
+    let checked =
+        ask(&shared.view, CheckConfig { text: text.to_owned(), site: node.site() }, Scope::Cluster).await;
     refuse_faults(checked.replies)?;
     Ok(checked.missing)
 }
 
 /// Returns an error that has a line for each fault, with its nodes unless all have it.
-fn refuse_faults(replies: Vec<(String, Reply)>) -> Result<(), ApiError> {
+fn refuse_faults(replies: Vec<(String, Vec<String>)>) -> Result<(), ApiError> {
     let (all, mut faults) = (replies.len(), BTreeMap::<String, Vec<String>>::new());
-    for (node, reply) in replies {
-        let Reply::Faults(own) = reply else { continue };
+    for (node, own) in replies {
         own.into_iter().for_each(|fault| faults.entry(fault).or_default().push(node.clone()));
     }
     let line = |(fault, nodes): (&String, &Vec<String>)| {

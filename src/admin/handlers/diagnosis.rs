@@ -12,11 +12,13 @@ use crate::access::explanation::Attempt;
 use crate::access::origin::ClientOrigin;
 use crate::admin::authorization::{Proof, Requester};
 use crate::admin::body::{json, whole};
-use crate::admin::inspection::{self, InspectionQuestion};
+use crate::admin::inspection::{self};
 use crate::admin::parameters::{
     AccessParameters, DiagnosisParameter, HistoryParameters, OverviewParameter, Scope, SearchParameters, part,
 };
-use crate::admin::question::{Question, Replies, Reply};
+use crate::admin::question::{
+    self, Diagnose, GetDenied, GetMessages, GetSamples, Question, Replies, SearchClients,
+};
 use crate::admin::refusal::ApiError;
 use crate::admin::shared::{ApiView, Shared};
 use crate::admin::view::{
@@ -49,17 +51,15 @@ pub(in crate::admin) async fn history(
     State(shared): ApiView,
     given: HistoryParameters,
 ) -> Answer<HistoryView> {
-    let question = InspectionQuestion::History { after: given.after.unwrap_or(0) };
+    let question = GetSamples { after: given.after.unwrap_or(0) };
     let Replies { replies, missing } = ask(&shared, question, given.scope).await?;
-    let samples =
-        |(node, reply)| if let Reply::History(samples) = reply { Some((node, samples)) } else { None };
-    Ok(Json(HistoryView { nodes: replies.into_iter().filter_map(samples).collect(), missing }))
+    Ok(Json(HistoryView { nodes: replies.into_iter().collect(), missing }))
 }
 
 pub(in crate::admin) async fn search(State(shared): ApiView, given: SearchParameters) -> Answer<SearchView> {
     let (text, limit, node) =
         (given.text.unwrap_or_default(), part(given.limit, None)?.limit, inspection::of(&shared.view)?);
-    let question = InspectionQuestion::Search { text: text.clone(), limit };
+    let question = SearchClients { text: text.clone(), limit };
     let (found, away) = tokio::join!(
         ask(&shared, question, Scope::Cluster),
         blocking(move || node.away_clients(&text, limit))
@@ -78,12 +78,9 @@ pub(in crate::admin) async fn diagnose(
     id: Result<Path<String>, PathRejection>,
     given: DiagnosisParameter,
 ) -> Answer<DiagnosisView> {
-    let question = InspectionQuestion::Diagnose { id: id?.0, topic: given.topic.clone() };
+    let question = Diagnose { id: id?.0, topic: given.topic.clone() };
     let Replies { replies, missing } = ask(&shared, question, Scope::Cluster).await?;
-    let mut parts: Vec<_> = replies
-        .into_iter()
-        .filter_map(|(_, reply)| if let Reply::Diagnosis(part) = reply { Some(*part) } else { None })
-        .collect();
+    let mut parts: Vec<_> = replies.into_iter().map(|(_, part)| part).collect();
     let mut incidents: Vec<_> =
         parts.iter_mut().flat_map(|part| std::mem::take(&mut part.incidents)).collect();
     incidents.thin_sort_by_key(|incident| Reverse(incident.at_ms));
@@ -99,12 +96,8 @@ pub(in crate::admin) async fn diagnose(
     let subscribed = || view.subscriptions.iter().map(|it| it.filter.clone()).collect();
     let filters: Vec<String> = given.topic.map_or_else(subscribed, |topic| vec![topic]);
     if !filters.is_empty() {
-        for (_, reply) in
-            ask(&shared, InspectionQuestion::DeniedPublishes { filters }, Scope::Cluster).await?.replies
-        {
-            if let Reply::DeniedPublishes(denied) = reply {
-                view.denied_publishes.extend(denied);
-            }
+        for (_, reply) in ask(&shared, GetDenied { filters }, Scope::Cluster).await?.replies {
+            view.denied_publishes.extend(reply);
         }
         view.denied_publishes.thin_sort_by_key(|denied| Reverse(denied.at_ms));
         view.denied_publishes.truncate(10);
@@ -116,10 +109,8 @@ pub(in crate::admin) async fn waiting_messages(
     State(shared): ApiView,
     id: Result<Path<String>, PathRejection>,
 ) -> Answer<MessagesView> {
-    let replies = ask(&shared, InspectionQuestion::Messages { id: id?.0 }, Scope::Cluster).await?.replies;
-    let messages = replies
-        .into_iter()
-        .flat_map(|(_, reply)| if let Reply::Messages(messages) = reply { messages } else { Vec::new() });
+    let replies = ask(&shared, GetMessages { id: id?.0 }, Scope::Cluster).await?.replies;
+    let messages = replies.into_iter().flat_map(|(_, messages)| messages);
     Ok(Json(MessagesView { messages: messages.collect() }))
 }
 
@@ -197,9 +188,13 @@ pub(in crate::admin) async fn test_rule(body: Body) -> Answer<RuleTestView> {
     .await
 }
 
-async fn ask(shared: &Shared, question: InspectionQuestion, scope: Scope) -> Result<Replies, ApiError> {
+async fn ask<Q: Question>(
+    shared: &Shared,
+    question: Q,
+    scope: Scope,
+) -> Result<Replies<Q::Response>, ApiError> {
     inspection::of(&shared.view)?;
-    Ok(Question::Inspect(question).ask(&shared.view, scope).await)
+    Ok(question::ask(&shared.view, question, scope).await)
 }
 
 pub(super) async fn blocking<T: Send + 'static>(

@@ -11,6 +11,7 @@ pub(super) mod edges;
 pub(super) mod histories;
 pub(super) mod invitations;
 pub(super) mod leaving;
+pub(super) mod metrics;
 pub(super) mod queues;
 pub(super) mod reload;
 pub(super) mod revisions;

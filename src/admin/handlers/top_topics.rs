@@ -10,9 +10,10 @@ use tokio::time::sleep;
 
 use crate::admin::page::MAX_LIMIT;
 use crate::admin::parameters::TopTopicsParameters;
-use crate::admin::question::{Question, Replies, Reply};
+use crate::admin::question::{CountTopics, GetTopTopics, Replies, ask};
 use crate::admin::refusal::ApiError;
 use crate::admin::shared::ApiView;
+use crate::admin::topic_count::CountedReply;
 use crate::admin::view::{Missing, RankingView, TopTopicView, TopTopicsView};
 use crate::thin::ThinSort;
 
@@ -60,13 +61,13 @@ fn join(rankings: Vec<RankingView>, limit: usize) -> RankingView {
     RankingView { topics, total, unlisted_max: unlisted.max(left_out) }
 }
 
-impl Replies {
+impl Replies<Option<CountedReply>> {
     fn into_top_topics(self, limit: usize) -> TopTopicsView {
         let (mut seconds, mut by_messages, mut by_bytes) = (0.0_f64, Vec::new(), Vec::new());
         let mut missing = self.missing;
         for (node, reply) in self.replies {
             match reply {
-                Reply::TopTopics(Some(counted)) => {
+                Some(counted) => {
                     seconds = seconds.max(counted.seconds);
                     by_messages.push(counted.by_messages);
                     by_bytes.push(counted.by_bytes);
@@ -97,13 +98,13 @@ pub(in crate::admin) async fn top_topics(
         return Err(ApiError::bad_request(format!("limit is from 1 to {MAX_LIMIT}")));
     }
     let count = format!("{:016x}", getrandom::u64().unwrap_or_default());
-    let begin = Question::CountTopics { count: count.clone(), seconds };
-    let begun = begin.ask(&shared.view, given.scope).await;
-    if let Some((_, Reply::Counting(Some(why)))) = begun.replies.first() {
+    let begin = CountTopics { count: count.clone(), seconds };
+    let begun = ask(&shared.view, begin, given.scope).await;
+    if let Some((_, Some(why))) = begun.replies.first() {
         return Err(ApiError(StatusCode::SERVICE_UNAVAILABLE, why.clone()));
     }
     sleep(Duration::from_secs(seconds)).await;
-    let counted = Question::TopTopics { count }.ask(&shared.view, given.scope).await;
+    let counted = ask(&shared.view, GetTopTopics { count }, given.scope).await;
     Ok(Json(counted.into_top_topics(limit)))
 }
 

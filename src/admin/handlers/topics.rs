@@ -4,9 +4,9 @@ use axum::Json;
 use axum::extract::State;
 
 use super::diagnosis::{blocking, filter_of};
-use crate::admin::inspection::{self, InspectionQuestion, RetainedSearch};
+use crate::admin::inspection::{self, RetainedSearch};
 use crate::admin::parameters::{RetainedMessagesParameters, RetainedTopicsParameters, ScopeParameter, part};
-use crate::admin::question::{Question, Replies, Reply};
+use crate::admin::question::{GetSystemTopics, Replies, ask};
 use crate::admin::refusal::ApiError;
 use crate::admin::shared::ApiView;
 use crate::admin::trace_question::PAYLOAD_MAX;
@@ -41,11 +41,13 @@ pub(in crate::admin) async fn system_topics(
     given: ScopeParameter,
 ) -> Result<Json<SystemTopicsView>, ApiError> {
     inspection::of(&shared.view)?;
-    let question = Question::Inspect(InspectionQuestion::SystemTopics { asker: shared.view.name() });
-    let Replies { replies, missing } = question.ask(&shared.view, given.scope).await;
-    let values = |(_, reply)| if let Reply::SystemTopics(values) = reply { values } else { Vec::new() };
+    let Replies { replies, missing } =
+        ask(&shared.view, GetSystemTopics { asker: shared.view.name() }, given.scope).await;
     // All nodes have `$SYS/brokers`. The value of this node comes last, and stays.
-    Ok(Json(SystemTopicsView { values: replies.into_iter().rev().flat_map(values).collect(), missing }))
+    Ok(Json(SystemTopicsView {
+        values: replies.into_iter().rev().flat_map(|(_, values)| values).collect(),
+        missing,
+    }))
 }
 
 fn search_of(

@@ -21,12 +21,13 @@ use super::stream::{WATCH_MAX, append, event_stream, message};
 use crate::admin::authorization::Requester;
 use crate::admin::body::whole;
 use crate::admin::parameters::{Scope, ScopeParameter};
-use crate::admin::question::{Question, Reply};
+use crate::admin::question::{Replies, ask, read_answers};
 use crate::admin::refusal::ApiError;
 use crate::admin::shared::ApiView;
 use crate::admin::trace_question::{PAYLOAD_MAX, SECONDS_MAX, TraceQuestion, TraceReply};
 use crate::admin::view::{Missing, MissingView, TraceEvent, TraceRequest, TraceView, TracedView};
 use crate::admin::{Answers, Later, NodeView};
+use crate::cluster::requests::encode_request;
 use crate::observation::trace::Selector;
 use crate::text_file::without_rust_type;
 use crate::thin::ThinSort;
@@ -87,7 +88,7 @@ pub(in crate::admin) async fn trace(
         traced.collect::<Vec<_>>().join(", "),
         question.payload
     ));
-    let Reply::Trace(first) = Question::Trace(question.clone()).ask_node(&shared.view).await else {
+    let Some((_, first)) = ask(&shared.view, question.clone(), Scope::Node).await.replies.pop() else {
         return Err(ApiError(StatusCode::SERVICE_UNAVAILABLE, "the node does not trace now".to_owned()));
     };
     if let Some(why) = first.refused {
@@ -172,8 +173,7 @@ impl Watcher {
 
     fn ask_others(&self, at: Instant) -> Later<Answers> {
         let view = self.view.clone();
-        // Plain data can always be converted to JSON.
-        let question = serde_json::to_vec(&Question::Trace(self.question.clone())).unwrap_or_default();
+        let question = encode_request(&self.question);
         Box::pin(async move {
             sleep_until(at).await;
             view.ask_members(question).await
@@ -224,7 +224,7 @@ impl Watcher {
 
     /// Reads the node's own queue. This is short, because the trace has begun.
     fn look(&mut self) {
-        let reply = self.question.answer(&*self.view);
+        let reply = self.question.events(&*self.view);
         let pause = if is_full(&reply.events) { Duration::ZERO } else { PAUSE };
         self.tell_events(None, reply.events);
         self.look = Instant::now() + pause;
@@ -232,21 +232,13 @@ impl Watcher {
 
     fn handle_answers(&mut self, answers: Answers) {
         self.asking = None;
-        let (mut missing, mut more) = (Vec::new(), false);
-        for (node, answer) in answers {
-            let reply = answer.map(|text| serde_json::from_slice(&text).unwrap_or(Reply::Unknown));
-            let reason = match reply {
-                Ok(Reply::Trace(TraceReply { events, refused })) => {
-                    more |= is_full(&events);
-                    if refused.is_none() {
-                        self.tell_events(Some(&node), events);
-                    }
-                    refused
-                }
-                Ok(_) => Some(crate::admin::question::UNKNOWN.to_owned()),
-                Err(reason) => Some(reason),
-            };
-            missing.extend(reason.map(|reason| Missing { node, reason }));
+        let (Replies { replies, mut missing }, mut more) = (read_answers::<TraceQuestion>(answers), false);
+        for (node, TraceReply { events, refused }) in replies {
+            more |= is_full(&events);
+            match refused {
+                None => self.tell_events(Some(&node), events),
+                Some(reason) => missing.push(Missing { node, reason }),
+            }
         }
         self.ask = Instant::now() + if more { Duration::ZERO } else { PAUSE_OTHERS };
         missing.thin_sort();

@@ -66,6 +66,17 @@ pub enum ReceiverKind {
 }
 
 /// `DELETE /api/v1/backlogs/losses`.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[non_exhaustive]
+pub struct ClearedLossesView {
+    /// The lost messages that count as seen now.
+    pub seen_losses: u64,
+    /// The nodes that have not answered. They keep their reports.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub missing: Vec<super::Missing>,
+}
+
+/// A [`ClearedLossesView`] without the nodes that have not answered.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct SeenLossesView {
     /// The lost messages that count as seen now.

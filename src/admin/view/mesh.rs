@@ -17,6 +17,9 @@ pub struct MeshView {
     pub links: Vec<LinkView>,
     /// The nodes that have not reported their links.
     pub missing: Vec<Missing>,
+    /// The address of each member for other nodes, by name.
+    #[serde(default)]
+    pub addresses: std::collections::BTreeMap<String, String>,
 }
 
 /// The path from a node to a member.

@@ -52,6 +52,9 @@ pub struct Finding {
 pub struct NodeOverview {
     /// Its name.
     pub name: String,
+    /// Its address for other nodes, as last known.
+    #[serde(default)]
+    pub address: Option<String>,
     /// Its site.
     pub site: String,
     /// Its state, as the answering node sees it.
@@ -60,6 +63,14 @@ pub struct NodeOverview {
     pub report: Option<NodeReport>,
     /// The reason why it has not answered, if it was asked.
     pub silent: Option<String>,
+}
+
+impl NodeOverview {
+    /// Returns whether an address says more of a node's machine than its name does.
+    pub(crate) fn adds_to_name(name: &str, address: &str) -> bool {
+        let host = address.rsplit_once(':').map_or(address, |(host, _)| host).trim_matches(['[', ']']);
+        name.rsplit('@').next().is_some_and(|it| it.trim_matches(['[', ']']) != host) && host != "127.0.0.1"
+    }
 }
 
 /// A link that carries less than it is given.
@@ -136,6 +147,18 @@ pub struct NodeReport {
     pub possible_losses: u64,
     /// The messages that it has dropped in the last hour, by reason.
     pub dropped: BTreeMap<String, u64>,
+    /// Its traffic in about the last 30 seconds, and in the last five minutes.
+    #[serde(default)]
+    pub traffic: Vec<TrafficView>,
+    /// The hosts of another cluster that keep dialling it, or that it finds at the address of a member.
+    #[serde(default)]
+    pub other_cluster: Vec<String>,
+    /// The names that it finds on two nodes.
+    #[serde(default)]
+    pub same_name: Vec<String>,
+    /// The live members to which it has never had a link, because both are behind NAT.
+    #[serde(default)]
+    pub unlinked_by_nat: Vec<String>,
     /// Its sinks that fail, or have dead letters.
     pub sinks: Vec<SinkView>,
     /// The bridges that run on it, and whether each is connected and has no message that is more than 5 s late.
@@ -144,6 +167,20 @@ pub struct NodeReport {
     pub revision: Option<String>,
     /// The reasons why parts of that do not work on it.
     pub faults: Vec<String>,
+}
+
+/// The messages of a node in a recent time.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[non_exhaustive]
+pub struct TrafficView {
+    /// The publishes of its clients.
+    pub received: u64,
+    /// The messages to its clients.
+    pub delivered: u64,
+    /// The subscriptions, deliveries and wills that access rules have denied.
+    pub denied: u64,
+    /// The messages that it has dropped, by reason.
+    pub dropped: BTreeMap<String, u64>,
 }
 
 /// The messages of a backlog that have no replica, because their node's keeper has no room for them.

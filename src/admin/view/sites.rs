@@ -15,6 +15,9 @@ pub struct SitesView {
     pub sites: Vec<SiteView>,
     /// The nodes of the own site that are more than 20 ms away. A site of their own would suit them.
     pub distant: Vec<String>,
+    /// The nodes of the own site whose numbers are not in the sums.
+    #[serde(default)]
+    pub missing: Vec<super::Missing>,
 }
 
 /// Another site. The numbers are sums over the nodes of the own site, since their starts.

@@ -1,6 +1,7 @@
 //! Reports what the ACL denies to clients, in the log and in traces of the client or the topic.
 
 use std::net::SocketAddr;
+use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 
 use parking_lot::Mutex;
@@ -19,19 +20,32 @@ use crate::topic::Topic;
 /// The most pairs of a topic and a client whose denied publishes are remembered, and the time for which they are.
 const DENIED_KEPT: (usize, Duration) = (1000, Duration::from_secs(600));
 
-/// The time and the reason of the last denied publish, by its topic and its client.
-pub(super) struct DeniedPublishes(Mutex<ExpiringMap<(String, String), (u64, Refusal)>>);
+/// What the ACL has denied.
+pub(super) struct Denials {
+    /// The time and the reason of the last denied publish, by its topic and its client.
+    publishes: Mutex<ExpiringMap<(String, String), (u64, Refusal)>>,
+    /// The number of subscriptions, deliveries and wills.
+    others: AtomicU64,
+}
 
-impl Default for DeniedPublishes {
-    fn default() -> DeniedPublishes {
-        DeniedPublishes(Mutex::new(ExpiringMap::new(DENIED_KEPT.0, WhenFull::ReplaceEarliest)))
+impl Default for Denials {
+    fn default() -> Denials {
+        Denials {
+            publishes: Mutex::new(ExpiringMap::new(DENIED_KEPT.0, WhenFull::ReplaceEarliest)),
+            others: AtomicU64::new(0),
+        }
     }
 }
 
 impl Permissions {
+    /// Returns the number of subscriptions, deliveries and wills that were denied.
+    pub fn denials(&self) -> u64 {
+        self.denied.others.load(Ordering::Relaxed)
+    }
+
     /// Calls `visit` with the topic, the client, the time and the reason of each publish that was denied lately.
     pub fn for_each_denied_publish(&self, mut visit: impl FnMut(&str, &str, u64, Refusal)) {
-        let denied = self.denied_publishes.0.lock();
+        let denied = self.denied.publishes.lock();
         denied
             .iter(clock::now())
             .for_each(|((topic, client), (at_ms, refusal))| visit(topic, client, *at_ms, *refusal));
@@ -44,9 +58,10 @@ impl Permissions {
         self.context.trace_acl_denied(client, topic, || format!("the ACL denies the {action}: {refusal}"));
         if action == "publish" {
             let (key, now) = ((cut(topic), cut(client.id())), clock::now());
-            self.denied_publishes.0.lock().insert(key, (wall_clock_ms(), refusal), now + DENIED_KEPT.1, now);
+            self.denied.publishes.lock().insert(key, (wall_clock_ms(), refusal), now + DENIED_KEPT.1, now);
         }
         if action == "subscribe" {
+            self.denied.others.fetch_add(1, Ordering::Relaxed);
             self.context.incidents.note(client.id(), IncidentKind::Denied, format!("{topic}: {refusal}"));
         }
         let (identity, address) = {
@@ -66,6 +81,7 @@ impl Permissions {
         topic: &str,
         refusal: Refusal,
     ) {
+        self.denied.others.fetch_add(1, Ordering::Relaxed);
         self.context.trace_denied(client_id, format!("the ACL denies the will to {topic}: {refusal}"));
         self.context.incidents.note(
             client_id,
@@ -78,6 +94,7 @@ impl Permissions {
     /// Reports that a client does not get a message that one of its subscriptions matches. Must not be called while the
     /// client's lock is held.
     pub(crate) fn report_delivery_denied(&self, client: &Client, topic: Topic<'_>, refusal: Refusal) {
+        self.denied.others.fetch_add(1, Ordering::Relaxed);
         let topic = topic.as_str();
         self.context.trace_acl_denied(client, topic, || format!("the ACL denies the delivery: {refusal}"));
         let mut state = client.lock();

@@ -32,7 +32,7 @@ use crate::broker::context::BrokerContext;
 use crate::broker::sessions::Sessions;
 use crate::pki::revocation::Revoked;
 pub(crate) use acl_cache::Operation;
-use acl_denials::DeniedPublishes;
+use acl_denials::Denials;
 pub(crate) use authentication::{AuthAnswer, Authentication, Proof, answer, auth};
 pub(crate) use authorizer::{Authorizer, Decision, Target};
 use auto_ban::AutoBan;
@@ -63,7 +63,7 @@ pub struct Permissions {
     lacks_users: AtomicBool,
     auto_ban: AutoBan,
     denials: DenialLog,
-    denied_publishes: DeniedPublishes,
+    denied: Denials,
     claimed_connections: ClaimedConnections,
 }
 
@@ -79,7 +79,7 @@ impl Permissions {
             lacks_users: AtomicBool::new(false),
             auto_ban: AutoBan::default(),
             denials: DenialLog::default(),
-            denied_publishes: DeniedPublishes::default(),
+            denied: Denials::default(),
             claimed_connections: ClaimedConnections::default(),
         }
     }

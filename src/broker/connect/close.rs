@@ -4,7 +4,6 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use super::Connector;
-use crate::backlog::EndReason;
 use crate::broker::client::{Client, ClientGuard};
 use crate::broker::context::Batch;
 use crate::broker::record::PendingWill;
@@ -70,7 +69,7 @@ impl Connector {
                 self.context.limits().max_session_expiry.min(Duration::from_secs(secs.into()));
         }
         if state.record.expiry.is_zero() {
-            self.endings.note_session_end(client, &state, EndReason::SessionEnded);
+            self.endings.note_closed_session(client, &state, !ending.publish_will);
             self.endings.end_session(client, state, batch);
             return false;
         }

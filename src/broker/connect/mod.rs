@@ -18,6 +18,7 @@ use std::sync::Arc;
 
 use crate::broker::auth::Permissions;
 use crate::broker::context::BrokerContext;
+use crate::broker::delivery::Deliverer;
 use crate::broker::endings::SessionEndings;
 use crate::broker::persistence::Storage;
 use crate::broker::publish::{Publishing, TopicResolver};
@@ -74,6 +75,7 @@ pub struct Connector {
     permissions: Arc<Permissions>,
     topics: Arc<TopicResolver>,
     storage: Arc<Storage>,
+    delivery: Arc<Deliverer>,
     shares: Arc<ShareGroups>,
     publishing: Arc<Publishing>,
     system: Arc<SystemTopics>,
@@ -90,6 +92,7 @@ impl Connector {
         permissions: Arc<Permissions>,
         topics: Arc<TopicResolver>,
         storage: Arc<Storage>,
+        delivery: Arc<Deliverer>,
         shares: Arc<ShareGroups>,
         publishing: Arc<Publishing>,
         system: Arc<SystemTopics>,
@@ -103,6 +106,7 @@ impl Connector {
             permissions,
             topics,
             storage,
+            delivery,
             shares,
             publishing,
             system,

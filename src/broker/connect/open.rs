@@ -283,6 +283,7 @@ impl Connector {
         }
         self.context.trace_opened(client, &mut state, is_present);
         self.context.metrics.packets_out.connack.inc();
+        self.delivery.note_queue(client, &state.session, batch.now);
         state.session.resume(batch.now);
         self.storage.tie_to_copy(client, &mut state);
         state.note_opened();

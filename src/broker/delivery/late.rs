@@ -85,6 +85,7 @@ impl Deliverer {
             let names = || unwanted.iter().map(|queued| queued.message.publish).collect();
             blocks.note_exit(exit_of_unreadable(client), receiver, names);
         }
+        self.note_run(client, &state.session, &messages, loaded.run.is_doubtful(), clocks.now);
         if state.session.handle_loaded(&loaded.run, messages, clocks.now) {
             blocks.note_exit(Exit::Loss(LossReason::Damage), receiver, || lost);
             state.note_sent();

@@ -2,6 +2,9 @@
 //!
 //! Every copy passes `deliver_copy`, which applies the access rules. The folder knows neither publishers nor groups.
 
+mod corrections;
+mod corrector;
+mod last_publishes;
 mod late;
 mod retained;
 
@@ -23,6 +26,7 @@ use crate::router::{CombinedOptions, Local, Match, MatchOptions};
 use crate::rules::RuleEvent;
 use crate::session::frames::Frames;
 use crate::session::{Delivered, Delivery, DropReason, MessageSource, Session};
+pub use corrector::Corrector;
 pub(super) use late::exit_of_unreadable;
 use late::note_passed;
 
@@ -81,6 +85,7 @@ pub struct Deliverer {
     routing: Arc<Routing>,
     retained: Arc<RetainedMessages>,
     rules: Arc<RuleRunner>,
+    corrections: corrections::CorrectionNotes,
 }
 
 impl Deliverer {
@@ -91,7 +96,7 @@ impl Deliverer {
         retained: Arc<RetainedMessages>,
         rules: Arc<RuleRunner>,
     ) -> Deliverer {
-        Deliverer { context, permissions, routing, retained, rules }
+        Deliverer { context, permissions, routing, retained, rules, corrections: Default::default() }
     }
 
     /// Delivers a message to the subscribers on this node. Returns the copy of the message, if one was needed.
@@ -145,7 +150,7 @@ impl Deliverer {
             return Err(Skipped::Denied);
         }
         let qos = application.qos.min(granted); // [MQTT-3.8.4-8], [MQTT-4.8.2-3]
-        let retain = application.retain && retain_as_published;
+        let (is_retained, retain) = (application.retain, application.retain && retain_as_published);
         let (retain, token) = match occasion {
             Occasion::Live if !state.record.ended => (retain, None),
             Occasion::Retained => (true, None),
@@ -170,6 +175,15 @@ impl Deliverer {
                 (qos, token.is_some()),
                 delivered,
                 matches!(occasion, Occasion::Live | Occasion::Shared(..)),
+            );
+        }
+        if is_retained && token.is_none() {
+            self.note_retained(
+                client,
+                &state.session,
+                frames.application(),
+                (occasion, delivered),
+                batch.now,
             );
         }
         let mut begins_to_lose = None;

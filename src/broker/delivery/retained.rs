@@ -35,11 +35,17 @@ impl Deliverer {
                 Some(current) => (Some(current), None),
                 None => (None, owed.waiting.pop_first()),
             };
+            if let Some(subscription) =
+                next.as_ref().and_then(|it| state.record.subscriptions.get_mut(&it.clone().into()))
+            {
+                subscription.skip_changes(self.retained.lapses().last_change());
+            }
             drop(state);
             let mut current = match (current, next) {
                 (Some(current), _) => current,
                 (None, Some(filter)) => Box::new((filter, self.retained.search())),
-                (None, None) => break,
+                (None, None) if self.send_corrections(client, epoch, batch) => break,
+                (None, None) => return,
             };
             let (filter, search) = &mut *current;
             let last = filter.has_wildcards();
@@ -115,6 +121,7 @@ impl Deliverer {
             retain_as_published: true,
             identifier: None,
             restricted: false,
+            corrected_after: 0,
         };
         let deliver = |application: &ApplicationMessage<'_>| {
             let frames = &mut Frames::new(application, now);

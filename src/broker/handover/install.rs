@@ -162,6 +162,7 @@ impl Installer {
         self.install_will(client, &mut state, &head, earliest, clocks);
         client.set_claim(claim);
         self.context.page_backlog(client, &mut state);
+        self.delivery.skip_corrections(&mut state);
         let is_restricted = state.record.subscriptions.values().any(|subscription| subscription.restricted);
         drop(state);
         client.awaits_former.store(true, Ordering::Release);

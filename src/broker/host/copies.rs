@@ -10,12 +10,14 @@ use super::ClusterHost;
 use crate::broker::Broker;
 use crate::broker::context::Batch;
 use crate::broker::persistence::Kept;
+use crate::broker::retained::value;
 use crate::cluster::activity::Activity;
 use crate::cluster::host::MalformedSession;
 use crate::cluster::host::{Copied, CopyHost};
 use crate::cluster::wire::custody::PublishedWill;
 use crate::custody::{CopyHead, CopyId, KeptCopy, Outdated, StreamPosition};
 use crate::machine::clock;
+use crate::topic::Topic;
 
 impl ClusterHost {
     /// Calls `work` with the broker, if it still exists.
@@ -136,6 +138,36 @@ impl CopyHost for ClusterHost {
         self.with_broker(|broker| broker.storage.end_will(client, claim));
     }
 
+    fn end_wills(&self, claim: Stamp, delay: Duration, of_persistent: bool) {
+        let Some(broker) = self.0.upgrade() else { return };
+        for client in broker.sessions.awake() {
+            let mut state = client.lock();
+            let is_published = state.record.will.as_ref().is_some_and(|will| will.delay <= delay);
+            if is_published && client.claim() <= claim && (of_persistent || state.record.expiry.is_zero()) {
+                broker.sessions.end_will(&client, &mut state);
+            }
+        }
+    }
+
+    fn end_retained_wills(&self, now: std::time::Instant) {
+        let Some(broker) = self.0.upgrade() else { return };
+        for client in broker.sessions.awake() {
+            let mut state = client.lock();
+            let Some(will) = state.record.will.as_ref().map(|it| &it.message).filter(|it| it.retain) else {
+                continue;
+            };
+            let found = Topic::new(will.topic())
+                .ok()
+                .and_then(|topic| broker.retained.find(topic, now))
+                .map(|it| it.entry);
+            if found.is_some_and(|it| {
+                it.stamp() >= state.connected(&client) && value::payload(Some(&it)) == will.payload()
+            }) {
+                broker.sessions.end_will(&client, &mut state);
+            }
+        }
+    }
+
     fn drop_restored_wills(&self) {
         self.with_broker(|broker| broker.storage.drop_restored_wills());
     }
@@ -150,9 +182,16 @@ impl CopyHost for ClusterHost {
 
     fn publish_wills(&self, copy: CopyId, after: Duration) -> Option<Duration> {
         let (broker, mut batch) = (self.0.upgrade()?, Batch::new(clock::now()));
+        let mut last = None;
         let next = broker.storage.publish_copied_wills(copy, after, batch.now, |id, claim, will| {
-            broker.publishing.publish_orphaned_will(id, claim, will, &mut batch)
+            let is_published = broker.publishing.publish_orphaned_will(id, claim, will, &mut batch);
+            last = last.max(is_published.then_some(claim));
+            is_published
         });
+        let of = broker.storage.copies().get(copy).map(|copy| copy.head.of.clone());
+        if let (Some(cluster), Some(of), Some(last)) = (broker.context.cluster(), of, last) {
+            cluster.sets.note_wills_published(&of, last, after, batch.now);
+        }
         batch.finish(&broker.context.metrics);
         next
     }

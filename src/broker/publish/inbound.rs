@@ -35,9 +35,11 @@ impl Inbound for LinkInbound {
         addressees: Addressees<'_>,
     ) -> bool {
         let Some(publishing) = self.publishing.upgrade() else { return true };
-        if let Some(stamp) = retained {
+        let retained = retained.map(|stamp| {
+            let [own, others] = publishing.retained.publishes();
             publishing.retained.retain_ahead(application, stamp, self.batch.now);
-        }
+            (stamp, [own, others + 1])
+        });
         self.batch.sequence = addressees.sequence;
         let matches = self.matches.look_up(&publishing.router, application.topic);
         let traced = publishing.context.tracer.is_on_topics().then(|| {
@@ -45,6 +47,9 @@ impl Inbound for LinkInbound {
         });
         if addressees.plain {
             publishing.delivery.deliver(application, Some(publish), matches, &mut self.batch);
+        }
+        if let Some((stamp, _)) = retained.filter(|(_, counts)| *counts != publishing.retained.publishes()) {
+            publishing.retained.handle_race(application, stamp, self.batch.now);
         }
         let mut stays = true;
         for share in addressees.shares {

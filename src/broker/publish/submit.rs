@@ -146,10 +146,15 @@ impl Publishing {
         if self.topics.keeps_certificates() {
             self.certify(&message, batch);
         }
-        let mut retained = None;
+        let (mut retained, mut forwards) = (None, 0);
         if message.retain {
             batch.count_change();
             let at = if let Source::Will(_, at) = source { at } else { RetainAt::Now };
+            // The client of such a will has connected again, and has announced that.
+            if matches!(at, RetainAt::Before(later) if self.retained.is_since(message.topic, later)) {
+                return Ok(false);
+            }
+            [_, forwards] = self.retained.publishes();
             retained = self.retained.retain(&message, from, at, batch.now);
         }
         // The match follows the change of the retained message. So a client that subscribes meanwhile gets the message
@@ -165,6 +170,14 @@ impl Publishing {
             self.histories.record(&message, &matches.histories, from, batch);
         }
         let is_matched = self.distribute(&message, matches, from, retained, publisher, batch);
+        if let Some(retained) = retained {
+            if let Some(from) = from.filter(|_| matches.is_withheld) {
+                self.delivery.note_withheld(from, message.topic, retained.stamp, batch.now);
+            }
+            if self.retained.publishes()[1] != forwards {
+                self.retained.handle_race(&message, retained.stamp, batch.now);
+            }
+        }
         if let Some(traced) = traced {
             self.context.trace_routed(&traced, message.topic, matches, true, batch);
         }

@@ -15,7 +15,7 @@ mod timers;
 pub use image::{PortableWill, SessionHead, SessionImage};
 pub use lineage::{Ancestry, ForkNotes, Fresh};
 pub use losses::report_loss;
-pub use owed_retained::{OwedRetained, RetainedSearch};
+pub use owed_retained::{Correction, OwedRetained, RetainedSearch};
 pub use packed_record::PackedRecord;
 pub use portable_record::PortableRecord;
 pub use readings::{Reading, Readings};

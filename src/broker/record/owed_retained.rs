@@ -1,8 +1,14 @@
 //! The retained messages that a client still has to get.
 
-use std::collections::{BTreeSet, VecDeque};
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use std::ops::Range;
+use std::sync::Arc;
 
+use rumormq_gossip::Stamp;
+
+use crate::codec::packet::QoS;
 use crate::router::{self, RetainedSlot};
+use crate::sparse::{Empty, Sparse};
 use crate::topic::TopicFilter;
 
 /// The retained messages that a client still has to get. If it subscribes to a filter again before its messages are
@@ -13,6 +19,29 @@ pub struct OwedRetained {
     pub waiting: BTreeSet<TopicFilter>,
     /// The filter whose messages are being sent.
     pub current: Option<Box<(TopicFilter, RetainedSearch)>>,
+    /// The corrections that wait until the client has room.
+    pub corrections: Sparse<OwedCorrections>,
+}
+
+/// The last correction of each topic.
+pub type OwedCorrections = BTreeMap<Arc<[u8]>, Arc<Correction>>;
+
+impl Empty for OwedCorrections {
+    const EMPTY: &'static OwedCorrections = &BTreeMap::new();
+}
+
+/// A retained message, or its removal, for subscribers that may have got another message last.
+#[derive(Debug)]
+pub struct Correction {
+    pub topic: Arc<[u8]>,
+    /// The stamp of the message, or of its removal.
+    pub stamp: Stamp,
+    /// The QoS of the message; `None` for a removal.
+    pub qos: Option<QoS>,
+    /// The values of [`corrected_after`](crate::router::MatchOptions::corrected_after) for which it is meant.
+    pub subscribed: Range<u64>,
+    /// Whether the publish itself has not come to this node, and will not.
+    pub is_only_copy: bool,
 }
 
 impl OwedRetained {
@@ -32,7 +61,7 @@ impl OwedRetained {
 
     /// Returns whether the client has got all of them.
     pub fn is_empty(&self) -> bool {
-        self.waiting.is_empty() && self.current.is_none()
+        self.waiting.is_empty() && self.current.is_none() && self.corrections.is_empty()
     }
 }
 

@@ -33,7 +33,7 @@ pub struct PackedRecord {
     fresh: Option<(Option<Offset>, bool)>,
 }
 
-type PackedSubscriptions = Vec<(TopicFilter, MatchOptions, bool)>;
+type PackedSubscriptions = Vec<(TopicFilter, MatchOptions, bool, u64)>;
 type PackedConnection =
     (Option<SocketAddr>, Option<std::sync::Arc<str>>, Option<u16>, u8, bool, u16, [u64; 3]);
 
@@ -88,7 +88,7 @@ impl SessionRecord {
         let packed = PackedRecord {
             subscriptions: subscriptions
                 .into_iter()
-                .map(|(it, with)| (it.filter, with, with.restricted))
+                .map(|(it, with)| (it.filter, with, with.restricted, with.corrected_after))
                 .collect(),
             asked_at: asked_at.map(offset),
             connection: connection.map(|connection| pack_connection(*connection)),
@@ -124,7 +124,9 @@ impl PackedRecord {
         let mut record = SessionRecord {
             identity,
             subscriptions: subscriptions
-                .map(|(it, with, restricted)| (it.into(), MatchOptions { restricted, ..with }))
+                .map(|(it, with, restricted, corrected_after)| {
+                    (it.into(), MatchOptions { restricted, corrected_after, ..with })
+                })
                 .collect(),
             asked_at: self.asked_at.map(instant),
             connection: self.connection.map(|packed| Box::new(unpack_connection(packed))),

@@ -57,10 +57,14 @@ impl PortableRecord {
 
     /// Returns the record as bytes. Writing to memory does not fail.
     pub fn write(&self) -> Vec<u8> {
+        // The places of the subscriptions with Retain Handling 2 come last. Earlier releases do not read that far.
+        let is_uncorrected =
+            |at: &usize| self.subscriptions[*at].1.corrected_after == MatchOptions::UNCORRECTED;
+        let uncorrected = Vec::from_iter((0..self.subscriptions.len()).filter(is_uncorrected));
         let bytes = match &self.scope {
-            _ if !self.readings.is_empty() => {
+            _ if !self.readings.is_empty() || !uncorrected.is_empty() => {
                 let scope = self.scope.as_ref().map_or(("", ""), |it| (&*it.listener, &*it.mountpoint));
-                postcard::to_stdvec(&(self, PortableSubscriptions::new(), scope, &self.readings))
+                postcard::to_stdvec(&(self, PortableSubscriptions::new(), scope, &self.readings, uncorrected))
             }
             None => postcard::to_stdvec(self),
             Some(scope) => postcard::to_stdvec(&(self, PortableSubscriptions::new(), scope)),
@@ -80,7 +84,21 @@ impl PortableRecord {
                 let (scope, rest): (ListenerScope, _) = postcard::take_from_bytes(rest).map_err(malformed)?;
                 record.scope = Some(scope).filter(|it| !it.listener.is_empty() || !it.mountpoint.is_empty());
                 if !rest.is_empty() {
-                    record.readings = postcard::from_bytes(rest).map_err(malformed)?;
+                    let (readings, rest) = postcard::take_from_bytes(rest).map_err(malformed)?;
+                    record.readings = readings;
+                    let uncorrected: Vec<usize> = if rest.is_empty() {
+                        Vec::new()
+                    } else {
+                        postcard::from_bytes(rest).map_err(malformed)?
+                    };
+                    for at in uncorrected {
+                        record
+                            .subscriptions
+                            .get_mut(at)
+                            .ok_or(MalformedSession)?
+                            .1
+                            .skip_changes(MatchOptions::UNCORRECTED);
+                    }
                 }
             }
         }
@@ -140,6 +158,7 @@ mod tests {
             retain_as_published: false,
             identifier: None,
             restricted: false,
+            corrected_after: 0,
         };
         let bytes = postcard::to_stdvec(&(PortableRecord::default(), vec![("#", with)])).expect("bytes");
         assert_eq!(PortableRecord::read(&bytes).expect("a record").subscriptions, [("#".to_owned(), with)]);

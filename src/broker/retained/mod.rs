@@ -4,6 +4,7 @@
 //! wins. This folder finds messages by filter, and hides them when they have expired, for which no other node is needed.
 
 mod ahead;
+mod lapses;
 #[cfg(test)]
 mod tests;
 mod update;
@@ -11,7 +12,7 @@ pub mod value;
 
 use std::collections::{BTreeSet, VecDeque};
 use std::sync::Arc;
-use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::time::{Duration, Instant};
 
 use parking_lot::RwLock;
@@ -21,10 +22,13 @@ use crate::broker::context::BrokerContext;
 use crate::broker::record::RetainedSearch;
 use crate::broker::settings::Limits;
 use crate::cluster::host::{HybridTime, RetainedSource};
+use crate::custody::Phase;
+use crate::machine::clock;
 use crate::message::ApplicationMessage;
 use crate::router::{self, RetainedSlot, RetainedTrie};
 use crate::topic::{Topic, TopicFilter};
 use ahead::Ahead;
+pub use lapses::{FORWARD_WITHIN, Lapse, LapseId, Lapses};
 use value::Summary;
 pub use value::summary;
 
@@ -35,6 +39,8 @@ pub struct RetainedMessages {
     kept: RwLock<RetainedStore>,
     /// Whether there were more messages than a node may take at the last check.
     outgrown: AtomicBool,
+    /// The number of retained publishes of this node, and of other nodes.
+    publishes: [AtomicU64; 2],
 }
 
 #[derive(Default)]
@@ -48,6 +54,7 @@ struct RetainedStore {
     visible: usize,
     bytes: usize,
     ahead: Ahead,
+    lapses: Lapses,
 }
 
 struct StoredMessage {
@@ -85,7 +92,12 @@ const MESSAGE_BYTES: usize = 250;
 
 impl RetainedMessages {
     pub(super) fn new(context: Arc<BrokerContext>) -> RetainedMessages {
-        RetainedMessages { context, kept: RwLock::default(), outgrown: AtomicBool::new(false) }
+        RetainedMessages {
+            context,
+            kept: RwLock::default(),
+            outgrown: AtomicBool::new(false),
+            publishes: Default::default(),
+        }
     }
 
     /// Returns whether there is room for a message with this value. It replaces the topic's present message.
@@ -138,24 +150,64 @@ impl RetainedMessages {
         if source == RetainedSource::Learned && !superseded {
             return;
         }
-        kept.show(topic, entry, source, time);
+        let former = kept.show(topic, entry, source, time);
+        if source == RetainedSource::Learned && self.is_serving() {
+            let present = Some(entry).filter(|it| it.value().is_some());
+            kept.lapses.handle_learned(entry.key(), former.as_ref(), present, entry.stamp(), time.now);
+        }
     }
 
     /// Shows a message that a forward has brought, possibly before the set has its entry, because new subscribers must
-    /// not get an older message. Does nothing if the shown message is not older.
+    /// not get an older message. If the shown message is newer, subscribers need that one again.
     fn show_ahead(&self, entry: &Entry, time: HybridTime) {
         let Some(topic) = value::topic(entry) else { return };
         let mut kept = self.kept.write();
-        let present = kept.topics.message(topic).map(|held| held.entry.stamp());
-        if present.is_none_or(|stamp| stamp < entry.stamp()) && kept.ahead.insert(entry, time.now) {
+        let shown = kept.topics.message(topic).map(|held| &held.entry);
+        let stamp = shown.map(Entry::stamp).or_else(|| {
+            kept.ahead.stamp(entry.key()).max(kept.lapses.of(entry.key()).map(|lapse| lapse.stamp))
+        });
+        // Two nodes may choose the same stamp.
+        if stamp == Some(entry.stamp())
+            && (shown.is_none() || value::payload(shown) == value::payload(Some(entry)))
+        {
+            kept.lapses.end(entry.key());
+        } else if stamp < Some(entry.stamp()) && kept.ahead.insert(entry, time.now) {
             kept.show(topic, entry, RetainedSource::Published, time);
+        } else {
+            kept.lapses.handle_other(entry, stamp.unwrap_or_default(), time.now);
         }
+    }
+
+    /// Returns whether the node has caught up with its cluster since its start. Until then, all messages are new to it.
+    fn is_serving(&self) -> bool {
+        self.context.cluster().is_some_and(|cluster| cluster.context.phase() >= Phase::Serving)
+    }
+
+    /// Locks the lapses for reading.
+    pub fn lapses(&self) -> impl std::ops::Deref<Target = Lapses> + '_ {
+        parking_lot::RwLockReadGuard::map(self.kept.read(), |kept| &kept.lapses)
+    }
+
+    /// See [`Lapses::poll_overdue`].
+    pub fn poll_lapse(&self, now: Instant) -> Option<LapseId> {
+        self.kept.write().lapses.poll_overdue(now)
+    }
+
+    /// Ends a lapse, unless it has changed after `change`. Returns whether it has ended.
+    pub fn end_lapse(&self, id: &LapseId, change: u64) -> bool {
+        let lapses = &mut self.kept.write().lapses;
+        let is_same = lapses.get(id).is_some_and(|lapse| lapse.change == change);
+        if is_same {
+            lapses.end(&id.0);
+        }
+        is_same
     }
 
     /// Returns the topics of messages that arrived ahead of the set some time ago, and are still not in it. For these
     /// topics, the set decides again.
     fn take_overdue(&self, now: Instant) -> Vec<Box<[u8]>> {
-        if self.kept.read().ahead.is_overdue(now) {
+        let is_overdue = self.kept.read().ahead.is_overdue(now);
+        if is_overdue && self.context.cluster().is_none_or(|cluster| cluster.sets.has_converged()) {
             self.kept.write().ahead.take_overdue(now)
         } else {
             Vec::new()
@@ -171,7 +223,16 @@ impl RetainedMessages {
         if kept.ahead.supersede(key, stamp)
             && let Some(place) = kept.topics.place(topic)
         {
-            kept.remove(place);
+            let former = kept.remove(place);
+            if self.is_serving() {
+                kept.lapses.handle_learned(
+                    key,
+                    former.as_ref(),
+                    None,
+                    stamp.unwrap_or_default(),
+                    clock::now(),
+                );
+            }
         }
     }
 
@@ -283,10 +344,18 @@ impl RetainedMessages {
 }
 
 impl RetainedStore {
-    fn show(&mut self, topic: Topic<'_>, entry: &Entry, source: RetainedSource, time: HybridTime) {
+    /// Returns the message that is replaced, unless it has expired.
+    fn show(
+        &mut self,
+        topic: Topic<'_>,
+        entry: &Entry,
+        source: RetainedSource,
+        time: HybridTime,
+    ) -> Option<Entry> {
         let former = self.topics.place(topic);
         let number = match source {
             RetainedSource::Published => {
+                self.lapses.end(entry.key());
                 self.live += 1;
                 self.live
             }
@@ -296,33 +365,30 @@ impl RetainedStore {
         };
         // An entry that is not a valid message shows nothing. This is the same on all nodes.
         let Some(summary) = value::summary(entry) else {
-            if let Some(place) = former {
-                self.remove(place);
-            }
-            return;
+            return self.remove(former?);
         };
         let due = summary.lifetime.map(|lifetime| {
             let ends_ms = entry.stamp().ms().saturating_add(lifetime.as_millis() as u64);
             time.now + Duration::from_millis(ends_ms.saturating_sub(time.stamp_ms))
         });
-        if let Some(place) = former {
-            self.forget(place);
-        }
+        let former = former.and_then(|place| self.forget(place));
         let held = StoredMessage { entry: entry.clone(), number, due, expired: false };
         self.bytes += footprint(&held.entry);
         self.visible += 1;
         let (place, _) = self.topics.insert(topic, Box::new(held));
         self.due.extend(due.map(|at| (at, place)));
+        former
     }
 
-    fn remove(&mut self, place: RetainedSlot) {
-        self.forget(place);
+    fn remove(&mut self, place: RetainedSlot) -> Option<Entry> {
+        let former = self.forget(place);
         self.topics.remove_at(place);
+        former
     }
 
-    /// Subtracts a message that will be removed or replaced from the counts.
-    fn forget(&mut self, place: RetainedSlot) {
-        let Some(held) = self.topics.at(place) else { return };
+    /// Subtracts a message that will be removed or replaced from the counts. Returns it, unless it has expired.
+    fn forget(&mut self, place: RetainedSlot) -> Option<Entry> {
+        let held = self.topics.at(place)?;
         if let Some(at) = held.due {
             self.due.remove(&(at, place));
         }
@@ -330,6 +396,7 @@ impl RetainedStore {
             self.bytes -= footprint(&held.entry);
             self.visible -= 1;
         }
+        (!held.expired).then(|| held.entry.clone())
     }
 
     fn sweep(&mut self, now: Instant) -> Vec<Entry> {

@@ -1,5 +1,6 @@
 //! How publishes change retained messages.
 
+use std::sync::atomic::Ordering;
 use std::time::Instant;
 
 use rumormq_gossip::{Entry, Stamp};
@@ -57,16 +58,41 @@ impl RetainedMessages {
             return None;
         };
         // The lifetime of a message begins with its stamp.
-        let at = if application.expires_at.is_some() { RetainAt::Now } else { at };
-        cluster.sets.retain_at(topic.as_str(), value, self.stamp(topic), at, now)
+        let at = match at {
+            _ if application.expires_at.is_some() => RetainAt::Now,
+            RetainAt::Now => cluster.context.stale_input_since(now).map_or(at, RetainAt::Next),
+            at => at,
+        };
+        let retained = cluster.sets.retain_at(topic.as_str(), value, self.stamp(topic), at, now);
+        self.publishes[0].fetch_add(1, Ordering::AcqRel);
+        retained
     }
 
     /// Shows a message that a forward has brought. It was retained on another node with this stamp.
     #[cold]
     pub(crate) fn retain_ahead(&self, application: &ApplicationMessage<'_>, stamp: Stamp, now: Instant) {
-        let value = (!application.payload.is_empty()).then(|| value::write(application, now));
-        let entry = Entry::new(application.topic.as_str().as_bytes(), value.as_deref(), stamp);
-        self.show_ahead(&entry, HybridTime::with_stamp(stamp, now));
+        self.show_ahead(&entry_of(application, stamp, now), HybridTime::with_stamp(stamp, now));
+        self.publishes[1].fetch_add(1, Ordering::AcqRel);
+    }
+
+    /// Returns the number of retained publishes of this node, and of other nodes.
+    pub(crate) fn publishes(&self) -> [u64; 2] {
+        let [own, others] = &self.publishes;
+        [own.load(Ordering::Acquire), others.load(Ordering::Acquire)]
+    }
+
+    /// Handles a message that subscribers have got while another task delivered retained messages, too. A newer one may have been first.
+    #[cold]
+    pub(crate) fn handle_race(&self, application: &ApplicationMessage<'_>, stamp: Stamp, now: Instant) {
+        let present = self.stamp(application.topic);
+        if present > stamp {
+            self.kept.write().lapses.handle_other(&entry_of(application, stamp, now), present, now);
+        }
+    }
+
+    /// Returns whether a topic's message, or its removal, has this stamp or a later one.
+    pub(crate) fn is_since(&self, topic: Topic<'_>, stamp: Stamp) -> bool {
+        self.stamp(topic) >= stamp
     }
 
     /// Clears the retained message of a topic on all nodes. Returns `false` if there is none. Subscribers are not told.
@@ -74,7 +100,13 @@ impl RetainedMessages {
         let there = self.contains(topic);
         if there {
             match self.context.cluster() {
-                Some(cluster) => drop(cluster.sets.retain(topic.as_str(), None, self.stamp(topic), now)),
+                Some(cluster) => drop(cluster.sets.retain_at(
+                    topic.as_str(),
+                    None,
+                    self.stamp(topic),
+                    RetainAt::Silently,
+                    now,
+                )),
                 None => self.hide(topic.as_str().as_bytes(), None),
             }
         }
@@ -112,4 +144,9 @@ impl RetainedMessages {
         let entry = self.context.cluster()?.sets.retained(topic)?.entry;
         Some([&entry.stamp().0.to_le_bytes(), entry.value()?].concat())
     }
+}
+
+fn entry_of(application: &ApplicationMessage<'_>, stamp: Stamp, now: Instant) -> Entry {
+    let value = (!application.payload.is_empty()).then(|| value::write(application, now));
+    Entry::new(application.topic.as_str().as_bytes(), value.as_deref(), stamp)
 }

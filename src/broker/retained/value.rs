@@ -104,6 +104,11 @@ pub fn topic(entry: &Entry) -> Option<Topic<'_>> {
     Topic::new(std::str::from_utf8(entry.key()).ok()?).ok()
 }
 
+/// Returns the payload of an entry's message. It is empty if there is none.
+pub fn payload(entry: Option<&Entry>) -> &[u8] {
+    entry.and_then(split).map_or(&[], |(_, payload)| payload)
+}
+
 fn split(entry: &Entry) -> Option<(Head<'_>, &[u8])> {
     postcard::take_from_bytes(entry.value()?).ok()
 }

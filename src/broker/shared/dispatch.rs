@@ -83,7 +83,7 @@ impl ShareGroups {
     fn note_unwanted_share(&self, share: &SubscriptionFilter, message: &Message, now: Instant) {
         let exit = match message.is_expired(now) {
             true => Exit::End(EndReason::Expired),
-            false => Exit::PossibleLoss(LossReason::NoMember),
+            false => self.exit_without_member(share),
         };
         self.context.blocks.note_exit(exit, Receiver::Group(share), || Publishes::one(message.publish));
     }
@@ -231,8 +231,7 @@ impl ShareGroups {
         origin: &Arc<dyn TokenOrigin>,
         batch: &mut Batch,
     ) -> bool {
-        let is_it = |group: &&Arc<ShareGroup<Subscriber>>| {
-            let SubscriptionFilter { share: name, filter } = &*group.share;
+        let is_it = |SubscriptionFilter { share: name, filter }: &SubscriptionFilter| {
             filter.as_str() == share.filter && name.as_ref().is_some_and(|name| name.as_str() == share.name)
         };
         if share.name == ShareName::OF_QUEUES {
@@ -244,11 +243,18 @@ impl ShareGroups {
             );
             return true;
         }
-        let Some(group) = matches.groups.iter().find(is_it) else {
-            if share.copy > 0 {
-                origin.report(share.copy, ShareOutcome::Returned);
+        let Some(group) = matches.groups.iter().find(|it| is_it(&it.share)) else {
+            if share.copy == 0 {
+                return true;
             }
-            return share.copy == 0;
+            let Some(closed) = self.closed_group(is_it, batch.now) else {
+                origin.report(share.copy, ShareOutcome::Returned);
+                return false;
+            };
+            let exit = Exit::End(EndReason::SessionEnded);
+            self.context.blocks.note_exit(exit, Receiver::Group(&closed), || Publishes::one(Some(publish)));
+            origin.report(share.copy, ShareOutcome::Consumed);
+            return true;
         };
         let token = match share.copy {
             0 => group.token.clone(),

@@ -4,6 +4,7 @@
 //! travel between nodes. It passes the messages of declared queues on to [`Queues`].
 
 mod backlogs;
+mod closed;
 mod dispatch;
 mod groups;
 mod held_shares;
@@ -19,6 +20,7 @@ use crate::broker::delivery::Deliverer;
 use crate::broker::persistence::Storage;
 use crate::broker::queues::Queues;
 use crate::router::{Router, Strategy};
+use closed::ClosedGroups;
 use held_shares::HeldShares;
 use rebalancing::CrowdedGroups;
 
@@ -31,6 +33,7 @@ pub struct ShareGroups {
     router: Arc<Router<Subscriber>>,
     strategy: Strategy,
     held: HeldShares,
+    closed: ClosedGroups,
     crowded: CrowdedGroups,
 }
 
@@ -50,6 +53,7 @@ impl ShareGroups {
             delivery,
             router,
             held: HeldShares::default(),
+            closed: ClosedGroups::default(),
             crowded: CrowdedGroups::default(),
         }
     }

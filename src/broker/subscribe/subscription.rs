@@ -231,6 +231,11 @@ impl Subscriptions {
             retain_as_published: options.retain_as_published,
             identifier: subscribed.identifier,
             restricted: restriction.is_some(),
+            // Bridges and edges compare the stored messages by themselves, and pass corrections on.
+            corrected_after: match options.retain_handling {
+                RetainHandling::DoNotSend if lane.is_none() => MatchOptions::UNCORRECTED,
+                _ => self.retained.lapses().last_change(),
+            },
         };
         let mut state = subscribed.client.lock();
         let subscriptions = &state.record.subscriptions;
@@ -240,6 +245,11 @@ impl Subscriptions {
         {
             // A filter stays diverted when a connection subscribes again.
             subscription.identifier = former.identifier;
+        }
+        if let Some(former) =
+            subscriptions.get(&filter).filter(|_| subscription.corrected_after < MatchOptions::UNCORRECTED)
+        {
+            subscription.corrected_after = subscription.corrected_after.min(former.corrected_after);
         }
         let refused = if state.epoch != subscribed.epoch {
             // Another connection has the session now, or it has ended. This answer is not sent.

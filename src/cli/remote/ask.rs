@@ -7,6 +7,7 @@ use clap::Args;
 
 use super::backlogs::{BACKLOGS, losses};
 use super::{mesh, sites};
+use crate::admin::view::NodeOverview;
 use crate::admin::view::SitesView;
 use crate::admin::view::{ClusterView, HeadView, LinkKind, MemberState, MemberView, MeshView};
 use crate::admin::view::{Finding, OverviewView};
@@ -29,28 +30,31 @@ impl Status {
         if self.client.json {
             return print(&body);
         }
-        // A node of release a0e3e2a has no such path.
+        // A node of release a0e3e2a has no such paths.
         let backlogs = self.client.ask(BACKLOGS, &[("limit", "0")]).ok().and_then(|body| parse(&body).ok());
-        print(&summary(
-            &parse(&body)?,
-            &sites::ask(&self.client),
-            backlogs
-                .as_ref()
-                .and_then(losses)
-                .into_iter()
-                .chain(super::sinks::troubles(&self.client))
-                .chain(findings(&self.client))
-                .collect(),
-            terminal_width(),
-        ))
+        let overview: OverviewView = self
+            .client
+            .ask("/api/v1/overview", &[])
+            .ok()
+            .and_then(|body| parse(&body).ok())
+            .unwrap_or_default();
+        let addresses = overview.nodes.into_iter().filter_map(|it| Some((it.name, it.address?)));
+        let addresses = address_table(addresses, terminal_width());
+        print(
+            &(summary(
+                &parse(&body)?,
+                &sites::ask(&self.client),
+                backlogs
+                    .as_ref()
+                    .and_then(losses)
+                    .into_iter()
+                    .chain(super::sinks::troubles(&self.client))
+                    .chain(finding_rows(overview.findings))
+                    .collect(),
+                terminal_width(),
+            ) + &addresses),
+        )
     }
-}
-
-/// Returns the rows for the node's findings. A node of release a0e3e2a has none.
-fn findings(client: &ApiClient) -> Vec<Vec<String>> {
-    let view: OverviewView =
-        client.ask("/api/v1/overview", &[]).ok().and_then(|body| parse(&body).ok()).unwrap_or_default();
-    finding_rows(view.findings)
 }
 
 /// Returns the text, the advice and the link of each finding.
@@ -86,7 +90,8 @@ impl Nodes {
         }
         let (cluster, width): (ClusterView, _) = (parse(&body)?, terminal_width());
         let members = members(&cluster.members, &sites::ask(&self.client), mesh.as_ref()).within(width);
-        print(&format!("{members}{}", mesh.map(|it| mesh::links(&it, width)).unwrap_or_default()))
+        let rest = mesh.map(|it| mesh::links(&it, width) + &address_table(it.addresses.into_iter(), width));
+        print(&format!("{members}{}", rest.unwrap_or_default()))
     }
 }
 
@@ -145,6 +150,17 @@ fn summary(
         table.within(width),
         members(&cluster.members, sites, None).within(width)
     )
+}
+
+/// Returns a table with the addresses of the nodes whose names do not have them, or nothing.
+fn address_table(nodes: impl Iterator<Item = (String, String)>, width: Option<usize>) -> String {
+    let mut rows = nodes.filter(|(name, address)| NodeOverview::adds_to_name(name, address)).peekable();
+    if rows.peek().is_none() {
+        return String::new();
+    }
+    let mut table = TextTable::new(&["ADDRESS", "OF"]);
+    rows.for_each(|(name, address)| table.push(vec![address, name]));
+    format!("\n{}", table.within(width))
 }
 
 /// The meaning of the columns in the table of members.

@@ -6,7 +6,7 @@ use clap::Args;
 
 use super::ask::print;
 use super::slow::shown;
-use crate::admin::view::{BacklogView, BacklogsView, BudgetView, ReceiverKind, SeenLossesView};
+use crate::admin::view::{BacklogView, BacklogsView, BudgetView, ClearedLossesView, ReceiverKind};
 use crate::cli::client::{ApiClient, parse};
 use crate::cli::failure::Failure;
 use crate::cli::table::TextTable;
@@ -19,7 +19,7 @@ const MEASURED_FOR: Duration = Duration::from_secs(1);
 /// Arguments of `rumormq backlogs`.
 #[derive(Debug, Args)]
 pub(in crate::cli) struct Backlogs {
-    /// Mark the node's reported losses as seen, so that `status` and the console no longer show them
+    /// Mark the reported losses of all nodes as seen, so that `status` and the console no longer show them
     #[arg(long)]
     seen: bool,
     #[command(flatten)]
@@ -29,8 +29,9 @@ pub(in crate::cli) struct Backlogs {
 impl Backlogs {
     pub(in crate::cli) fn execute(self) -> Result<(), Failure> {
         if self.seen {
-            let body = self.client.target.delete(&format!("{BACKLOGS}/losses"), &[])?;
-            let SeenLossesView { seen_losses } = parse(&body)?;
+            let body = self.client.target.delete(&format!("{BACKLOGS}/losses"), &[("scope", "cluster")])?;
+            let ClearedLossesView { seen_losses, missing } = parse(&body)?;
+            super::lists::name_missing(&missing);
             return print(&if self.client.json {
                 body
             } else {

@@ -27,6 +27,7 @@ impl Sites {
             return print(&body);
         }
         let view: SitesView = parse(&body)?;
+        super::lists::name_missing(&view.missing);
         match view.sites.is_empty() {
             true => print(&format!("this node is in the site {}, and knows no other", view.site)),
             false => print(&table(&view).within(terminal_width()).to_string()),

@@ -16,6 +16,8 @@ pub struct AddressBook {
     members: BTreeMap<NodeName, Member>,
     /// The answers by mDNS, also those of nodes that are no members.
     found: BTreeMap<NodeName, Hints>,
+    /// The addresses of members behind NAT.
+    pub outer: super::OuterAddresses,
 }
 
 #[derive(Debug, Default)]
@@ -81,6 +83,7 @@ impl AddressBook {
     /// Forgets the nodes that are no members any more.
     pub fn retain(&mut self, is_member: impl Fn(&NodeName) -> bool) {
         self.members.retain(|name, _| is_member(name));
+        self.outer.retain(is_member);
     }
 
     /// Returns the addresses that this node announces.
@@ -103,6 +106,11 @@ impl AddressBook {
         self.members.get(name).filter(|it| !it.announced.addresses.is_empty())?.proven
     }
 
+    /// Returns whether a member announces the addresses of its machine, and not one that the operator has chosen.
+    pub fn announces(&self, name: &NodeName) -> bool {
+        self.members.get(name).is_some_and(|it| !it.announced.addresses.is_empty())
+    }
+
     /// Returns when the addresses of this node or of the other one have last changed.
     pub fn changed(&self, name: &NodeName) -> Option<Instant> {
         let announced = self.members.get(name).map(|it| &it.announced);
@@ -120,7 +128,9 @@ impl AddressBook {
         hints.thin_sort_by_key(|it| std::cmp::Reverse(it.changed));
         let hinted = hints.into_iter().flat_map(|it| &it.addresses).copied();
         let mut candidates = Vec::new();
-        for address in self.proven(name).into_iter().chain(advertised).chain(hinted) {
+        for address in
+            self.proven(name).into_iter().chain(advertised).chain(self.outer.of(name)).chain(hinted)
+        {
             if !candidates.contains(&address) && !self.own().contains(&address) {
                 candidates.push(address);
             }

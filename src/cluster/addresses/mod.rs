@@ -4,6 +4,7 @@
 //! |---|---|
 //! | the address that a node advertised at its start | that it was there. It is also the node's address in membership gossip, which cannot change |
 //! | the addresses that it announces, if it listens on all | that its machine has them. Other machines may have the same |
+//! | another member, which sees the node behind NAT | that the node was reached there, or has connected from that host |
 //! | an answer by mDNS | nothing |
 //! | the handshake of a link | that the node is there now. Only this changes a remembered address |
 //!
@@ -12,6 +13,7 @@
 mod book;
 mod discovery;
 mod gossip_socket;
+mod outer;
 mod search;
 
 use std::net::SocketAddr;
@@ -21,6 +23,7 @@ pub use book::AddressBook;
 pub use discovery::fuzz;
 pub use discovery::{Beacon, NODE_SERVICE, mqtt_service};
 pub use gossip_socket::{GossipSocket, Redirections};
+pub use outer::OuterAddresses;
 pub use search::Search;
 
 /// The seed that stands for the members which answer by mDNS.

@@ -132,6 +132,20 @@ pub async fn dial_node(
     }
 }
 
+/// Dials an address of a member that is missing, and runs the link if one comes up.
+pub async fn dial_missing(cluster: Arc<Cluster>, name: NodeName, host: String) {
+    let (transport, own) = (&cluster.transport, own_addresses(&cluster));
+    let mut found = resolve(&host).await.unwrap_or_default();
+    found.retain(|it| !own.contains(it));
+    let dial = Dial { plan: DialPlan::Tcp, round_trip: None, is_metered: true };
+    let accepts = |hello: &Hello| hello.replica.name == name && transport.seeks(&name);
+    if let Ok((address, opened)) = socket::connect_to_any(found, |it| transport.connect(it, dial)).await
+        && transport.seeks(&name)
+    {
+        run_opened(&cluster, address, Ok(opened), dial, &accepts).await;
+    }
+}
+
 /// Returns the addresses that are known to lead to this node.
 fn own_addresses(cluster: &Cluster) -> Vec<SocketAddr> {
     match cluster.context.config.addressing.announces {

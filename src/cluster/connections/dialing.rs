@@ -1,11 +1,11 @@
-//! Dials seeds, and members to which there is no working link.
+//! Dials seeds, members to which there is no working link, and members that are missing.
 
 use std::sync::Arc;
-use std::time::Instant;
+use std::time::{Duration, Instant};
 
 use rumormq_gossip::NodeName;
 
-use super::dial_host::{dial_host, dial_node};
+use super::dial_host::{dial_host, dial_missing, dial_node};
 use crate::cluster::addresses::MDNS_SEED;
 use crate::cluster::mesh::Transport;
 use crate::cluster::transport::{DialOutcome, DialPlan, MemberTarget, SEED, Target};
@@ -13,9 +13,18 @@ use crate::cluster::{Cluster, wakeups};
 use crate::machine::{clock, spawn};
 use crate::thin::{ThinCollect, ThinSort};
 
-/// The times since which this node has reached no other site, and has lacked a member.
+/// The time between two attempts to find any of the missing members. A slow network adds to it.
+const SEEK_EVERY: Duration = Duration::from_secs(10);
+
+/// The times on which dialling depends.
 #[derive(Default)]
-pub struct Dialing([Option<Instant>; 2]);
+pub struct Dialing {
+    /// Since when this node has reached no other site, and since when it has lacked a member.
+    since: [Option<Instant>; 2],
+    /// When to try the next address of a missing member, and the number of such attempts so far.
+    next_search: Option<Instant>,
+    searches: usize,
+}
 
 impl Dialing {
     /// Begins the attempts that are due. Returns when to look again, unless the topology changes before.
@@ -40,19 +49,36 @@ impl Dialing {
         // A node that reaches all members needs no seeds. A node without links also tries the members that it knew.
         let is_cut_off = context.sites.round_trip().is_zero() && context.sites.lines().is_empty();
         let is_lacking = transport.lacks_member(&sets.node());
-        self.0 = [(self.0[0], is_cut_off), (self.0[1], is_lacking)]
+        self.since = [(self.since[0], is_cut_off), (self.since[1], is_lacking)]
             .map(|(since, holds)| holds.then(|| since.unwrap_or(now)));
         let [cut_off_for, lacking_for] =
-            self.0.map(|since| now.saturating_duration_since(since.unwrap_or(now)));
+            self.since.map(|since| now.saturating_duration_since(since.unwrap_or(now)));
         if let Some(seeds) = transport.seeds_to_dial(cut_off_for, lacking_for) {
             transport.dialer().retain_seeds(&seeds);
             seeds.into_iter().for_each(|seed| dial_seed(cluster, seed, now));
         }
         let is_waiting = lacks_link || is_lacking || is_cut_off && context.has_sites();
+        self.seek(cluster, now);
         wakeups::earliest([
             transport.dialer().poll_timeout(now),
             is_waiting.then(|| wakeups::next_slow_round(now)),
+            self.next_search,
         ])
+    }
+
+    /// Tries the addresses of the missing members in turn. The traffic does not grow with their number.
+    fn seek(&mut self, cluster: &Arc<Cluster>, now: Instant) {
+        if self.next_search.is_some_and(|at| now < at) {
+            return;
+        }
+        let mut sought = cluster.transport.sought_addresses();
+        let next =
+            (!sought.is_empty()).then(|| now + SEEK_EVERY + 32 * cluster.transport.conditions().pause());
+        if std::mem::replace(&mut self.next_search, next).and(next).is_some() {
+            let (name, host) = sought.swap_remove(self.searches % sought.len());
+            self.searches += 1;
+            spawn(dial_missing(cluster.clone(), name, host));
+        }
     }
 }
 
@@ -85,7 +111,8 @@ fn dial_member(
 ) {
     let target = Target::Member(name.clone());
     let Some(_) = cluster.transport.dialer().begin(&target, status, now) else { return };
-    let candidates = cluster.transport.locator.book().candidates(&name, address);
+    let mut candidates = cluster.transport.locator.book().candidates(&name, address);
+    candidates.extend(cluster.transport.hints_of(&name).worked.first().filter(|it| !candidates.contains(it)));
     let cluster = cluster.clone();
     spawn(async move {
         let is_answered = || cluster.context.is_answered(&name, now);

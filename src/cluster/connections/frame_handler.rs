@@ -139,9 +139,10 @@ impl FrameHandler {
                 }
                 None => cluster.handovers.handle_handover(&self.replica, read_body(frame)?),
             },
-            kind::QUESTION => cluster.admin_rpc.handle_question(&self.peer, &self.replica, read_body(frame)?),
-            kind::CALL => cluster.admin_rpc.handle_call(&self.peer, &self.replica, read_body(frame)?),
-            kind::ANSWER => cluster.admin_rpc.handle_answer(&self.replica, read_body(frame)?),
+            kind::QUESTION | kind::CALL => {
+                cluster.requests.handle_request(&self.peer, &self.replica, frame.kind, read_body(frame)?)
+            }
+            kind::ANSWER => cluster.requests.handle_response(&self.replica, read_body(frame)?),
             kind::FAR_GOSSIP => {
                 let message = read_body(frame)?;
                 cluster

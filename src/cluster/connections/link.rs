@@ -81,14 +81,18 @@ pub async fn run(
         // A handshake may be all that is known of the network. It takes one to three round trips, and a guess that is too
         // short would make all later ones look like a queue.
         cluster.transport.handle_round_trip(link.handshake);
-        let (peer, received) = cluster.handle_link_up(&own.replica, &hello, &link, gossip)?;
+        let opened = cluster.handle_link_up(&own.replica, &hello, &link, gossip);
+        cluster.transport.note_handshake(&hello, remote, dialled);
+        let (peer, received) = opened?;
         cluster.transport.locator.handle_link(&hello, remote, dialled);
         cluster.transport.note_present(clock::now());
         reader.expect_peer(peer.clone(), received);
         cluster.paths.review(clock::now());
         End::Peer(peer)
     } else {
-        End::Site(cluster.handle_line_up(&own, &hello, &link)?)
+        let opened = cluster.handle_line_up(&own, &hello, &link);
+        cluster.transport.note_handshake(&hello, remote, dialled);
+        End::Site(opened?)
     };
     let _up = Up { cluster: &cluster, end: &end, link: &link };
     let advertised = cluster.context.members.address_of(&link.replica);

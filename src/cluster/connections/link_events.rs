@@ -64,8 +64,8 @@ impl Cluster {
         }
         let gossip: Digest =
             postcard::from_bytes(&hello.gossip).map_err(|_| LinkError::MalformedFrame(kind::HELLO))?;
+        self.transport.check_name(&gossip, me, handshake, now)?;
         if !self.transport.is_ready() {
-            self.transport.check_name(&gossip, me, handshake, now)?;
             self.outdo_earlier_starts(&gossip, me, now)?;
         }
         let dialled_by = if dialled { &me.name } else { &theirs.name };
@@ -121,6 +121,9 @@ impl Cluster {
                 && !is_preferred(present, link, lower, now)
             {
                 present.test(now);
+                if present.replica != *theirs {
+                    self.transport.note_second_start(theirs, now);
+                }
                 return Err(LinkError::Superseded);
             }
             // The replicated sets limit the number of admitted peers, and thereby the size of all tables about peers.

@@ -73,8 +73,8 @@ pub struct ClusterContext {
     /// The milliseconds after `created` until which the process is known not to have stood still.
     trusted_ms: AtomicU64,
     created: Instant,
-    /// The last standstill for which a client may have given up.
-    standstill: Mutex<Option<Standstill>>,
+    /// The last standstill for which a client may have given up, and whether all peers have told their claims after it.
+    standstill: Mutex<Option<(Standstill, bool)>>,
     /// The incarnation of the sets, for tasks that must not wait for a large merge.
     me: Mutex<ReplicaId>,
 }
@@ -217,16 +217,24 @@ impl ClusterContext {
     }
 
     /// Notes that the node reads from its clients again, after it has not for this long.
-    pub(super) fn note_standstill(&self, length: Duration) {
+    pub(super) fn note_standstill(&self, length: Duration, is_informed: bool) {
         if let Some(standstill) = Standstill::new(length, self.move_timeout(), wall_clock_ms(), clock::now())
         {
-            *self.standstill.lock() = Some(standstill);
+            *self.standstill.lock() = Some((standstill, is_informed));
         }
     }
 
     /// Returns the standstill through which a CONNECT that is read now may have waited.
     pub(super) fn recent_standstill(&self) -> Option<Standstill> {
-        self.standstill.lock().filter(|standstill| standstill.is_recent(clock::now()))
+        self.standstill.lock().map(|(it, _)| it).filter(|it| it.is_recent(clock::now()))
+    }
+
+    /// Returns the beginning of a standstill if input that is read now may be that old, and its client may have gone on elsewhere.
+    pub fn stale_input_since(&self, now: Instant) -> Option<rumormq_gossip::Stamp> {
+        self.standstill
+            .lock()
+            .filter(|(it, is_informed)| !is_informed && it.is_recent(now))
+            .map(|(it, _)| it.began())
     }
 
     /// See [`Pulse::trusted_until`](crate::custody::Pulse::trusted_until).

@@ -33,6 +33,7 @@ impl Copies {
     /// Handles the copies on this node.
     pub(in crate::cluster) fn handle_tick(&self, now: Instant) {
         let copies = self.context.host.copies();
+        self.end_published_wills(now);
         self.announce_declined(&copies);
         let is_any_away = copies.iter().any(|copy| !self.context.answers(&copy.head.of));
         let is_minority = (is_any_away || !self.context.reaches_all()) && self.is_minority(now);

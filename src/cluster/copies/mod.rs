@@ -84,6 +84,10 @@ pub struct Copies {
     incoming: IncomingCopies,
     keeper: Mutex<Keeper>,
     separation: Mutex<Separation>,
+    /// The claim and the delay up to which this node has ended the wills that keepers have published.
+    ended_wills: Mutex<Option<(rumormq_gossip::Stamp, std::time::Duration)>>,
+    /// Whether wills have to be compared with the retained messages of a member that this node has met.
+    is_reuniting: std::sync::atomic::AtomicBool,
     /// The last tick, if the node has lacked a whole copy then.
     single_at: Mutex<Option<Instant>>,
     /// When a takeover goes on that has run out of time.
@@ -135,6 +139,8 @@ impl Copies {
             acknowledged: watch::Sender::new((0, 0)),
             incoming: IncomingCopies::default(),
             separation: Mutex::default(),
+            ended_wills: Mutex::default(),
+            is_reuniting: Default::default(),
             single_at: Mutex::default(),
             resumes_at: Mutex::default(),
             questions: OpenQuestions::default(),

@@ -1,5 +1,6 @@
 //! Continues what a copy has, and tells its node what was taken.
 
+use std::sync::atomic::Ordering;
 use std::time::{Duration, Instant};
 
 use rumormq_gossip::ReplicaId;
@@ -86,6 +87,27 @@ impl Copies {
         let numbers: Vec<u64> = notice.wills.iter().map(|(number, ..)| *number).collect();
         self.handle_taken(notice);
         self.handle_told(copy.id, &numbers, true);
+    }
+
+    /// Disconnects the clients whose wills any keeper has published, so that they announce themselves again.
+    pub(super) fn end_published_wills(&self, now: Instant) {
+        let (starts, scope) = {
+            let own = self.own.lock();
+            (own.incarnations.clone(), own.scope)
+        };
+        let published = starts.iter().filter_map(|start| self.sets.wills_published(start)).max();
+        let is_news = std::mem::replace(&mut *self.ended_wills.lock(), published) != published;
+        if let Some((claim, delay)) = published.filter(|_| is_news) {
+            self.context.host.end_wills(claim, delay, scope != Some(super::CopyScope::Sessions));
+        }
+        // After a long partition, only the retained messages may tell of published wills: the keeper has dropped its replica.
+        if self.sets.has_missed_for_long(now) && self.sets.has_met_lately(now) {
+            self.is_reuniting.store(true, Ordering::Relaxed);
+        } else if self.is_reuniting.load(Ordering::Relaxed) && self.sets.has_converged() {
+            self.is_reuniting.store(false, Ordering::Relaxed);
+            self.context.activity.note();
+            self.context.host.end_retained_wills(now);
+        }
     }
 
     /// Drops what a keeper has taken from its copy of this node. Returns the answer.

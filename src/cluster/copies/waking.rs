@@ -16,11 +16,11 @@ use crate::machine::clock;
 pub(in crate::cluster) async fn watch_pulse(copies: Arc<Copies>) {
     let (mut pulse, mut activity) = (Pulse::default(), copies.context.activity.watch());
     loop {
-        let peers = copies.awaited_peers().into_iter().map(|peer| peer.name).collect();
+        let peers = copies.context.reachable().into_iter().map(|peer| peer.name).collect();
         let last_beat = pulse.last_beat();
         if let Some(waking) = pulse.handle_beat(peers, clock::now()) {
-            copies.wake(waking).await;
-            copies.context.note_standstill(last_beat.map(clock::since).unwrap_or_default());
+            let is_informed = copies.wake(waking).await;
+            copies.context.note_standstill(last_beat.map(clock::since).unwrap_or_default(), is_informed);
             pulse = Pulse::default();
             continue;
         }
@@ -32,7 +32,8 @@ pub(in crate::cluster) async fn watch_pulse(copies: Arc<Copies>) {
 }
 
 impl Copies {
-    async fn wake(&self, mut waking: Waking) {
+    /// Waits for the claims of the peers. Returns whether they have come in time.
+    async fn wake(&self, mut waking: Waking) -> bool {
         let (mut asker, began) = (Asker::new(self, Pace::PROMPT), clock::now());
         let has_claims = |peer: &ReplicaId, last| {
             self.sets.node().applied(SESSIONS, peer).map_or(0, |head| head.seq) >= last
@@ -41,19 +42,13 @@ impl Copies {
         let has_acted = || !self.handovers.departing().iter().any(|id| is_connected(id));
         while !waking.is_over(has_claims, has_acted, clock::now()) {
             asker.next_round().await;
-            waking.handle_round(asker.ask(&self.awaited_peers(), &CustodyQuestion::Claims).await);
+            waking.handle_round(asker.ask(&self.context.reachable(), &CustodyQuestion::Claims).await);
         }
         for copy in self.context.host.copies().iter().filter(|it| waking.misses(&it.head.of.name)) {
             self.context.host.note_unfollowed(copy.id);
         }
         tracing::info!(waited = ?clock::since(began), "the process has stood still, and has asked its peers before it reads from clients again");
         tracing::trace!(target: "rumormq::custody", machine = "pulse", state = "woken");
-    }
-
-    /// Returns the peers that can be reached, and for which clients wait.
-    fn awaited_peers(&self) -> Vec<ReplicaId> {
-        let mut peers = self.context.reachable();
-        peers.retain(|peer| self.context.is_awaited(&peer.name));
-        peers
+        !waking.is_overdue(clock::now())
     }
 }

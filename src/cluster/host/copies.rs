@@ -121,6 +121,13 @@ pub trait CopyHost {
     /// [`late_wills`](crate::cluster::handover).
     fn end_will(&self, client: &str, claim: Stamp);
 
+    /// Like [`CopyHost::end_will`], for all connections up to this claim whose wills have at most this delay. Those with persistent
+    /// sessions count only with `of_persistent`.
+    fn end_wills(&self, claim: Stamp, delay: Duration, of_persistent: bool);
+
+    /// Like [`CopyHost::end_will`], for each connection whose will has since become the retained message of its topic.
+    fn end_retained_wills(&self, now: std::time::Instant);
+
     /// Drops the wills without a session that this node has found on its disk, because another node publishes them.
     fn drop_restored_wills(&self);
 

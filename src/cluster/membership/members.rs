@@ -11,8 +11,8 @@ use tokio::sync::mpsc;
 
 use crate::cluster::link::{Addresses, Hello};
 use crate::cluster::wire::{
-    AWAITED, COPIED, DECLINED, DRAINING, FORMER_KEEPER, FOUNDED, FULL, HEIR_OF, KEEPER, KNOWS_ALL, PROCESS,
-    PROTOCOL, RESUMED, RETURNING, STATUS, WILLS_KEEPER, WORK_LEFT, ZONE, read_origins,
+    AWAITED, COPIED, DECLINED, DISKLESS, DRAINING, FORMER_KEEPER, FOUNDED, FULL, HEIR_OF, KEEPER, KNOWS_ALL,
+    PROCESS, PROTOCOL, RESUMED, RETURNING, STATUS, WILLS_KEEPER, WORK_LEFT, ZONE, read_origins,
 };
 use crate::custody::KeeperNames;
 
@@ -43,6 +43,8 @@ pub struct Member {
     pub copied: Option<u64>,
     /// See [`KNOWS_ALL`].
     pub knows_all: bool,
+    /// Whether it has no data directory, if its announcements have arrived.
+    pub is_diskless: Option<bool>,
     /// See [`WORK_LEFT`].
     pub work_left: [u64; 2],
     /// Whether it is alive and says that it is [`FULL`].
@@ -155,6 +157,7 @@ impl Members {
             declined: text(DECLINED).unwrap_or_default().split_whitespace().map(str::to_owned).collect(),
             copied: text(COPIED).and_then(|number| number.parse().ok()).max(before.and_then(|it| it.copied)),
             work_left: WORK_LEFT.map(|key| text(key).and_then(|left| left.parse().ok()).unwrap_or(0)),
+            is_diskless: text(PROTOCOL).map(|_| text(DISKLESS).is_some()),
             knows_all: text(KNOWS_ALL).is_some(),
             is_full: observation.liveness == Liveness::Alive && text(FULL).is_some_and(|it| !it.is_empty()),
             protocol: text(PROTOCOL).and_then(|number| number.parse().ok()),
@@ -199,11 +202,13 @@ impl Members {
     }
 
     /// Returns the members that are alive, or linked according to `is_linked`, with their announced
-    /// addresses.
-    pub fn present(&self, is_linked: impl Fn(&ReplicaId) -> bool) -> Vec<(ReplicaId, String)> {
+    /// addresses and [`Member::is_diskless`].
+    pub fn present(&self, is_linked: impl Fn(&ReplicaId) -> bool) -> Vec<(ReplicaId, String, Option<bool>)> {
         let known = self.known.lock();
         let present = known.iter().filter(|(replica, member)| member.alive || is_linked(replica));
-        present.map(|(replica, member)| (replica.clone(), member.addresses.cluster.clone())).collect()
+        present
+            .map(|(replica, member)| (replica.clone(), member.addresses.cluster.clone(), member.is_diskless))
+            .collect()
     }
 
     /// Returns the members that are not about to leave, with their addresses.

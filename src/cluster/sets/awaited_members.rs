@@ -31,6 +31,11 @@ pub(super) struct AwaitedMembers {
     pub names: BTreeSet<NodeName>,
     /// The members of the sites that cannot be reached. They may all be alive, so all their routes count.
     silent: BTreeSet<ReplicaId>,
+    /// Whether a member is awaited or missing, and when the last such one has returned.
+    is_any_away: bool,
+    returned: Option<Instant>,
+    /// Whether any member has ever been away for `forget_after`.
+    has_had_overdue: bool,
 }
 
 impl Replication {
@@ -50,6 +55,7 @@ impl Replication {
     fn forget_overdue(&mut self, context: &ClusterContext, now: Instant) {
         let overdue: Vec<_> = self.node.overdue(now).map(|(replica, time)| (replica.clone(), time)).collect();
         self.awaited.replicas.retain(|replica, _| self.node.is_member(replica));
+        self.awaited.has_had_overdue |= !overdue.is_empty();
         for (replica, time) in overdue {
             let is_in_time = time < context.config.forward.age;
             if is_in_time && self.awaited.replicas.get(&replica).is_some_and(|next| now < *next) {
@@ -124,11 +130,22 @@ impl Sets {
         self.started
     }
 
+    /// Returns whether a member has been away for `forget_after` while this node ran, now or until a short time ago.
+    pub(in crate::cluster) fn has_missed_for_long(&self, now: Instant) -> bool {
+        let awaited = &self.replication.lock().awaited;
+        awaited.has_had_overdue
+            && (awaited.is_any_away || awaited.returned.is_some_and(|at| now < at + CAUGHT_UP_WITHIN))
+    }
+
     /// Forgets or awaits the members that have been away for long. Called periodically.
     pub(in crate::cluster) fn review_awaited_members(&self, now: Instant) {
-        let unheard = self.unheard_members();
+        let (unheard, is_any_missing) = (self.unheard_members(), !self.missing_members().is_empty());
         let is_in_time = now < self.started + self.context.config.forward.age;
+        let lasting = self.transport.lasting_members();
         let awaited = self.with_replication(now, |replication| {
+            let node = &replication.node;
+            let is_last = |it: &ReplicaId| node.replicas().all(|other| other.name != it.name || other <= it);
+            let goes_missing = node.overdue(now).any(|(it, _)| lasting.contains(&it.name) && is_last(it));
             replication.forget_overdue(&self.context, now);
             let node = &replication.node;
             let absent = node.members_in(|state| matches!(state, MemberState::Dead | MemberState::Stopped));
@@ -138,7 +155,13 @@ impl Sets {
             replication.awaited.names.extend(unheard.iter().cloned());
             let known = replication.awaited.replicas.keys().map(|replica| replica.name.clone());
             let awaited: Vec<NodeName> = known.chain(unheard.into_iter().filter(|_| is_in_time)).collect();
-            if !awaited.is_empty() {
+            let is_any_away = is_any_missing || goes_missing || !awaited.is_empty();
+            let was_any_away = std::mem::replace(&mut replication.awaited.is_any_away, is_any_away);
+            if is_any_away {
+                // The process may stand still until long after this call.
+                replication.node.hold_tombstones(now + self.context.config.forward.age.max(CAUGHT_UP_WITHIN));
+            } else if was_any_away {
+                replication.awaited.returned = Some(now);
                 replication.node.hold_tombstones(now + CAUGHT_UP_WITHIN);
             }
             awaited
@@ -150,7 +173,12 @@ impl Sets {
     /// Removes the nodes that have left from the peers, and from the members that the next start waits for. One may have
     /// left before this start, or a last link may have brought it back. Called periodically.
     pub(in crate::cluster) fn remove_left_peers(&self, now: Instant) {
-        for name in self.transport.recent_members(now).iter().filter(|name| self.has_left(name)) {
+        for name in self
+            .transport
+            .recent_members(now)
+            .union(&self.transport.lasting_members())
+            .filter(|name| self.has_left(name))
+        {
             self.transport.forget_member(name);
         }
         let peers = &self.context.peers;

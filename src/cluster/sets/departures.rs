@@ -4,6 +4,7 @@
 //! may also join again, so a departure counts only if no later start of that name is known.
 
 use std::collections::BTreeMap;
+use std::time::{Duration, Instant};
 
 use rumormq_gossip::{Incarnation, NodeName, ReplicaId};
 
@@ -11,13 +12,20 @@ use super::Sets;
 use crate::cluster::sites::MEMBERS_MAX;
 use crate::thin::ThinCollect;
 
-/// The last starts of the members that this process has not seen alive. Its disk or a peer has named them.
+/// The last starts of the members that this process has not seen alive, or no longer waits for.
 #[derive(Debug)]
 pub(super) struct UnseenStarts(BTreeMap<NodeName, Incarnation>);
 
 impl UnseenStarts {
     pub fn new(stored: &[ReplicaId]) -> UnseenStarts {
         UnseenStarts(stored.iter().map(|start| (start.name.clone(), start.incarnation)).collect())
+    }
+
+    /// Adds a member that stays one, although the replicated sets have dropped it.
+    pub fn insert(&mut self, start: &ReplicaId) {
+        if self.0.len() < MEMBERS_MAX {
+            self.0.insert(start.name.clone(), start.incarnation);
+        }
     }
 
     /// Removes a member that is alive, or whose last start has ended.
@@ -42,6 +50,27 @@ impl Sets {
         let any = || ReplicaId { name: name.clone(), incarnation: Incarnation(0) };
         replication.node.has_left(&replication.unseen.get(name).unwrap_or_else(any))
             && replication.node.replicas().all(|replica| replica.name != *name)
+    }
+
+    /// Returns the members that are not in the replicated sets: they have been unreachable for `forget_after`, or since this start.
+    pub fn missing_members(&self) -> Vec<NodeName> {
+        let mut names = self.transport.lasting_members();
+        self.node().replicas().for_each(|start| _ = names.remove(&start.name));
+        names.retain(|name| name != self.context.name_of_node() && !self.has_left(name));
+        names.extend(self.unheard_members());
+        names.into_iter().collect()
+    }
+
+    /// Returns whether the client of a session with this expiry interval may be connected to a member that this node does not reach,
+    /// or whose claims are still on their way. That doubt ends after `forward_buffer_age`.
+    pub fn may_be_connected_afar(&self, expiry: Duration, now: Instant) -> bool {
+        let (age, stopped) = (self.context.config.forward.age, self.stopped_members());
+        let is_unreached = |name: &NodeName| {
+            !stopped.contains(name) && self.context.peers.find(name).is_none_or(|it| !it.is_reached())
+        };
+        expiry < age
+            && (self.has_met_lately(now)
+                || self.transport.members_met_within(age, now).iter().any(is_unreached))
     }
 
     /// Returns the starts with which members have left, the latest departure first.

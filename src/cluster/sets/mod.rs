@@ -13,6 +13,7 @@ mod interest;
 mod introductions;
 mod own_routes;
 mod presence;
+mod published_wills;
 mod replication;
 mod retained;
 mod retained_waiters;
@@ -49,7 +50,7 @@ pub use introductions::{Introduced, Introduction};
 use presence::EndedOrigins;
 pub(crate) use presence::{Doubts, Presence};
 pub use replication::{Replication, state_label};
-pub use retained::RetainAt;
+pub use retained::{RetainAt, SILENT};
 pub use status::ClusterStatus;
 use unknown_members::Unknown;
 

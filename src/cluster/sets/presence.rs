@@ -233,7 +233,9 @@ impl Sets {
     /// Returns whether the member with this name answers, or `None` if there is no such member.
     pub fn member_answers(&self, name: &NodeName) -> Option<bool> {
         let replicas = self.starts_of(name);
-        let is_member = !replicas.is_empty() || self.transport.recent_members(clock::now()).contains(name);
+        let is_member = !replicas.is_empty()
+            || self.transport.recent_members(clock::now()).contains(name)
+            || self.transport.lasting_members().contains(name);
         let is_me = name == self.context.name_of_node();
         (is_me || is_member).then(|| is_me || replicas.iter().any(|replica| self.context.answers(replica)))
     }

@@ -338,13 +338,28 @@ impl Replication {
                     Some(_) => format!("is {}, was {}", state_label(to), state_label(from)),
                     None => format!("is {}", state_label(to)),
                 };
-                tracing::info!(member = %replica, "the member {text}");
+                if to == Some(MemberState::Dead) && from.is_some_and(MemberState::is_live) {
+                    tracing::warn!(member = %replica, "the member {text}: check its machine and the network");
+                } else {
+                    tracing::info!(member = %replica, "the member {text}");
+                }
                 let node = Some(replica.name.clone());
                 effects.news.push(News { subject: EventSubject::Member, node, text });
                 match to {
                     Some(MemberState::Left) | None => {
                         if !self.unseen.has_later(&replica) {
-                            self.unseen.remove(&replica.name);
+                            let is_missing = !self.node.has_left(&replica)
+                                && self
+                                    .node
+                                    .replicas()
+                                    .chain([self.node.me()])
+                                    .all(|it| it.name != replica.name)
+                                && context.members.published_by(&replica).is_diskless != Some(true);
+                            if is_missing {
+                                self.unseen.insert(&replica)
+                            } else {
+                                self.unseen.remove(&replica.name)
+                            }
                         }
                         if to.is_some() && !self.unseen.has_later(&replica) {
                             effects.left.push(replica.name.clone());

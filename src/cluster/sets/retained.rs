@@ -14,6 +14,9 @@ use super::replication::Replication;
 use crate::cluster::host::{Host, HybridTime, Receipt, Retained, RetainedSource, confirm_all};
 use crate::cluster::stamps::{wall_clock_ms, wall_clock_stamp};
 
+/// The remark of a tombstone of which subscribers are not told.
+pub const SILENT: &[u8] = b"s";
+
 /// The place of a retained message among the others of its topic.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum RetainAt {
@@ -24,6 +27,8 @@ pub enum RetainAt {
     Next(Stamp),
     /// It comes just before this stamp, so a later message stays.
     Before(Stamp),
+    /// It is the latest, and is an operator's removal, of which subscribers are not told.
+    Silently,
 }
 
 impl Sets {
@@ -38,7 +43,14 @@ impl Sets {
     /// Sets the retained message of a topic, or clears it if `value` is `None`. The new stamp is later than `seen`, the
     /// stamp of the topic's previous message, which may be ahead of the set. The message is shown to the broker before
     /// this returns.
-    pub fn retain(&self, topic: &str, value: Option<&[u8]>, seen: Stamp, now: Instant) -> Retained {
+    fn retain(
+        &self,
+        topic: &str,
+        value: Option<&[u8]>,
+        remark: &[u8],
+        seen: Stamp,
+        now: Instant,
+    ) -> Retained {
         self.with_replication(now, |replication| {
             let (node, key, at) = (&mut replication.node, topic.as_bytes(), wall_clock_stamp());
             node.absorb(seen);
@@ -46,7 +58,7 @@ impl Sets {
             let (set, mark) = self.retained_set(key);
             let written = match value {
                 Some(value) => node.write(set, key, value, at.ms(), now),
-                None => node.clear(set, key, at.ms(), now),
+                None => node.clear_saying(set, key, remark, at.ms(), now),
             };
             // The shown message shares its bytes with the set.
             replication.show_retained(key, RetainedSource::Published, &*self.context.host, now);
@@ -65,7 +77,8 @@ impl Sets {
     ) -> Option<Retained> {
         let key = topic.as_bytes();
         let stamp = match at {
-            RetainAt::Now => return Some(self.retain(topic, value, seen, now)),
+            RetainAt::Now => return Some(self.retain(topic, value, &[], seen, now)),
+            RetainAt::Silently => return Some(self.retain(topic, value, SILENT, seen, now)),
             RetainAt::Next(at_least) => {
                 let latest = self.replication.lock().latest_retained(key).map(|latest| latest.entry.stamp());
                 Stamp(latest.unwrap_or_default().max(seen).max(at_least).0.saturating_add(1))
@@ -135,10 +148,17 @@ impl Sets {
 
     /// Returns the retained message of a topic as it is in the set, and its writer.
     pub fn retained(&self, topic: &str) -> Option<Winner> {
-        self.replication
-            .lock()
-            .latest_retained(topic.as_bytes())
-            .filter(|latest| latest.entry.value().is_some())
+        self.retained_or_cleared(topic.as_bytes()).filter(|latest| latest.entry.value().is_some())
+    }
+
+    /// Like [`Sets::retained`], but it also returns a tombstone.
+    pub fn retained_or_cleared(&self, topic: &[u8]) -> Option<Winner> {
+        self.replication.lock().latest_retained(topic)
+    }
+
+    /// Returns whether this node has applied all changes that it knows of.
+    pub fn has_converged(&self) -> bool {
+        self.node().converged()
     }
 
     /// Calls `then` if the set has neither a message nor a tombstone for a topic. The set does not change meanwhile.

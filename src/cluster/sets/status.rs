@@ -37,6 +37,16 @@ pub struct ClusterStatus {
 }
 
 impl ClusterStatus {
+    /// Returns the names that more than one live node has.
+    pub fn names_in_conflict(&self) -> Vec<String> {
+        let live = self
+            .members
+            .iter()
+            .filter(|it| self.name_conflicts > 0 && it.state.is_some_and(MemberState::is_live));
+        let mut seen = BTreeSet::from([&self.me.name]);
+        live.map(|it| &it.replica.name).filter(|name| !seen.insert(name)).map(ToString::to_string).collect()
+    }
+
     /// Returns the hash of all visible routes. Nodes with the same hash have the same routes.
     pub fn routes_hash(&self) -> SetHash {
         let own = self.heads.iter().filter(|(set, _)| *set == ROUTES).map(|(_, head)| head.hash.0);
@@ -89,7 +99,7 @@ impl Sets {
 
     /// Returns the HTTP addresses of the members that have not left, including this node, by name. If a node has
     /// several incarnations, the newest counts.
-    pub fn http_addresses(&self) -> Vec<(NodeName, String)> {
+    pub fn http_addresses(&self) -> BTreeMap<NodeName, Option<String>> {
         let node = self.node();
         let me = node.me().clone();
         let not_left = |state| state != MemberState::Left;
@@ -97,9 +107,18 @@ impl Sets {
         drop(node);
         let known = self.context.members.look_up(others.iter());
         let others = others.into_iter().zip(known);
-        let addresses = others.filter_map(|(replica, known)| Some((replica.name, known?.0.http?)));
-        let own = self.transport.locator.advertised().http.map(|address| (me.name, address));
-        addresses.chain(own).collect_map().into_iter().collect()
+        let mut addresses = BTreeMap::<_, Option<_>>::new();
+        for (replica, known) in others {
+            let address = addresses.entry(replica.name).or_default();
+            *address = known.and_then(|(it, _)| it.http).or(address.take());
+        }
+        addresses.insert(me.name, self.transport.locator.advertised().http);
+        addresses
+    }
+
+    /// Returns whether all nodes of this site try to link to each other.
+    pub fn is_full_mesh(&self) -> bool {
+        self.node().is_full_mesh()
     }
 
     /// Calls `visit` with every route of a live node, including this one, or with `away`, of the nodes that are away.
@@ -154,6 +173,13 @@ impl Sets {
             }
             Some(MemberState::Dead) | None => false,
         })
+    }
+
+    /// Returns the other members of which a start has announced its stop.
+    pub(crate) fn stopped_members(&self) -> Vec<NodeName> {
+        let node = self.node();
+        let stopped = node.members_in(|state| state == MemberState::Stopped).map(|start| &start.name);
+        stopped.filter(|name| **name != node.me().name).cloned().collect()
     }
 
     /// Returns the other members by name, each with its newest live incarnation, or `None` if it should be alive and is

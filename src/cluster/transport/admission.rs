@@ -9,7 +9,7 @@ use rumormq_gossip::{Digest, ReplicaId};
 use super::ClusterTransport;
 use super::handshakes::Handshakes;
 use super::life::NameTaken;
-use super::refusal_log::advice;
+use super::refusal_log::{Conflict, advice};
 use crate::cluster::link::LinkError;
 use crate::machine::clock;
 
@@ -20,6 +20,7 @@ impl ClusterTransport {
 
     /// Checks that no other node answers under this node's name. The peer may not have noticed yet that an earlier start of this
     /// node has ended. It tests its link now, and is asked again later. `handshake` is the time that this contact has taken.
+    /// A node that serves clients keeps its name in any case.
     pub(crate) fn check_name(
         &self,
         gossip: &Digest,
@@ -33,11 +34,28 @@ impl ClusterTransport {
         let own = [me.incarnation, self.context.config.replica.incarnation];
         let is_other = |peer: &&ReplicaId| peer.name == me.name && !own.contains(&peer.incarnation);
         let Some(holder) = gossip.links.iter().map(|link| &link.peer).find(is_other) else { return Ok(()) };
+        if self.is_ready() {
+            self.note_second_start(holder, now);
+            return Ok(());
+        }
         let first = *self.life.name_contested.get_or_init(|| now);
         match now.saturating_duration_since(first) < ASK_AGAIN_AFTER + 8 * handshake {
             true => Err(LinkError::NameContested(holder.clone())),
             false => Err(LinkError::SameName(holder.clone())),
         }
+    }
+
+    /// Notes that two starts with the name of this one seem to run at the same time.
+    pub(crate) fn note_second_start(&self, start: &ReplicaId, now: Instant) {
+        self.refusal_log.note(Conflict::SameName, start.to_string(), now);
+    }
+
+    /// Returns the hosts of another cluster, or the names that two nodes have, for which links are refused again and again.
+    pub fn conflicts(&self, of: Conflict, now: Instant) -> Vec<String> {
+        let mut subjects = self.refusal_log.conflicts(of, 20 * self.context.round_trip(), now);
+        // A start is written as `NAME#INCARNATION`.
+        subjects.iter_mut().for_each(|it| it.truncate(it.find('#').unwrap_or(it.len())));
+        subjects
     }
 
     /// Handles the end of a link, or of an attempt at one.
@@ -56,6 +74,13 @@ impl ClusterTransport {
                 Some(reason) => {
                     self.context.counters.rejected.with_label_values(&[reason]).inc();
                     let (log, now) = (&self.refusal_log, clock::now());
+                    match &error {
+                        LinkError::SameName(holder) => self.note_second_start(holder, now),
+                        _ if matches!(reason, "link_wrong_key" | "link_other_cluster") => {
+                            log.note(Conflict::OtherCluster, address.ip().to_string(), now)
+                        }
+                        _ => {}
+                    }
                     let counts = !self.context.config.addressing.discovers || log.persists(address.ip(), now);
                     if counts && log.is_news(address, dialled, reason, now) {
                         tracing::warn!(%address, dialled, %error, reason, "peer turned away: {}", advice(reason));

@@ -143,6 +143,11 @@ impl Dialer {
             .min()
     }
 
+    /// Returns whether a member is being dialled.
+    pub(super) fn dials(&self, name: &NodeName) -> bool {
+        self.targets.lock().contains_key(&Target::Member(name.clone()))
+    }
+
     /// Returns how many attempts at a member have failed in a row.
     pub(crate) fn failures(&self, name: &NodeName) -> u32 {
         self.targets.lock().get(&Target::Member(name.clone())).map_or(0, Attempts::failures)

@@ -14,7 +14,7 @@ use crate::cluster::addresses::{
 };
 use crate::cluster::context::ClusterContext;
 use crate::cluster::link::{Addresses, Hello};
-use crate::cluster::wire::LISTENS_AT;
+use crate::cluster::wire::{LISTENS_AT, REACHED_AT};
 use crate::thin::ThinCollect;
 
 /// The addresses of all nodes.
@@ -53,7 +53,8 @@ impl Locator {
     pub(crate) fn published_keys(&self) -> impl Iterator<Item = (String, String)> + use<> {
         let Addresses { mqtt, http, .. } = self.advertised();
         let own = self.context.config.addressing.announces.then(|| write_addresses(self.book().own()));
-        let all = [("mqtt", mqtt), ("http", http), (LISTENS_AT, own)];
+        let outer = Some(self.book().outer.announcement()).filter(|text| !text.is_empty());
+        let all = [("mqtt", mqtt), ("http", http), (LISTENS_AT, own), (REACHED_AT, outer)];
         all.into_iter().filter_map(|(key, value)| Some((key.to_owned(), value?)))
     }
 
@@ -68,6 +69,9 @@ impl Locator {
 
     /// Handles the keys of a member.
     pub(crate) fn handle_observation(&self, observation: &Observation, now: Instant) {
+        if let Some(text) = observation.keys.get(REACHED_AT) {
+            self.book().outer.handle_announcement(text, now);
+        }
         if let Some(text) = observation.keys.get(LISTENS_AT) {
             self.book().handle_announced(&observation.replica, read_addresses(text), now);
         }
@@ -75,8 +79,12 @@ impl Locator {
 
     /// Handles a link whose other end has this address.
     pub(crate) fn handle_link(&self, hello: &Hello, remote: SocketAddr, dialled: bool) {
-        // The source of a connection may be a NAT or a proxy.
-        let source = || hello.listens_at.iter().copied().find(|it| it.ip() == remote.ip());
+        // The source of a connection may be a NAT or a proxy. With IPv6 it is often a temporary address, and these are listed last.
+        let is_source = |it: &SocketAddr| match (it.ip(), remote.ip()) {
+            (IpAddr::V6(own), IpAddr::V6(source)) => own.segments()[..4] == source.segments()[..4],
+            (own, source) => own == source,
+        };
+        let source = || hello.listens_at.iter().copied().find(is_source);
         if let Some(address) = dialled.then_some(remote).or_else(source) {
             self.book().handle_link(&hello.replica, address, &hello.listens_at);
         }
@@ -105,10 +113,18 @@ impl Locator {
     }
 
     /// Returns the address under which to remember a member that has `advertised` this one. A host name stays while it leads there.
-    pub(super) fn to_remember(&self, member: &ReplicaId, advertised: String) -> String {
+    /// An address that has `worked` gives way only to one that has, too, or that the operator has chosen.
+    pub(super) fn to_remember(
+        &self,
+        member: &ReplicaId,
+        advertised: String,
+        worked: Option<SocketAddr>,
+    ) -> String {
         let resolved =
             self.context.members.address_of(member).filter(|_| advertised.parse::<SocketAddr>().is_err());
-        let seen = self.book().last_seen_at(&member.name).filter(|seen| Some(*seen) != resolved);
+        let book = self.book();
+        let worked = worked.filter(|_| resolved.is_none() && book.announces(&member.name));
+        let seen = book.last_seen_at(&member.name).or(worked).filter(|seen| Some(*seen) != resolved);
         seen.map_or(advertised, |seen| seen.to_string())
     }
 }

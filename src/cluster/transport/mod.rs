@@ -11,6 +11,7 @@ mod invited;
 mod life;
 mod link_demand;
 mod locator;
+mod missing;
 mod probes;
 mod refusal_log;
 mod secrets;
@@ -46,6 +47,7 @@ use life::Life;
 pub use life::NameTaken;
 use link_demand::Demand;
 pub use locator::Locator;
+pub use refusal_log::Conflict;
 use refusal_log::RefusalLog;
 use secrets::Secrets;
 pub use secrets::SecretsError;
@@ -60,7 +62,7 @@ pub struct ClusterTransport {
     pub locator: Locator,
     life: Life,
     membership: RwLock<Option<Membership>>,
-    /// The members that this node has met. Only the lock of their sites is taken while this is held.
+    /// The members that this node has met. Only the locks of their sites and announcements are taken while this is held.
     known_peers: Mutex<KnownPeers>,
     identity_changed: Notify,
     topology_due: Notify,
@@ -85,7 +87,12 @@ impl ClusterTransport {
         tls: Option<Arc<LinkTls>>,
     ) -> ClusterTransport {
         let config = &context.config;
-        let known_peers = KnownPeers::new(config.known.clone(), config.gossip.tombstone_ttl, clock::now());
+        let known_peers = KnownPeers::new(
+            config.known.clone(),
+            config.hints.clone(),
+            config.gossip.tombstone_ttl,
+            clock::now(),
+        );
         ClusterTransport {
             locator: Locator::new(context.clone()),
             life: Life::default(),
@@ -188,6 +195,11 @@ impl ClusterTransport {
         {
             if !known_peers.contains(&replica.name) {
                 known_peers.note(&replica.name, &addresses.cluster, now, wall_clock_ms());
+                known_peers.note_announced(
+                    &replica.name,
+                    Vec::new(),
+                    self.context.members.published_by(replica).is_diskless,
+                );
                 self.identity_changed.notify_one();
             }
         }
@@ -200,15 +212,19 @@ impl ClusterTransport {
 
     /// Notes which members are present.
     pub(super) fn note_present(&self, now: Instant) {
-        let mut present = self.context.members.present(|replica| self.context.has_way_to(replica));
-        present
-            .iter_mut()
-            .for_each(|(it, address)| *address = self.locator.to_remember(it, std::mem::take(address)));
+        let present = self.context.members.present(|replica| self.context.has_way_to(replica));
+        let present = Vec::from_iter(present.into_iter().map(|(it, advertised, is_diskless)| {
+            let address =
+                self.locator.to_remember(&it, advertised, self.hints_of(&it.name).worked.first().copied());
+            let further = self.locator.book().candidates(&it.name, None);
+            (it.name, address, further, is_diskless)
+        }));
         let me = &self.context.config.replica.name;
         let mut known_peers = self.known_peers.lock();
         let mut changed = known_peers.expire(now);
-        for (replica, address) in present.iter().filter(|(replica, _)| replica.name != *me) {
-            changed |= known_peers.note(&replica.name, address, now, wall_clock_ms());
+        for (name, address, further, is_diskless) in present.into_iter().filter(|(name, ..)| name != me) {
+            changed |= known_peers.note(&name, &address, now, wall_clock_ms());
+            known_peers.note_announced(&name, further, is_diskless);
         }
         let mut names: BTreeSet<NodeName> =
             known_peers.addresses().map(|(name, _)| name.clone()).collect_set();

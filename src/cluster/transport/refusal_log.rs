@@ -16,24 +16,66 @@ const MAX: usize = 256;
 /// The time in which nodes find a member whose former address leads to another cluster.
 const PASSING: Duration = Duration::from_secs(20);
 
-/// The latest warnings by peer and reason, and since when each host is refused. No other lock is taken under these.
+/// A refusal that recurs for this time is no accident of a restart.
+const RECURS_FOR: Duration = Duration::from_secs(5);
+
+/// A refusal that an operator has to end.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Conflict {
+    /// The node on a host has another cookie, or another name for its cluster.
+    OtherCluster,
+    /// Two nodes have a name.
+    SameName,
+}
+
+/// The recent refusals. No other lock is taken under these.
 #[derive(Debug)]
-pub(crate) struct RefusalLog(
-    Mutex<ExpiringMap<(SocketAddr, &'static str), ()>>,
-    Mutex<ExpiringMap<IpAddr, Instant>>,
-);
+pub(crate) struct RefusalLog {
+    /// The latest warnings, by peer and reason.
+    logged: Mutex<ExpiringMap<(SocketAddr, &'static str), ()>>,
+    /// Since when each host is refused.
+    since: Mutex<ExpiringMap<IpAddr, Instant>>,
+    /// The conflicts by their host or name, with the times of the first refusal and the last one.
+    conflicts: Mutex<ExpiringMap<String, (Conflict, Instant, Instant)>>,
+}
 
 impl Default for RefusalLog {
     fn default() -> RefusalLog {
-        let since = ExpiringMap::new(MAX, WhenFull::ReplaceEarliest);
-        RefusalLog(Mutex::new(ExpiringMap::new(MAX, WhenFull::ReplaceEarliest)), Mutex::new(since))
+        RefusalLog {
+            logged: Mutex::new(ExpiringMap::new(MAX, WhenFull::ReplaceEarliest)),
+            since: Mutex::new(ExpiringMap::new(MAX, WhenFull::ReplaceEarliest)),
+            conflicts: Mutex::new(ExpiringMap::new(MAX, WhenFull::ReplaceEarliest)),
+        }
     }
 }
 
 impl RefusalLog {
+    /// Notes a conflict with a host, or about a name.
+    pub(super) fn note(&self, conflict: Conflict, subject: String, now: Instant) {
+        let mut conflicts = self.conflicts.lock();
+        let first = conflicts.get(&subject, now).map_or(now, |(_, first, _)| *first);
+        // Another cluster tries each address of a missing member only now and then.
+        let lasts = if conflict == Conflict::SameName { PASSING } else { 2 * INTERVAL };
+        conflicts.insert(subject, (conflict, first, now), now + lasts, now);
+    }
+
+    /// Ends the conflict with a host, or about a name.
+    pub(super) fn forget(&self, subject: &str) {
+        self.conflicts.lock().remove(subject);
+    }
+
+    /// Returns the hosts or names whose refusals recur. A slow network adds its `delay` to the time for that.
+    pub(super) fn conflicts(&self, of: Conflict, delay: Duration, now: Instant) -> Vec<String> {
+        let conflicts = self.conflicts.lock();
+        let recurring = conflicts
+            .iter(now)
+            .filter(|(_, (it, first, last))| *it == of && *last >= *first + RECURS_FOR + delay);
+        recurring.map(|(subject, _)| subject.clone()).collect()
+    }
+
     /// Notes a refusal. Returns whether those of this host have gone on for longer than a change of addresses explains.
     pub(super) fn persists(&self, host: IpAddr, now: Instant) -> bool {
-        let mut refused = self.1.lock();
+        let mut refused = self.since.lock();
         let since = refused.get(&host, now).copied().unwrap_or(now);
         refused.insert(host, since, now + PASSING, now);
         now >= since + PASSING
@@ -49,7 +91,7 @@ impl RefusalLog {
     ) -> bool {
         // A peer that connects to this node has another port each time.
         let peer = if dialled { address } else { SocketAddr::new(address.ip(), 0) };
-        let mut logged = self.0.lock();
+        let mut logged = self.logged.lock();
         logged.get(&(peer, reason), now).is_none() && logged.insert((peer, reason), (), now + INTERVAL, now)
     }
 }
@@ -95,6 +137,6 @@ mod tests {
         for port in 0..1000 {
             refusal_log.is_news(at(port), true, "c", start + INTERVAL);
         }
-        assert_eq!(refusal_log.0.lock().count(), MAX);
+        assert_eq!(refusal_log.logged.lock().count(), MAX);
     }
 }

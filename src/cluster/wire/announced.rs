@@ -44,6 +44,10 @@ pub const FOUNDED: &str = "founded";
 pub const ZONE: &str = "zone";
 /// The addresses of a node that listens on all, for other nodes.
 pub const LISTENS_AT: &str = "listens_at";
+/// The outer addresses of the members that the node finds behind NAT, each as `NAME=ADDRESS`, separated by blanks.
+pub const REACHED_AT: &str = "reached_at";
+/// The key of a node without a data directory. Members stop looking for such a node after `tombstone_ttl`.
+pub const DISKLESS: &str = "diskless";
 /// The key with the node's status: `running`, [`DRAINING`], `stopped` or `left`.
 pub const STATUS: &str = "status";
 /// The status that a node announces when it is about to leave. Nodes that do not know this status treat the node as

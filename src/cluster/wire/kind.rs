@@ -36,9 +36,9 @@ pub const LETTER_ACK: u8 = 25;
 pub const RECORDS: u8 = 32;
 /// Addresses of members that gossip does not tell. May be skipped.
 pub const INTRODUCTIONS: u8 = 26;
-/// A question to one node, with rows for a sink. [`ANSWER`] answers it. May be skipped.
+/// A request with rows for a sink. [`ANSWER`] answers it. May be skipped.
 pub const CALL: u8 = 29;
-/// A question of an operator to all nodes. May be skipped.
+/// Any other [request](crate::cluster::requests). May be skipped.
 pub const QUESTION: u8 = 30;
 /// Answers [`QUESTION`]. May be skipped.
 pub const ANSWER: u8 = 31;

@@ -5,7 +5,7 @@ use std::net::SocketAddr;
 use std::task::{Context, Poll, ready};
 
 use quinn::udp::{RecvMeta, Transmit, UdpSocketState};
-use socket2::SockRef;
+use socket2::{Domain, SockRef, Socket, Type};
 use tokio::io::Interest;
 use tokio::net::UdpSocket;
 
@@ -40,7 +40,10 @@ impl DatagramSocket {
         if let Some(machine) = simulated() {
             return Ok(DatagramSocket { port: Port::Simulated(machine.bind_datagrams(address)?), address });
         }
-        let socket = std::net::UdpSocket::bind(address)?;
+        let socket = Socket::new(Domain::for_address(address), Type::DGRAM, None)?;
+        super::take_both_families(&socket, address)?;
+        socket.bind(&address.into())?;
+        let socket = std::net::UdpSocket::from(socket);
         let state = UdpSocketState::new((&socket).into())?;
         let options = SockRef::from(&socket);
         if let Err(error) = options.set_recv_buffer_size(BUFFER).and(options.set_send_buffer_size(BUFFER)) {

@@ -55,6 +55,18 @@ impl InterfaceWatch {
     }
 }
 
+/// Returns the addresses of IPv6 that the machine will soon give up (RFC 8981). There are none if the system does not tell.
+pub(super) fn temporary_addresses() -> Vec<IpAddr> {
+    /// `IFA_F_TEMPORARY` and `IFA_F_DEPRECATED`.
+    const FLAGS: u32 = 0x01 | 0x20;
+    let read = |line: &str| {
+        let mut numbers = line.split_whitespace().map(|it| u128::from_str_radix(it, 16).ok());
+        let (address, flags) = (numbers.next()??, numbers.nth(3)??);
+        (flags & u128::from(FLAGS) != 0).then(|| IpAddr::V6(address.into()))
+    };
+    std::fs::read_to_string("/proc/net/if_inet6").unwrap_or_default().lines().filter_map(read).collect()
+}
+
 fn subscribe() -> io::Result<UdpSocket> {
     let flags = SocketFlags::CLOEXEC | SocketFlags::NONBLOCK;
     // The default protocol is `NETLINK_ROUTE`.

@@ -64,6 +64,7 @@ impl SocketListener {
             }
             made => made?,
         };
+        take_both_families(&socket, address)?;
         socket.set_reuse_address(true)?;
         socket.set_nonblocking(true)?;
         socket.set_tcp_nodelay(true)?; // Accepted sockets inherit the option.
@@ -108,6 +109,11 @@ pub async fn connect(address: SocketAddr) -> io::Result<SocketStream> {
     Ok(stream.into())
 }
 
+/// Lets `[::]` stand for the addresses of IPv4, too, whatever `net.ipv6.bindv6only` says.
+fn take_both_families(socket: &Socket, address: SocketAddr) -> io::Result<()> {
+    if address.is_ipv6() && address.ip().is_unspecified() { socket.set_only_v6(false) } else { Ok(()) }
+}
+
 /// Applies [`SEGMENT_MAX`] to a socket that is about to listen on an address, or to connect to it.
 fn limit_segments(socket: &Socket, address: SocketAddr) {
     if !address.ip().is_loopback()
@@ -126,8 +132,16 @@ pub fn own_addresses() -> io::Result<Vec<IpAddr>> {
     // A link-local address of IPv6 means nothing without the name of the peer's own interface.
     interfaces.retain(|it| !(it.is_loopback() || it.ip().is_ipv6() && it.is_link_local()));
     let is_inner = |name: &str| INNER_BRIDGES.iter().any(|prefix| name.starts_with(prefix));
-    interfaces
-        .thin_sort_by_key(|it| (is_inner(&it.name), !it.is_oper_up(), it.is_link_local(), it.ip().is_ipv6()));
+    let temporary = interfaces::temporary_addresses();
+    interfaces.thin_sort_by_key(|it| {
+        (
+            temporary.contains(&it.ip()),
+            is_inner(&it.name),
+            !it.is_oper_up(),
+            it.is_link_local(),
+            it.ip().is_ipv6(),
+        )
+    });
     Ok(interfaces.iter().map(if_addrs::Interface::ip).collect())
 }
 

@@ -9,7 +9,7 @@ use std::time::{Duration, Instant};
 
 use rumormq_gossip::ReplicaId;
 
-use super::{HistoryReading, Question, Reply, decode, encode};
+use super::HistoryReading;
 use crate::broker::Histories;
 use crate::cluster::wakeups;
 use crate::history::LEAD_MAX;
@@ -61,9 +61,7 @@ impl HistoryReading {
     }
 
     async fn lead_of(&self, peer: &ReplicaId) -> Option<u64> {
-        let answers =
-            self.cluster.admin_rpc.ask_some(&encode(&Question::Time), |name| *name == peer.name).await;
-        let Reply::Time(time) = decode(answers.first()?.result.as_ref().ok()?)? else { return None };
+        let time = self.cluster.requests.ask_one(&super::GetTime, peer.name.as_str()).await?.ok()?;
         Some(Some(time.saturating_sub(Histories::own_time())).filter(|lead| *lead <= LEAD_MAX).unwrap_or(0))
     }
 }

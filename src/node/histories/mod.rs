@@ -14,12 +14,11 @@ use tokio::sync::Semaphore;
 
 use crate::broker::{Broker, Histories, READERS_MAX};
 use crate::cluster::Cluster;
+use crate::cluster::requests::{Format, Request, RequestClass};
 use crate::custody::Phase;
 use crate::history::{Answer, Query};
 pub(super) use views::{of_node, sum};
 
-/// The first byte of a question and of its reply. Other questions between nodes are JSON.
-const MARK: u8 = b'H';
 /// The most rounds of questions at a time. Other readers wait for their turn.
 const ROUNDS_MAX: usize = 4;
 /// The most requests of the HTTP API at a time.
@@ -39,16 +38,32 @@ pub(super) struct HistoryReading {
     pulls: AtomicUsize,
 }
 
+/// The request for a node's time.
 #[derive(Serialize, Deserialize)]
-enum Question {
-    Time,
-    /// A query, and the name of the node that asks.
-    Records(Query, String),
+struct GetTime;
+
+impl Request for GetTime {
+    type Response = u64;
+    const FORMAT: Format = Format::Postcard(b"H\0");
+    const RESPONSE_FORMAT: Format = Self::FORMAT;
+    const CLASS: RequestClass = RequestClass::History;
+}
+
+/// A query, and the name of the node that asks.
+#[derive(Serialize, Deserialize)]
+struct GetRecords(Query, String);
+
+impl Request for GetRecords {
+    type Response = Reply;
+    const FORMAT: Format = Format::Postcard(b"H\x01");
+    const RESPONSE_FORMAT: Format = Format::Postcard(b"H");
+    const CLASS: RequestClass = RequestClass::History;
 }
 
 #[derive(Serialize, Deserialize)]
 enum Reply {
-    Time(u64),
+    /// Never sent. It keeps the numbers of the following variants.
+    Reserved,
     Records(Answer),
     /// The node has not got back all its records yet.
     Starting,
@@ -67,16 +82,14 @@ impl HistoryReading {
         })
     }
 
-    /// Returns the reply to another node's question, if that is about histories. It blocks.
-    pub fn answer(&self, question: &[u8]) -> Option<Vec<u8>> {
-        Some(encode(&match decode(question)? {
-            Question::Time => Reply::Time(Histories::own_time()),
-            Question::Records(query, asker) => {
-                let is_far =
-                    NodeName::parse(&asker).ok().is_none_or(|name| self.cluster.context.is_far(&name));
-                self.records(&query, is_far)
-            }
-        }))
+    /// Answers the readers of other nodes from now on.
+    pub fn serve_requests(self: &Arc<Self>) {
+        let dispatcher = &self.cluster.requests.dispatcher;
+        dispatcher.serve(self, |_: &GetTime, _| Some(Histories::own_time()));
+        dispatcher.serve(self, |GetRecords(query, asker): &GetRecords, here| {
+            let is_far = NodeName::parse(asker).ok().is_none_or(|name| here.cluster.context.is_far(&name));
+            Some(here.records(query, is_far))
+        });
     }
 
     fn records(&self, query: &Query, is_far: bool) -> Reply {
@@ -85,13 +98,4 @@ impl HistoryReading {
             false => Reply::Records(self.broker.histories.answer(query, is_far)),
         }
     }
-}
-
-fn encode(value: &impl Serialize) -> Vec<u8> {
-    postcard::to_extend(value, vec![MARK]).expect("plain data can be written to memory")
-}
-
-/// Returns `None` for bytes that are not about histories, or are malformed.
-fn decode<'a, T: Deserialize<'a>>(bytes: &'a [u8]) -> Option<T> {
-    postcard::from_bytes(bytes.strip_prefix(&[MARK])?).ok()
 }

@@ -5,9 +5,9 @@ use std::sync::Arc;
 use std::sync::atomic::Ordering::Relaxed;
 use std::time::{Duration, Instant};
 
-use super::{HistoryReading, Question, Reply, decode, encode};
+use super::{HistoryReading, Reply};
 use crate::admin::view::Missing;
-use crate::cluster::Unanswered;
+use crate::cluster::requests::Unanswered;
 use crate::history::{Answer, HistoryConfig, Keep, Merge, Position, Query};
 use crate::machine::{clock, spawn_blocking};
 use crate::topic::TopicFilter;
@@ -154,7 +154,10 @@ impl Pull {
     }
 
     fn handle_failure(&mut self, node: String, reason: &NoRecords, asked: Instant) {
-        let is_away = matches!(reason, NoRecords::Unanswered(Unanswered::Dead | Unanswered::NoWay));
+        let is_away = matches!(
+            reason,
+            NoRecords::Unanswered(Unanswered::Dead | Unanswered::Stopped | Unanswered::NoWay)
+        );
         let failure = self.failing.entry(node.clone()).or_insert(Failure { since: asked, again: asked });
         if !is_away && clock::since(failure.since) < WAIT_MAX {
             return self.merge.wait_for(&node);
@@ -182,29 +185,24 @@ impl HistoryReading {
     async fn ask_self(self: &Arc<Self>, query: &Query) -> Result<Answer, NoRecords> {
         let (reading, query) = (self.clone(), query.clone());
         let reply = spawn_blocking(move || reading.records(&query, false)).await;
-        answer_in(Some(reply.map_err(|_| NoRecords::Unanswered(Unanswered::Busy))?))
+        answer_in(reply.map_err(|_| Unanswered::Busy))
     }
 
     async fn ask_members(
         &self,
         query: &Query,
-        is_asked: impl Fn(&str) -> bool,
+        is_asked: impl Fn(&str) -> bool + Sync,
     ) -> Vec<(String, Result<Answer, NoRecords>)> {
-        let question =
-            encode(&Question::Records(query.clone(), self.cluster.context.name_of_node().to_string()));
-        let answers = self.cluster.admin_rpc.ask_some(&question, |name| is_asked(name.as_str())).await;
-        let read = |body: Vec<u8>| answer_in(decode(&body));
-        answers
-            .into_iter()
-            .map(|it| (it.node.to_string(), it.result.map_err(NoRecords::Unanswered).and_then(read)))
-            .collect()
+        let request = super::GetRecords(query.clone(), self.cluster.context.name_of_node().to_string());
+        let replies = self.cluster.requests.ask(&request, &|name| is_asked(name.as_str())).await;
+        replies.into_iter().map(|(node, reply)| (node.to_string(), answer_in(reply))).collect()
     }
 }
 
-fn answer_in(reply: Option<Reply>) -> Result<Answer, NoRecords> {
-    match reply {
-        Some(Reply::Records(answer)) => Ok(answer),
-        Some(Reply::Starting) => Err(NoRecords::Starting),
-        Some(Reply::Time(_)) | None => Ok(Answer::none()),
+fn answer_in(reply: Result<Reply, Unanswered>) -> Result<Answer, NoRecords> {
+    match reply.map_err(NoRecords::Unanswered)? {
+        Reply::Records(answer) => Ok(answer),
+        Reply::Starting => Err(NoRecords::Starting),
+        Reply::Reserved => Err(NoRecords::Unanswered(Unanswered::Malformed)),
     }
 }

@@ -1,5 +1,7 @@
 //! Says what is wrong with a cluster, and what to do about it. This module is pure.
 
+mod members;
+
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -11,7 +13,7 @@ use super::queues;
 use super::troubleshooting::{self as guide, GuideEntry};
 use crate::admin::view::{
     DeclinedView, Difference, Finding, LinkKind, MemberState, NodeOverview, NodeReport, OverviewView,
-    WorkView,
+    TrafficView, WorkView,
 };
 use crate::broker::{KnownEdge, Revision};
 use crate::cluster::membership::Stall;
@@ -21,6 +23,8 @@ use crate::thin::{ThinCollect, ThinSort};
 
 /// The drops that clients and access rules ask for: QoS 0 for a client that is offline, expiry, and denial.
 const INTENDED_DROPS: [&str; 3] = ["offline", "expired", "denied"];
+/// The drops of QoS 0 messages, for which there is no promise. They are a finding only while they go on.
+const QOS_0_DROPS: [&str; 4] = ["slow_consumer", "no_link", "link_full", "overtaken"];
 /// The age from which routes or messages between live nodes are late, in seconds.
 pub(super) const LATE: f64 = 5.0;
 /// The most names in a sentence.
@@ -54,11 +58,13 @@ pub(super) fn of(
         let advice = "No message passes between them. If they are in different locations, give each location its own --site; otherwise check their network.";
         found.add(true, guide::SITE_PARTITIONED, text, advice);
     }
+    found.conflicts();
     found.stalls();
     found.paths();
     found.network();
     found.members();
     found.admission();
+    found.denials();
     found.losses();
     found.backlogs();
     found.copies();
@@ -219,97 +225,34 @@ impl<'a> Findings<'a> {
         self.add(false, guide::BOTTLENECK, text, &advice);
     }
 
-    fn members(&mut self) {
-        if self.view.stranded {
-            let advice = "It does not have the cluster's access rules, users and bans yet: start the other nodes, or correct --join.";
-            self.add(
-                true,
-                guide::NOT_JOINED,
-                "This node has never reached the cluster that it should join.".to_owned(),
-                advice,
-            );
-        }
-        let nodes = &self.view.nodes;
-        let with = |state| nodes.iter().filter(move |node| node.state == state);
-        let is_gone =
-            |site: &str| nodes.iter().all(|node| node.site != site || node.state >= MemberState::Dead);
-        let sites: BTreeSet<String> = with(MemberState::Dead)
-            .filter(|node| is_gone(&node.site))
-            .map(|node| format!("Site {}", node.site))
-            .collect_set();
-        let singles = with(MemberState::Dead).filter(|node| !is_gone(&node.site)).map(|node| &*node.name);
-        if let Some(away) = names(sites.iter().map(String::as_str).chain(singles)) {
-            let (gone, argument) = if sites.is_empty() { ("node", "NODE") } else { ("site", "--site NAME") };
-            let advice = &format!(
-                "Messages wait, and are delivered when it is reachable again: check the machines and the network. \
-                 If a {gone} will not come back, run `rumormq forget {argument}`."
-            );
-            self.add(
-                true,
-                guide::UNREACHABLE,
-                format!("{away} cannot be reached: down, or behind a partition."),
-                advice,
-            );
-        }
-        if let Some(stopped) = names(with(MemberState::Stopped).map(|node| &*node.name)) {
-            self.add(
-                false,
-                guide::UNREACHABLE,
-                format!("Stopped: {stopped}."),
-                "Messages wait for a stopped node: start it again, or run `rumormq forget NODE`.",
-            );
-        }
-        let links = self.reports().filter_map(|it| it.links.as_ref()).flatten();
-        let doubtful: BTreeSet<&str> = with(MemberState::Suspect)
-            .map(|node| &*node.name)
-            .chain(links.filter(|link| link.silent).map(|link| &*link.from))
-            .collect_set();
-        if let Some(doubtful) = names(doubtful.into_iter()) {
-            self.add(
-                false,
-                guide::BAD_LINK,
-                format!("A link is broken at {doubtful}."),
-                "Other nodes relay the messages if there is another path: check the network and the firewalls.",
-            );
-        }
-        let silent: Vec<_> =
-            nodes.iter().filter_map(|node| Some((&*node.name, node.silent.as_ref()?))).collect();
-        if let (Some(names), Some((_, reason))) =
-            (names(silent.iter().map(|(name, _)| *name)), silent.first())
-        {
-            self.add(
-                false,
-                guide::UNREACHABLE,
-                format!("No answer from {names}: {reason}."),
-                "If this continues, check the log of that node.",
-            );
-        }
-        if let Some((_, nodes)) = self.sum(|it| it.stats.divergence_total) {
-            self.add(
-                true,
-                guide::INTERNAL_ERROR,
-                format!("Replicated data has diverged on {nodes}."),
-                "The data is repaired automatically. This is a bug: keep the log, and report it.",
-            );
-        }
-        if let Some((_, nodes)) = self.sum(|it| {
-            it.stats.peers.iter().any(|peer| peer.state < MemberState::Dead && peer.lag_seconds > LATE).into()
-        }) {
-            self.add(
-                false,
-                guide::BAD_LINK,
-                format!("Routes are late on {nodes}."),
-                "Meanwhile, new subscriptions miss messages that are published there: check the load and the network.",
-            );
-        }
-    }
-
     fn admission(&mut self) {
         let limits: BTreeSet<&String> = self.reports().filter_map(|it| it.refusing.as_ref()).collect_set();
         for limit in limits {
             let nodes = self.sum(|it| (it.refusing.as_ref() == Some(limit)).into()).unwrap_or_default().1;
             let advice = format!("Add a node, or raise {limit}.");
             self.add(true, guide::CLIENTS_REFUSED, format!("New clients are refused on {nodes}."), &advice);
+        }
+    }
+
+    /// Finds access rules that let nothing pass. Single denials are what rules are for.
+    fn denials(&mut self) {
+        let denies_all = |span: usize| {
+            let sum = |count: fn(&TrafficView) -> u64| {
+                self.reports().filter_map(|it| it.traffic.get(span)).map(count).fold(0, u64::saturating_add)
+            };
+            let denied_publishes = sum(|it| it.dropped.get("denied").copied().unwrap_or(0));
+            sum(|it| it.delivered) == 0
+                && (sum(|it| it.denied) > 0 || denied_publishes >= sum(|it| it.received).max(1))
+        };
+        if denies_all(0) || denies_all(1) {
+            let advice =
+                "The log names each client, topic and rule: correct the access rules, or the clients.";
+            self.add(
+                false,
+                guide::ALL_DENIED,
+                "Access rules deny clients, and no message is delivered.".to_owned(),
+                advice,
+            );
         }
     }
 
@@ -332,6 +275,12 @@ impl<'a> Findings<'a> {
                 .clone()
                 .into_iter()
                 .filter(|(reason, _)| !INTENDED_DROPS.contains(&reason.as_str()))
+                .filter(|(reason, _)| {
+                    !QOS_0_DROPS.contains(&reason.as_str())
+                        || report.traffic.first().is_none_or(|it| it.dropped.contains_key(reason))
+                })
+                .collect::<Vec<_>>()
+                .into_iter()
         };
         if let Some((dropped, nodes)) = self.sum(|it| unintended(it).map(|(_, count)| count).sum()) {
             let reason =
@@ -584,7 +533,14 @@ mod tests {
         };
         report.stats.node = name.to_owned();
         let report = (state == MemberState::Alive).then_some(report);
-        NodeOverview { name: name.to_owned(), site: site.to_owned(), state, report, silent: None }
+        NodeOverview {
+            address: None,
+            name: name.to_owned(),
+            site: site.to_owned(),
+            state,
+            report,
+            silent: None,
+        }
     }
 
     fn sentence(nodes: Vec<NodeOverview>) -> String {

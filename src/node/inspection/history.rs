@@ -7,24 +7,25 @@ use std::time::Duration;
 use parking_lot::Mutex;
 
 use super::Inspector;
-use crate::admin::view::Sample;
+use crate::admin::view::{NodeStats, Sample, TrafficView};
 use crate::cluster::wall_clock_ms;
 use crate::machine::spawn_blocking;
 
 /// The time between two samples. All nodes take them at its multiples, so that they can be added up.
 const STEP_MS: u64 = 10_000;
-const SAMPLES: usize = 360;
+pub(super) const SAMPLES: usize = 360;
 
 /// The messages that were dropped since the node's start, by reason.
 type Drops = BTreeMap<String, u64>;
 
-/// The samples, the oldest first, each with the drops before its beginning.
+/// The samples, the oldest first, each with the counters at its beginning.
 #[derive(Default)]
-pub(super) struct History(Mutex<VecDeque<(Sample, Arc<Drops>)>>);
+pub(super) struct History(Mutex<VecDeque<(Sample, Totals)>>);
 
 /// The counters from whose differences a sample is made.
-#[derive(Default)]
+#[derive(Clone, Default)]
 struct Totals {
+    denied: u64,
     received: u64,
     delivered: u64,
     lost: u64,
@@ -38,12 +39,12 @@ impl History {
         self.0.lock().iter().map(|(sample, _)| *sample).filter(|sample| sample.0 > seconds).collect()
     }
 
-    fn push(&self, sample: Sample, drops: Arc<Drops>) {
+    fn push(&self, sample: Sample, before: Totals) {
         let mut samples = self.0.lock();
         if samples.len() == SAMPLES {
             samples.pop_front();
         }
-        samples.push_back((sample, drops));
+        samples.push_back((sample, before));
     }
 }
 
@@ -58,15 +59,29 @@ impl Inspector {
         }
     }
 
-    /// Returns the messages that were dropped in the last hour, by reason.
-    pub(super) fn recent_drops(&self) -> Drops {
-        let (mut drops, before) =
-            (self.drops(), self.history.0.lock().front().map(|(_, drops)| drops.clone()).unwrap_or_default());
-        drops.retain(|reason, count| {
-            *count = count.saturating_sub(before.get(reason).copied().unwrap_or(0));
+    /// Returns the traffic of the last `samples`, and since. `stats` are the present ones.
+    pub(super) fn recent_traffic(&self, samples: usize, stats: &NodeStats) -> TrafficView {
+        let before = self
+            .history
+            .0
+            .lock()
+            .iter()
+            .rev()
+            .take(samples)
+            .next_back()
+            .map(|(_, it)| it.clone())
+            .unwrap_or_default();
+        let mut dropped = self.drops();
+        dropped.retain(|reason, count| {
+            *count = count.saturating_sub(before.drops.get(reason).copied().unwrap_or(0));
             *count > 0
         });
-        drops
+        TrafficView {
+            received: stats.received_total.iter().sum::<u64>().saturating_sub(before.received),
+            delivered: stats.delivered_total.iter().sum::<u64>().saturating_sub(before.delivered),
+            denied: self.node.broker.permissions.denials().saturating_sub(before.denied),
+            dropped,
+        }
     }
 
     fn sample(&self, before: Totals) -> Totals {
@@ -81,6 +96,7 @@ impl Inspector {
             .filter(|drops| *drops != before.drops)
             .unwrap_or_else(|| before.drops.clone());
         let now = Totals {
+            denied: broker.permissions.denials(),
             received: stats.received_total.iter().sum(),
             delivered: stats.delivered_total.iter().sum(),
             lost: broker.context.metrics.lost(),
@@ -101,7 +117,7 @@ impl Inspector {
             waiting,
             micros.checked_div(since(|it| it.propagation.0)),
         );
-        self.history.push(sample, before.drops);
+        self.history.push(sample, before);
         now
     }
 

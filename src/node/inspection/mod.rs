@@ -12,27 +12,26 @@ mod topics;
 mod troubleshooting;
 mod users;
 
-use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
 use parking_lot::Mutex;
-use serde::de::DeserializeOwned;
 
 pub(crate) use self::audit::AUDIT_TARGET;
 pub(super) use self::audit::AuditWriter;
 use self::history::History;
 use self::missing_paths::MissingPaths;
+pub(super) use self::overview::ReportAnswer;
 use self::overview::Reports;
 use super::configuration::{BridgePlacement, Configuration};
 use super::histories::{self, HistoryReading};
 use super::joining::{Cookies, Inviter, Rotation};
-use super::questions::NodeQuestion;
+use super::requests::{GetEdges, GetHistories, NodeRequest, split};
 use super::stats::Stats;
 use crate::access::explanation::{Attempt, Explanation, RuleSource};
 use crate::admin::view::{
     ClientsPage, ConfigView, ConsumerView, DecisionView, DeniedPublishView, DiagnosisView, EdgeRequest,
-    EdgesView, HistoriesView, InvitationRequest, InvitationView, MemberState, MeshView, MessageView, Missing,
+    EdgesView, HistoriesView, InvitationRequest, InvitationView, MeshView, MessageView, Missing,
     NewInvitationView, OverviewView, PurgedQueueView, QueueActedView, QueueAction, QueueStatesView,
     RecordsPage, RetainedMessagesView, RevisionView, RotatedCookieView, Sample, SinksView, UserDetailsPage,
     UserDetailsView,
@@ -41,11 +40,11 @@ use crate::admin::{Inspection, Later, PageRange, RecordsRefused, RecordsSearch, 
 use crate::bridge::BridgeStates;
 use crate::broker::{Broker, EdgeRefused, Revision, UserEdit, UsersRefused};
 use crate::cluster::Cluster;
+use crate::cluster::requests::Unanswered;
 use crate::config::{JsonTable, RuleConfig};
 use crate::machine::{clock, spawn_blocking};
 use crate::sink::{self, Sinks};
 use crate::team::{AuditEntry, Team, TeamEntry};
-use crate::thin::ThinCollect;
 use crate::topic::Topic;
 
 /// The parts of a node that the console looks into.
@@ -91,50 +90,15 @@ impl Inspector {
     }
 
     /// Asks this node and all others. Returns their answers by their names, and the nodes that give none.
-    async fn ask_all<T: DeserializeOwned>(
+    async fn ask_all<R: NodeRequest>(
         self: &Arc<Self>,
-        question: NodeQuestion,
-    ) -> (Vec<(String, T)>, Vec<Missing>) {
-        let (inspector, own) = (self.clone(), question.clone());
-        let (own, others) = tokio::join!(
-            spawn_blocking(move || own.answer(&inspector)),
-            question.ask(&self.node.cluster, |_| true)
-        );
-        let own = own
-            .ok()
-            .and_then(|own| serde_json::from_slice(&own).ok())
-            .ok_or_else(|| "it has failed".to_owned());
-        let (mut answers, mut missing) = (Vec::new(), Vec::new());
-        for (node, answer) in [(self.name(), own)].into_iter().chain(others) {
-            match answer {
-                Ok(answer) => answers.push((node, answer)),
-                Err(reason) => missing.push(Missing { node, reason }),
-            }
-        }
-        (answers, missing)
-    }
-
-    /// Like [`Inspector::ask_all`]. Nodes that are stopped are missing, too, because they have stored messages.
-    async fn ask_members<T: DeserializeOwned>(
-        self: &Arc<Self>,
-        question: NodeQuestion,
-    ) -> (Vec<(String, T)>, Vec<Missing>) {
-        let (answers, mut missing) = self.ask_all(question).await;
-        let asked = || answers.iter().map(|(node, _)| node).chain(missing.iter().map(|it| &it.node));
-        let stopped = self.stopped(|node| asked().all(|other| other != node));
-        missing.extend(stopped);
-        (answers, missing)
-    }
-
-    /// Returns the members that are stopped, and that `is_meant` accepts.
-    fn stopped(&self, is_meant: impl Fn(&str) -> bool) -> Vec<Missing> {
-        // The members are sorted by incarnation, so the last start of each counts.
-        let status = self.node.cluster.sets.status(clock::now());
-        let states =
-            status.members.iter().map(|it| (it.replica.name.to_string(), super::members::state_of(it)));
-        let mut states: BTreeMap<_, _> = states.collect_map();
-        states.retain(|node, state| *state == MemberState::Stopped && *node != self.name() && is_meant(node));
-        states.into_keys().map(|node| Missing { node, reason: "it is stopped".to_owned() }).collect()
+        request: R,
+    ) -> (Vec<(String, R::Response)>, Vec<Missing>) {
+        let (inspector, own, cluster) = (self.clone(), request.clone(), &self.node.cluster);
+        let own = spawn_blocking(move || own.answer(&inspector));
+        let mut all = cluster.requests.ask(&request, &|_| true).await;
+        all.insert(0, (cluster.context.name_of_node().clone(), own.await.map_err(|_| Unanswered::Busy)));
+        split(all)
     }
 
     fn name(&self) -> String {
@@ -313,7 +277,7 @@ impl Inspection for Inspector {
 
     fn histories(self: Arc<Self>) -> Later<HistoriesView> {
         Box::pin(async move {
-            let (nodes, missing) = self.ask_members::<Vec<_>>(NodeQuestion::Histories).await;
+            let (nodes, missing) = self.ask_all(GetHistories).await;
             HistoriesView {
                 histories: histories::sum(nodes.into_iter().flat_map(|(_, parts)| parts)),
                 missing,
@@ -322,12 +286,7 @@ impl Inspection for Inspector {
     }
 
     fn records(self: Arc<Self>, search: RecordsSearch) -> Later<Result<RecordsPage, RecordsRefused>> {
-        Box::pin(async move {
-            let mut page = self.node.histories.clone().records_page(search).await?;
-            let stopped = self.stopped(|node| page.missing.iter().all(|it| it.node != node));
-            page.missing.extend(stopped);
-            Ok(page)
-        })
+        Box::pin(self.node.histories.clone().records_page(search))
     }
 
     fn denied_publishes(&self, filters: &[String]) -> Vec<DeniedPublishView> {
@@ -354,7 +313,7 @@ impl Inspection for Inspector {
 
     fn edges(self: Arc<Self>) -> Later<EdgesView> {
         Box::pin(async move {
-            let (nodes, missing) = self.ask_all(NodeQuestion::Edges).await;
+            let (nodes, missing) = self.ask_all(GetEdges).await;
             let edges = spawn_blocking(move || edges::list(&self.node.broker, &nodes)).await;
             EdgesView { edges: edges.unwrap_or_default(), missing }
         })

@@ -15,9 +15,10 @@ use crate::admin::view::{
     DeclinedView, LinkKind, MemberState, MeshView, Missing, NodeOverview, NodeReport, OverviewView,
     PeerStats, WorkView,
 };
+use crate::cluster::transport::Conflict;
 use crate::machine::{self, clock, spawn, spawn_blocking};
 use crate::node::members::{mesh, sites, state_of};
-use crate::node::questions::NodeQuestion;
+use crate::node::requests::GetReport;
 use crate::thin::{ThinCollect, ThinSort};
 
 /// The age from which a report is not shown.
@@ -32,13 +33,13 @@ pub(super) type Settings = BTreeMap<String, String>;
 
 /// The answer of a node. It has settings only if they differ from those of the asking node.
 #[derive(Clone, Serialize, Deserialize)]
-pub struct Answer {
+pub struct ReportAnswer {
     report: NodeReport,
     settings: Option<Settings>,
 }
 
 /// An answer, or the reason why there is none, after its time.
-type TimedAnswer = (Instant, Result<Answer, String>);
+type TimedAnswer = (Instant, Result<ReportAnswer, String>);
 
 /// The nodes that are asked together.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -75,7 +76,8 @@ impl Inspector {
         let (overview, cluster) = (self.clone().gather(None).await, &self.node.cluster);
         let paths = mesh::path_views(&mesh::paths(cluster, &cluster.sets.status(clock::now()))).collect();
         let mut view = MeshView { node: overview.node, paths, ..MeshView::default() };
-        for NodeOverview { name: node, report, silent, .. } in overview.nodes {
+        for NodeOverview { name: node, address, report, silent, .. } in overview.nodes {
+            view.addresses.extend(address.map(|it| (node.clone(), it)));
             match report.and_then(|report| report.links) {
                 Some(links) => view.links.extend(links),
                 None => view.missing.push(Missing {
@@ -110,21 +112,25 @@ impl Inspector {
         round
     }
 
-    async fn ask(self: Arc<Self>, group: Group) -> Vec<(String, Result<Answer, String>)> {
+    async fn ask(self: Arc<Self>, group: Group) -> Vec<(String, Result<ReportAnswer, String>)> {
         if group == Group::Own {
             let name = self.name();
             let report = spawn_blocking(move || self.report()).await.map_err(|error| error.to_string());
-            return vec![(name, report.map(|report| Answer { report, settings: None }))];
+            return vec![(name, report.map(|report| ReportAnswer { report, settings: None }))];
         }
         let (cluster, settings) = (&self.node.cluster, checksum(&self.node.configuration.in_force().agreed));
         let is_asked = |name: &NodeName| cluster.context.is_far(name) == (group == Group::OtherSites);
-        NodeQuestion::Report { settings }.ask(cluster, is_asked).await
+        let answers = cluster.requests.ask(&GetReport { settings }, &is_asked).await;
+        answers
+            .into_iter()
+            .map(|(node, answer)| (node.to_string(), answer.map_err(|why| why.to_string())))
+            .collect()
     }
 
     /// Answers another node, whose settings have this checksum. It may take a while.
-    pub fn answer(&self, theirs: u32) -> Answer {
+    pub fn answer(&self, theirs: u32) -> ReportAnswer {
         let agreed = &self.node.configuration.in_force().agreed;
-        Answer { report: self.report(), settings: (checksum(agreed) != theirs).then(|| agreed.clone()) }
+        ReportAnswer { report: self.report(), settings: (checksum(agreed) != theirs).then(|| agreed.clone()) }
     }
 
     fn report(&self) -> NodeReport {
@@ -172,6 +178,20 @@ impl Inspector {
             without_path: self.missing_paths.lock().handle_paths(&paths, clock::now()),
             stalled: mesh::stalls(cluster, &paths, Duration::from_secs_f64(findings::LATE), clock::now()),
             bottleneck: mesh::bottleneck(cluster, clock::now()),
+            dropped: self.recent_traffic(super::history::SAMPLES, &stats).dropped,
+            traffic: [3, 30].map(|samples| self.recent_traffic(samples, &stats)).into(),
+            other_cluster: cluster.transport.conflicts(Conflict::OtherCluster, clock::now()),
+            same_name: [
+                cluster.transport.conflicts(Conflict::SameName, clock::now()),
+                status.names_in_conflict(),
+            ]
+            .concat(),
+            unlinked_by_nat: cluster
+                .transport
+                .unlinked_by_nat(clock::now())
+                .iter()
+                .map(ToString::to_string)
+                .collect(),
             stats,
             refusing: broker.intake.exceeded_limit().or(is_full.then_some("max_connections")).map(Into::into),
             changes: status.heads.first().map_or(0, |(_, head)| head.seq),
@@ -192,7 +212,7 @@ impl Inspector {
             lacks_disk: broker.storage.lacks_disk(),
             unseen_losses: blocks.losses.unseen().messages,
             possible_losses: blocks.losses.unseen().possible,
-            dropped: self.recent_drops(),
+
             sinks,
             queues: queues::in_trouble(broker),
             bridges: self.node.bridges.working(Duration::from_secs_f64(findings::LATE)),
@@ -204,7 +224,7 @@ impl Inspector {
     fn assemble(&self) -> OverviewView {
         let (cluster, in_force) = (&self.node.cluster, self.node.configuration.in_force());
         let mut states: BTreeMap<NodeName, MemberState> =
-            cluster.sets.unheard_members().into_iter().map(|name| (name, MemberState::Dead)).collect_map();
+            cluster.sets.missing_members().into_iter().map(|name| (name, MemberState::Dead)).collect_map();
         // The members are sorted by incarnation. A live one counts, or else the last.
         for member in cluster.sets.status(clock::now()).members {
             let state = states.entry(member.replica.name.clone()).or_insert(MemberState::Dead);
@@ -218,6 +238,10 @@ impl Inspector {
             answers.retain(|_, (at, _)| clock::since(*at) < REPORT_HOLDS);
             answers.clone()
         };
+        let mut addresses =
+            cluster.transport.known_peers().into_iter().map(|it| (it.name, it.address)).collect_map();
+        addresses
+            .insert(cluster.context.name_of_node().clone(), cluster.transport.locator.advertised().cluster);
         let (mut nodes, mut settings) = (Vec::new(), Vec::new());
         for (name, state) in states {
             let answer = answers
@@ -233,6 +257,7 @@ impl Inspector {
             );
             nodes.push(NodeOverview {
                 name: name.to_string(),
+                address: addresses.remove(&name),
                 site: cluster.context.site_of(&name).to_string(),
                 state,
                 report,

@@ -12,7 +12,7 @@ use crate::admin::view::{
 };
 use crate::broker::{Broker, QueueTerms, ShownJob};
 use crate::machine::clock;
-use crate::node::questions::NodeQuestion;
+use crate::node::requests::{ActOnQueue, GetQueues, PurgeQueue};
 use crate::thin::ThinSort;
 
 /// The most jobs that are shown.
@@ -61,7 +61,7 @@ pub(super) fn in_trouble(broker: &Broker) -> Vec<QueueStateView> {
 
 /// Returns the queues with the numbers of all nodes.
 pub(super) async fn list(inspector: Arc<Inspector>) -> QueueStatesView {
-    let (nodes, missing) = inspector.ask_members::<Vec<QueuePart>>(NodeQuestion::Queues).await;
+    let (nodes, missing) = inspector.ask_all(GetQueues).await;
     let parts = || nodes.iter().flat_map(|(_, parts)| parts);
     let mut all = sum(parts().map(|part| &part.state));
     for part in parts() {
@@ -100,8 +100,7 @@ pub(super) async fn act(
     action: QueueAction,
 ) -> Option<QueueActedView> {
     inspector.node.broker.permissions.queue(&name)?;
-    let (nodes, missing) =
-        inspector.ask_members::<QueueActedView>(NodeQuestion::ActOnQueue { name, action }).await;
+    let (nodes, missing) = inspector.ask_all(ActOnQueue { name, action }).await;
     let count = nodes.iter().map(|(_, acted)| acted.count).fold(0, u64::saturating_add);
     let mut jobs: Vec<_> = nodes.into_iter().flat_map(|(_, acted)| acted.jobs).collect();
     jobs.thin_sort_by_key(|job| Reverse(job.message.age_ms));
@@ -132,7 +131,7 @@ pub(in crate::node) fn act_here(inspector: &Inspector, name: &str, action: Queue
 pub(super) async fn purge(inspector: Arc<Inspector>, name: String) -> Option<PurgedQueueView> {
     let permissions = &inspector.node.broker.permissions;
     permissions.queue(&name)?;
-    let ask = || inspector.ask_members::<(u64, bool)>(NodeQuestion::PurgeQueue { name: name.clone() });
+    let ask = || inspector.ask_all(PurgeQueue { name: name.clone() });
     // The second round finds the jobs that were between two nodes during the first.
     let ((first, _), (second, missing)) = (ask().await, ask().await);
     let mut count = first.iter().chain(&second).map(|(_, (count, _))| *count).fold(0, u64::saturating_add);

@@ -40,6 +40,10 @@ entries! {
     CLIENTS_REFUSED: "config", "a-client-cannot-connect";
     DROPPED: "losses", "messages-are-dropped";
     NOT_JOINED: "config", "a-node-does-not-join";
+    ALL_DENIED: "config", "access-rules-deny-all-traffic";
+    OTHER_CLUSTER: "members", "a-node-is-in-another-cluster";
+    SAME_NAME: "members", "two-nodes-have-the-same-name";
+    BEHIND_NAT: "members", "nodes-behind-nat-have-no-link";
     BACKLOG: "backlogs", "a-backlog-grows";
     DISK: "backlogs", "the-disk-is-full";
     NO_REPLICA: "copies", "a-backlog-has-no-replica";

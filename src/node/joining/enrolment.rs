@@ -104,6 +104,11 @@ impl Enrolment {
                           invitation of that cluster; a new cluster needs an empty directory";
             return Err(mistake("--data-dir", reason));
         }
+        if needs_cookie && self.identity.as_ref().is_some_and(|it| it.has_left) {
+            let reason = "this node has left its cluster, and would found a second one at the same address: give --invite-file to \
+                          join again, or an empty directory for a new cluster";
+            return Err(mistake("--new-cluster", reason));
+        }
         let secret = || new_secret().map_err(|error| mistake("--new-cluster", error));
         let cookies = if needs_cookie { CookieList::new(vec![secret()?]).ok() } else { None };
         let (node, cluster_name) = (self.name(config, &secret()?)?, config.cluster_name.clone());

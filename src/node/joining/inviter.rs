@@ -17,13 +17,14 @@ use crate::access::token_text::digest;
 use crate::admin::view::{InvitationRequest, InvitationState, InvitationView, NewInvitationView};
 use crate::broker::{Broker, InvitationRecord};
 use crate::cluster::link::Halves;
+use crate::cluster::requests::Unanswered;
 use crate::cluster::transport::InvitationHandler;
-use crate::cluster::{Cluster, Unanswered, wall_clock_ms};
+use crate::cluster::{Cluster, wall_clock_ms};
 use crate::expiring_map::{ExpiringMap, WhenFull};
 use crate::machine::{Pending, clock};
 use crate::node::blocking::blocking;
 use crate::node::configuration::Configuration;
-use crate::node::questions::NodeQuestion;
+use crate::node::requests::GetClaims;
 use crate::thin::ThinSort;
 
 /// The most invitations that are remembered.
@@ -179,13 +180,16 @@ impl Inviter {
 
     /// Returns the claims that the reachable members know.
     async fn claims_of_all(&self, id: &str) -> Result<Claims, JoinRefusal> {
-        let question = serde_json::to_vec(&NodeQuestion::Claims { invitation: id.to_owned() });
         let mut claims = self.claims(id);
-        for answer in self.cluster.admin_rpc.ask_members(&question.expect("strings are JSON")).await {
-            match answer.result {
-                Ok(body) => claims.merge(serde_json::from_slice(&body).unwrap_or_default()),
-                Err(Unanswered::Late | Unanswered::Busy) => return Err(JoinRefusal::Busy),
-                Err(Unanswered::Dead | Unanswered::NoWay) => {}
+        for (_, answer) in
+            self.cluster.requests.ask(&GetClaims { invitation: id.to_owned() }, &|_| true).await
+        {
+            match answer {
+                Ok(theirs) => claims.merge(theirs),
+                Err(Unanswered::Late | Unanswered::Busy | Unanswered::Malformed) => {
+                    return Err(JoinRefusal::Busy);
+                }
+                Err(Unanswered::Dead | Unanswered::Stopped | Unanswered::NoWay | Unanswered::Unknown) => {}
             }
         }
         Ok(claims)

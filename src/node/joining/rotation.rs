@@ -10,7 +10,7 @@ use crate::access::token_text::{digest, new_secret};
 use crate::admin::view::{Missing, RotatedCookieView};
 use crate::cluster::Cluster;
 use crate::node::blocking::blocking;
-use crate::node::questions::NodeQuestion;
+use crate::node::requests::ChangeCookie;
 
 /// How often the nodes are asked to take a step.
 const ATTEMPTS: usize = 3;
@@ -82,14 +82,17 @@ impl Rotation {
     async fn ask(
         &self,
         step: &CookieStep,
-        is_asked: impl Fn(&str) -> bool,
+        is_asked: impl Fn(&str) -> bool + Sync,
     ) -> (BTreeMap<String, String>, BTreeMap<String, String>) {
         let (cookies, step, by) = (self.cookies.clone(), step.clone(), self.name());
-        let question = NodeQuestion::Cookie { step: step.clone(), by: by.clone() };
+        let question = ChangeCookie { step: step.clone(), by: by.clone() };
         let own = blocking(move || cookies.take_step(&step, &by)).await;
-        let others = question.ask::<Result<String, String>>(&self.cluster, |it| is_asked(it.as_str())).await;
+        let others = self.cluster.requests.ask(&question, &|it| is_asked(it.as_str())).await;
+        let others = others
+            .into_iter()
+            .map(|(node, answer)| (node.to_string(), answer.map_err(|why| why.to_string())));
         let (mut done, mut failed) = (BTreeMap::new(), BTreeMap::new());
-        for (node, answer) in others.into_iter().chain([(self.name(), Ok(own))]) {
+        for (node, answer) in others.chain([(self.name(), Ok(own))]) {
             match answer.flatten() {
                 Ok(in_use) => done.insert(node, in_use),
                 Err(reason) => failed.insert(node, reason),

@@ -5,7 +5,7 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use crate::admin::view::{LineView, SiteView, SitesView};
 use crate::cluster::Cluster;
 use crate::cluster::context::SiteStatus;
-use crate::node::questions::NodeQuestion;
+use crate::node::requests::{GetSites, split};
 
 /// Returns the sites, with the numbers of all nodes of this one.
 pub async fn of_site(cluster: &Cluster) -> SitesView {
@@ -13,8 +13,10 @@ pub async fn of_site(cluster: &Cluster) -> SitesView {
     if view.sites.is_empty() {
         return view;
     }
-    let answers = NodeQuestion::Sites.ask::<SitesView>(cluster, |name| !cluster.context.is_far(name)).await;
-    for part in answers.into_iter().filter_map(|(_, answer)| answer.ok()).flat_map(|part| part.sites) {
+    let (parts, missing) =
+        split(cluster.requests.ask(&GetSites, &|name| !cluster.context.is_far(name)).await);
+    view.missing = missing;
+    for part in parts.into_iter().flat_map(|(_, part)| part.sites) {
         view.sites.iter_mut().filter(|site| site.name == part.name).for_each(|site| add(site, &part));
     }
     view
@@ -26,6 +28,7 @@ pub fn of_node(cluster: &Cluster) -> SitesView {
         site: cluster.context.site().name().to_string(),
         copies_across: cluster.context.site().copies_across && !cluster.copies.has_site_mates(),
         sites: cluster.context.sites.statuses().iter().map(site).collect(),
+        missing: Vec::new(),
         distant: cluster.context.distant_peers().iter().map(|(name, _)| name.to_string()).collect(),
     }
 }

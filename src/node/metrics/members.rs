@@ -6,7 +6,7 @@ use super::page::Page;
 use crate::cluster::{Cluster, ClusterStatus, state_label};
 
 impl Page {
-    /// Adds the metrics of the members. `unheard` more of them have been away since all nodes were restarted.
+    /// Adds the metrics of the members. `unheard` more of them are not in the replicated sets.
     pub fn members(&mut self, snapshot: &ClusterStatus, unheard: usize) {
         let states = [
             MemberState::Alive,

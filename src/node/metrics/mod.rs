@@ -6,6 +6,7 @@ mod configuration;
 mod convergence;
 mod edges;
 mod forwards;
+pub(super) mod gateway;
 mod histories;
 mod members;
 mod mesh;
@@ -45,7 +46,7 @@ pub(super) fn render(
     let now = clock::now();
     let snapshot = cluster.sets.status(now);
     page.convergence(&snapshot);
-    page.members(&snapshot, cluster.sets.unheard_members().len());
+    page.members(&snapshot, cluster.sets.missing_members().len());
     page.mesh(&links(cluster), &paths(cluster, &snapshot));
     page.bottleneck(cluster.context.bottleneck(now).is_some());
     page.forwards(cluster, now);
@@ -65,6 +66,7 @@ pub(super) fn render(
     page.clock_skews(cluster);
     page.gauge("trie_filters", "Filters in the topic trie.", broker.router.filter_count() as f64);
     page.broker(&broker.census.take());
+    page.counter("retained_corrections_total", "Retained messages, or their removals, sent to subscribers that had missed them or had got an older one last.", broker.delivery.corrections_sent());
     page.backlogs(&broker.context.blocks);
     page.tracer(&broker.context.tracer);
     page.certificates(&tls_files.lock(), clock::wall());

@@ -210,7 +210,14 @@ fn peer(index: usize) -> PeerIndex {
 }
 
 pub(crate) fn plain(qos: QoS) -> MatchOptions {
-    MatchOptions { qos, no_local: false, retain_as_published: false, identifier: None, restricted: false }
+    MatchOptions {
+        qos,
+        no_local: false,
+        retain_as_published: false,
+        identifier: None,
+        restricted: false,
+        corrected_after: 0,
+    }
 }
 
 /// Few words, including an empty one and a `$`, so that filters overlap. Some topics have more levels than prefixes can
@@ -243,6 +250,7 @@ fn any_subscription() -> impl Strategy<Value = MatchOptions> {
             retain_as_published,
             identifier: NonZeroU32::new(identifier),
             restricted: false,
+            corrected_after: 0,
         },
     )
 }

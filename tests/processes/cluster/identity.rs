@@ -238,10 +238,9 @@ fn identity_a_start_with_a_wrong_clock_is_corrected_when_peers_return() {
         await_converged(&[&one, &two]);
         two.kill();
         fs::remove_dir_all(disk.of("n2")).expect("it was there");
-        let is_gone = || match one.state_of(two.name()) {
-            Some(MemberState::Dead) => remembered == "dead",
-            None => remembered == "forgotten",
-            Some(_) => false,
+        let is_gone = || {
+            one.state_of(two.name()) == Some(MemberState::Dead)
+                && (remembered == "dead" || one.has_logged(&["the member is forgotten, was dead"]))
         };
         awaits("its end is noticed", PATIENCE, is_gone);
 

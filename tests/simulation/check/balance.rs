@@ -63,6 +63,17 @@ impl<'a> Exits<'a> {
         })
     }
 
+    /// Returns whether a task has ended with its group, on the node on which a member has just sent DISCONNECT.
+    fn is_left_by_crew(&self, payload: &str, members: &[DeviceId]) -> bool {
+        self.with(payload).filter(|it| it.receiver == CREW && it.reason == "session_ended").any(|exit| {
+            let mut connections = members.iter().flat_map(|it| self.history.connections_of(*it));
+            connections.any(|(_, it)| {
+                it.node == exit.node
+                    && matches!(it.ended, Some((at, End::Goodbye)) if (at..at + 10_000).contains(&exit.at))
+            })
+        })
+    }
+
     /// Returns whether a node has announced that it had taken this message outside its cluster, since it last started empty.
     fn is_lost_unjoined(&self, message: &Message) -> bool {
         let history = self.history;
@@ -117,6 +128,7 @@ impl Judge<'_> {
                 _ => continue,
             };
             if members.iter().all(|it| history.arrivals(message, *it).is_empty() && self.is_owed(id, *it))
+                && !self.exits.is_left_by_crew(&history.payload(id), members)
                 && !self.exits.is_lost_for_group(&history.payload(id), group, members)
                 && !self.exits.is_lost_unjoined(message)
             {

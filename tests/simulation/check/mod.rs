@@ -52,6 +52,10 @@ pub enum Broken {
     Will,
     /// A retained message is not the latest one, or says that a connected device is offline.
     Retained,
+    /// The last retained publish that a subscriber has got is not the topic's retained message.
+    LastValue,
+    /// A node does not see a member alive at the end.
+    Apart,
     /// A node that was stopped took long to be ready again, although no other fault was recent.
     SlowStart,
     /// A node has no copy of its sessions at the end.
@@ -135,6 +139,14 @@ pub fn findings(history: &History) -> Vec<Finding> {
     judge.acknowledgements();
     judge.starts();
     judge.wills();
+    judge.last_values();
+    for (node, member) in &history.apart {
+        judge.findings.push(Finding {
+            broken: Broken::Apart,
+            device: None,
+            text: format!("n{node} misses {member}"),
+        });
+    }
     for (node, copies) in history.copies.iter().filter(|(_, copies)| **copies < 2) {
         let text = format!("n{node} says session_copies {copies}");
         judge.findings.push(Finding { broken: Broken::NoCopy, device: None, text });

@@ -100,6 +100,24 @@ impl Judge<'_> {
         }
     }
 
+    /// Compares the last announcements that devices have got with the retained messages of their nodes.
+    pub(super) fn last_values(&mut self) {
+        let history = self.history;
+        for ((device, topic), last) in &history.last_values {
+            let node = history.connections_of(*device).last().expect("it has got a message").1.node;
+            let retained = history.retained.get(&node).and_then(|all| all.get(topic));
+            // Wills have QoS 2, which is never repeated.
+            let is_owed = |it: &&String| !it.starts_with("offline") && !self.exits.is_lost_for(it, *device);
+            if let Some(retained) = retained.filter(|it| *it != last).filter(is_owed) {
+                self.find(
+                    Broken::LastValue,
+                    *device,
+                    format!("d{device} has {last:?} for {topic}, and n{node} {retained:?}"),
+                );
+            }
+        }
+    }
+
     /// Judges the retained messages of one device, on all nodes.
     pub(super) fn retained(&mut self, device: DeviceId) {
         let history = self.history;

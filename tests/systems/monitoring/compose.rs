@@ -37,7 +37,7 @@ fn every_file_that_is_mounted_or_built_from_is_there() {
     let text = fs::read_to_string(folder().join("compose.yml")).expect("a compose file");
     let mounts = text.lines().filter_map(|line| line.trim().strip_prefix("- ./")?.split(':').next());
     let mut files: Vec<_> = mounts.map(|mount| folder().join(mount)).collect();
-    assert_eq!(files.len(), 4);
+    assert_eq!(files.len(), 5);
     assert_eq!(text.matches("build:").count(), 1, "one service builds the image");
     assert!(
         !folder().join("grafana/provisioning/datasources").exists(),

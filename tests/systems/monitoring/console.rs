@@ -320,6 +320,39 @@ fn a_guest_sees_and_a_token_changes() {
     browser.shows("The node does not answer.");
 }
 
+/// Gives the page a node with a generated name, and a loss report. Clearing the report misses that node.
+const LOSS: &str = "{
+    const real = fetch, node = 'n7bdc8407@raspberrypi';
+    let findings = [{critical: true, subject: 'losses', text: 'Lost', advice: '', help: '#a-loss-is-reported'}];
+    window.fetch = async (to, request) => {
+        if (request.method === 'DELETE' && to === 'api/v1/backlogs/losses?scope=cluster') {
+            findings = [];
+            return Response.json({seen_losses: 3, missing: [{node, reason: 'it is down'}]});
+        }
+        const answer = await real(to, request);
+        if (!to.includes('overview')) return answer;
+        const view = await answer.json();
+        view.nodes.push({...view.nodes[0], name: node, address: '192.0.2.7:7946'});
+        return Response.json({...view, findings});
+    };
+}";
+
+#[test]
+#[ignore = "needs chromium"]
+fn one_button_clears_a_loss_report_and_names_the_nodes_that_it_missed() {
+    if !has_program("chromium") {
+        return;
+    }
+    let node = Launch::new("n1").start();
+    let mut browser = Browser::on("loss", &node);
+    browser.evaluate(LOSS);
+    browser.click("Clear on all nodes");
+    browser.awaits("document.querySelector('.banner.bad') === null");
+    browser.shows("not cleared on raspberrypi (192.0.2.7:7946): it is down");
+    browser.is_accessible();
+    assert_eq!(browser.complaints, [""; 0]);
+}
+
 /// Gives the page 60 nodes in three sites, each with the recorded report of a real one. `window.cut` takes a site away.
 const SIXTY: &str = "{
     const real = fetch;

@@ -14,6 +14,10 @@ use crate::monitoring::panels::{DASHBOARDS, Dashboard, Kind, Panel};
 const SCHEMA_VERSION: u32 = 39;
 /// Number of columns in Grafana's grid.
 const COLUMNS: u32 = 24;
+/// The colour of a figure that is not known.
+const GREY: &str = "#6e6e6e";
+/// The smallest step of a rate. Grafana takes a rate over four steps, which must hold two scrapes that are 30 s apart.
+const RATE_STEP: &str = "20s";
 
 pub fn folder() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("dashboards")
@@ -135,6 +139,7 @@ fn render_panel(panel: &Panel, id: usize, place: Value, datasource: &Value) -> V
             "datasource": datasource,
             "editorMode": "code",
             "expr": query.expression(),
+            "interval": if query.expression().contains("$__rate_interval") { RATE_STEP } else { "" },
             "legendFormat": query.legend,
             "instant": instant,
             "range": !instant,
@@ -220,7 +225,13 @@ fn render_panel(panel: &Panel, id: usize, place: Value, datasource: &Value) -> V
             json!({"fillOpacity": 80, "lineWidth": 0}),
         ),
     };
-    let steps = panel.thresholds.iter().map(|(from, color)| json!({"value": from, "color": color}));
+    let mut thresholds = panel.thresholds.to_vec();
+    if panel.kind == Kind::Stat {
+        // Grafana paints "No data" in the colour of the base step.
+        thresholds[0].0 = Some(0.0);
+        thresholds.insert(0, (None, GREY));
+    }
+    let steps = thresholds.iter().map(|(from, color)| json!({"value": from, "color": color}));
     let mappings = match panel.values {
         [] => json!([]),
         values => {
@@ -251,7 +262,7 @@ fn render_panel(panel: &Panel, id: usize, place: Value, datasource: &Value) -> V
             "defaults": {
                 "unit": panel.unit,
                 "min": 0,
-                "color": {"mode": color},
+                "color": {"mode": color, "fixedColor": "blue"},
                 "custom": custom,
                 "mappings": mappings,
                 "thresholds": {"mode": "absolute", "steps": steps.collect::<Vec<_>>()},
@@ -272,6 +283,25 @@ fn dashboards_are_what_their_tables_say() {
         }
         let found = fs::read_to_string(&file).unwrap_or_default();
         assert!(found == text, "{} is not what its table says: see the head of this test", file.display());
+    }
+}
+
+#[test]
+fn only_a_healthy_value_is_green() {
+    for panel in DASHBOARDS.iter().flat_map(|dashboard| dashboard.panels) {
+        let title = panel.title;
+        match panel.kind {
+            Kind::Stat => {
+                let rendered = render_panel(panel, 1, Value::Null, &Value::Null);
+                let base = &rendered["fieldConfig"]["defaults"]["thresholds"]["steps"][0];
+                assert_eq!(base["color"], GREY, "{title} without data");
+                let has = |color: &str| panel.thresholds.iter().any(|step| step.1 == color);
+                assert!(!has("green") || has("orange") || has("red"), "{title} never warns");
+            }
+            Kind::Heatmap { .. } => assert!(panel.healthy.starts_with('0'), "{title} paints 0 green"),
+            Kind::States => assert!(!panel.values.is_empty(), "{title} names its states"),
+            Kind::Lines | Kind::Stacked => {}
+        }
     }
 }
 

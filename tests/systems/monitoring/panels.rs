@@ -1,4 +1,7 @@
 //! The panels of the dashboards, as a table for each dashboard.
+//!
+//! Green means well, orange is a warning, and red means that an operator must act. Blue is a figure without a verdict,
+//! and grey is a figure that is not known. The colours of lines only tell the series apart.
 
 mod broker;
 mod cluster;
@@ -36,11 +39,11 @@ pub enum Kind {
     Lines,
     /// Lines that add up.
     Stacked,
-    /// One row for each series, coloured by value up to `max`.
+    /// One row for each series, from green at 0 to red at `max`.
     Heatmap {
         max: u32,
     },
-    /// One row for each series, coloured by named values.
+    /// One row for each series, coloured by named values. Other values are blue.
     States,
 }
 
@@ -89,9 +92,23 @@ const LINES: Panel = Panel {
     height: 8,
     queries: &[],
     values: &[],
-    thresholds: &[(None, "green")],
+    thresholds: &[(None, "blue")],
     shows: "",
     healthy: "",
 };
 
 const STAT: Panel = Panel { kind: Kind::Stat, width: 4, height: 4, ..LINES };
+
+/// A node that does not answer has no other series, so the other panels leave it out.
+const NODES_UP: Panel = Panel {
+    title: "Nodes that answer",
+    kind: Kind::States,
+    width: 24,
+    height: 6,
+    queries: &[query("min by (node) (up{@, job=\"rumormq\"})", "{{node}}")],
+    values: &[(0, "down or unreachable", "red"), (1, "up", "green")],
+    shows: "Whether Prometheus gets each node's metrics, directly or through another node. The other panels have no \
+           figures from a node that does not answer.",
+    healthy: "up. If all nodes fail at once, check the node through which Prometheus scrapes them.",
+    ..LINES
+};

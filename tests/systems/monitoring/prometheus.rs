@@ -60,12 +60,8 @@ impl Prometheus {
         let settings = settings
             .replace(": 5s", ": 1s")
             .replace("refresh_interval: 15s", "refresh_interval: 1s")
-            .replace("node1:18083", &node.to_string())
-            .replace(
-                "      - url: http://node2:18083/api/v1/prometheus/targets\n        refresh_interval: 1s\n",
-                "",
-            );
-        assert!(settings.contains(&node.to_string()) && !settings.contains("//node"), "{settings}");
+            .replace("127.0.0.1:18083", &node.to_string());
+        assert!(settings.contains(&node.to_string()), "{settings}");
         fs::write(own.join("prometheus.yml"), settings).expect("it can be written");
         fs::copy(source.join("rumormq.rules.yml"), own.join("rumormq.rules.yml")).expect("rules");
         let address = SocketAddr::new(host.address(), PORT);

@@ -79,6 +79,8 @@ export interface Report {
 
 export interface Member {
   name: string;
+  /** `HOST:PORT`, if it is known. */
+  address: string | null;
   site: string;
   state: MemberState;
   report: Report | null;
@@ -92,6 +94,11 @@ export interface Finding {
   advice: string;
   /** Its entry in the manual. */
   help: string;
+}
+
+export interface SeenLosses {
+  seen_losses: number;
+  missing: Missing[];
 }
 
 export interface Overview {

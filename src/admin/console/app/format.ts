@@ -1,5 +1,7 @@
 // Numbers, times and names as people read them.
 
+import type { Member } from "./answers";
+
 const whole = new Intl.NumberFormat("en");
 const compact = new Intl.NumberFormat("en", { notation: "compact", maximumSignificantDigits: 3 });
 const significant = new Intl.NumberFormat("en", { notation: "compact", maximumSignificantDigits: 5 });
@@ -32,10 +34,27 @@ export function duration(ms: number): string {
   return `${brief(unit === "s" ? Math.round(ms / 1000) : unit === "ms" ? ms : Math.round(ms / size))} ${unit}`;
 }
 
-/** Returns the name of a node without its host, or its host if all nodes have the default name. */
-export function shortName(node: string): string {
+let addresses = new Map<string, string | null>();
+
+/** Remembers the addresses of the members, because all answers but the overview have only their names. */
+export function noteAddresses(members: Member[]): void {
+  addresses = new Map(members.map(({ name, address }) => [name, address]));
+}
+
+/**
+ * Returns the name that an operator gave to a node, or else its host. Hosts often have the same name, so a node with a
+ * generated name also gets a detail: its address, or the generated name if no address is known.
+ */
+export function nameParts(node: string): [label: string, detail?: string] {
   const [name = node, host = node] = node.split("@");
-  return name === "rumormq" ? host : name;
+  if (/^n[0-9a-f]{8}$/.test(name)) return [host, addresses.get(node) ?? name];
+  return [name === "rumormq" ? host : name];
+}
+
+/** Returns a name such as `node1` or `raspberrypi (192.0.2.7:7946)`. */
+export function shortName(node: string): string {
+  const [label, detail] = nameParts(node);
+  return detail ? `${label} (${detail})` : label;
 }
 
 /** Returns the short names of the first nodes, and the number of the others. */

@@ -1,18 +1,18 @@
 // The frame of the console: the way to its pages, and the sentence that says whether all is well.
 
 import { type JSX, render } from "preact";
-import { useEffect, useRef, useState } from "preact/hooks";
-import type { Finding, Overview, Rights } from "./answers";
+import { useContext, useEffect, useRef, useState } from "preact/hooks";
+import type { Finding, Missing, Overview, Rights, SeenLosses } from "./answers";
 import { call, type Refusal } from "./api";
 import { ClientPage } from "./clients/client";
 import { SearchPage } from "./clients/search";
 import { NodePage } from "./cluster/node";
 import { ClusterPage } from "./cluster/page";
 import { EdgesPage } from "./edges/page";
-import { shortName } from "./format";
+import { noteAddresses, shortName } from "./format";
 import { link, useRepeated, useRoute } from "./hooks";
 import { advance, type Live, LiveContext } from "./live";
-import { Verdict } from "./parts";
+import { Action, Verdict } from "./parts";
 import { QueuesPage } from "./queues/page";
 import { RulesPage } from "./rules/page";
 import { AccessPage } from "./settings/access";
@@ -62,6 +62,7 @@ function Console(): JSX.Element {
       });
       isRefused.current = false;
       last.current = advance(last.current, await call<Overview>("GET", "overview?wait_ms=100"));
+      noteAddresses(last.current.overview.nodes);
       return { ...last.current, rights };
     },
   );
@@ -102,7 +103,9 @@ function Console(): JSX.Element {
         )}
       </nav>
       <main ref={main} tabIndex={-1}>
-        <Banner overview={live?.overview} error={error} isWhole={page === ""} />
+        <LiveContext.Provider value={live ?? null}>
+          <Banner error={error} isWhole={page === ""} />
+        </LiveContext.Provider>
         {asksForLogin && (
           <div class="page">
             <LoginPage
@@ -153,7 +156,13 @@ function Page({ page, subject }: { page: string; subject: string }): JSX.Element
   }
 }
 
-function Banner({ overview, error, isWhole }: { overview?: Overview; error?: Refusal; isWhole: boolean }): JSX.Element {
+function Banner({ error, isWhole }: { error?: Refusal; isWhole: boolean }): JSX.Element {
+  const { overview, rights } = useContext(LiveContext) ?? {};
+  // The button disappears with its finding, so the banner keeps the nodes that it missed.
+  const [missed, setMissed] = useState<Missing[]>([]);
+  const loss = overview?.findings.find((it) => it.help.endsWith("#a-loss-is-reported"));
+  const clearLosses = async (): Promise<void> =>
+    setMissed((await call<SeenLosses>("DELETE", "backlogs/losses?scope=cluster")).missing);
   const [worst, ...others] = error ? [] : (overview?.findings ?? []);
   const isWell = !error && !worst && overview?.nodes.every((node) => node.report);
   const tone = worst?.critical || error?.status === 0 ? "bad" : worst ? "warn" : isWell ? "good" : "plain";
@@ -164,13 +173,24 @@ function Banner({ overview, error, isWhole }: { overview?: Overview; error?: Ref
       {finding.advice.split("`").map((part, at) => (at % 2 ? <code>{part}</code> : part))}{" "}
       {finding.help && `See ${finding.help} in the manual. `}
       {PAGE_OF[finding.subject] && <a href={link(PAGE_OF[finding.subject] ?? "")}>Look into it</a>}
+      {finding === loss && rights?.may_change && <Action run={clearLosses}>Clear on all nodes</Action>}
     </>
   );
   return (
     <header class={`banner ${tone} ${isWhole ? "" : "small"}`}>
       <h1 aria-live="polite">{sentence}</h1>
       {error?.status === 0 && <p>The data below is from before. Check the node, or open the console of another one.</p>}
-      {worst && isWhole && <p>{advice(worst)}</p>}
+      {worst && isWhole && <div>{advice(worst)}</div>}
+      {missed.length > 0 && overview && isWhole && (
+        <div role="alert">
+          {missed.map(({ node, reason }) => (
+            <p key={node}>{`The loss report was not cleared on ${shortName(node)}: ${reason}`}</p>
+          ))}
+          <button type="button" onClick={() => setMissed([])}>
+            Dismiss
+          </button>
+        </div>
+      )}
       {others.length > 0 && isWhole && (
         <details>
           <summary>{others.length} more</summary>

@@ -4,9 +4,9 @@ use axum::Json;
 use axum::extract::State;
 
 use crate::admin::handlers::diagnosis::blocking;
-use crate::admin::inspection::InspectionQuestion;
+use crate::admin::parameters::Scope;
 use crate::admin::parameters::{AuditParameters, part};
-use crate::admin::question::Question;
+use crate::admin::question::{RollCall, ask};
 use crate::admin::refusal::ApiError;
 use crate::admin::shared::ApiView;
 use crate::admin::view::{AuditPage, MemberState, Missing};
@@ -21,8 +21,7 @@ pub(in crate::admin) async fn list(
     let (filter, PageRange { after, limit }) =
         (AuditFilter { operator, kind, node, text, since_ms, until_ms }, part(limit, cursor)?);
     let node = inspection::of(&shared.view)?;
-    let mut missing =
-        Question::Inspect(InspectionQuestion::HasTeam {}).ask_cluster(&shared.view).await.missing;
+    let mut missing = ask(&shared.view, RollCall {}, Scope::Cluster).await.missing;
     let members = shared.view.cluster().members.into_iter().filter(|member| member.state < MemberState::Dead);
     let behind = members.filter(|member| member.sets.get("access").is_some_and(|set| set.lag_seconds > 1.0));
     missing.extend(

@@ -22,6 +22,7 @@ interface PrometheusQuery extends DataQuery {
   expr: string;
   editorMode: "code" | "builder";
   instant: boolean;
+  interval: string;
   range: boolean;
   legendFormat: string;
 }

@@ -32,16 +32,15 @@ const PANELS: &[Panel] = &[
         ..STAT
     },
     Panel {
-        title: "Messages dropped",
-        unit: "ops",
+        title: "Dropped in 5 minutes",
         queries: &[query(
-            "sum(rate(rumormq_messages_dropped_total{@, reason!=\"offline\"}[$__rate_interval]))",
+            "round(sum(increase(rumormq_messages_dropped_total{@, reason!~\"offline|expired\"}[5m])))",
             "",
         )],
-        thresholds: &[(None, "green"), (Some(0.01), "red")],
-        shows: "Messages that a subscriber did not get. QoS 0 messages for clients that are not connected do not \
-               count.",
-        healthy: "0.",
+        thresholds: &[(None, "green"), (Some(1.0), "blue"), (Some(11.0), "orange")],
+        shows: "Messages that a subscriber did not get, including those that access rules denied. Expired messages, \
+               and QoS 0 messages for offline clients, do not count.",
+        healthy: "0, or a few.",
         ..STAT
     },
     Panel {

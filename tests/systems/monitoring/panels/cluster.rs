@@ -1,4 +1,4 @@
-use super::{Dashboard, Kind, LINES, Panel, STAT, query};
+use super::{Dashboard, Kind, LINES, NODES_UP, Panel, STAT, query};
 
 pub const DASHBOARD: Dashboard = Dashboard {
     name: "cluster",
@@ -61,6 +61,7 @@ const PANELS: &[Panel] = &[
         healthy: "0. Otherwise, raise the limits of the forward buffer, or repair the node sooner.",
         ..STAT
     },
+    NODES_UP,
     Panel {
         title: "Changes of members' states",
         kind: Kind::Stacked,

@@ -1,4 +1,4 @@
-use super::{Dashboard, Kind, LINES, Panel, STAT, query};
+use super::{Dashboard, Kind, LINES, NODES_UP, Panel, STAT, query};
 
 pub const DASHBOARD: Dashboard = Dashboard {
     name: "convergence",
@@ -10,18 +10,18 @@ pub const DASHBOARD: Dashboard = Dashboard {
 const PANELS: &[Panel] = &[
     Panel {
         title: "Converged?",
-        queries: &[query("min(rumormq_converged{@})", "")],
+        queries: &[query("min(up{@, job=\"rumormq\"} == 0) or min(rumormq_converged{@})", "")],
         values: &[(0, "no", "red"), (1, "yes", "green")],
         thresholds: &[(None, "red"), (Some(1.0), "green")],
-        shows: "Whether every node has applied everything that it knows of its live members. A node cannot know what \
-               happens on the other side of a partition: see the distinct set hashes for that.",
+        shows: "Whether every node answers, and has applied everything that it knows of its live members. A node cannot \
+               know what happens on the other side of a partition: see the distinct set hashes for that.",
         healthy: "yes, except for moments after a node joins or a partition heals.",
         ..STAT
     },
     Panel {
         title: "For how long",
         unit: "s",
-        queries: &[query("min(rumormq_converged_seconds{@})", "")],
+        queries: &[query("min(up{@, job=\"rumormq\"} == 0) or min(rumormq_converged_seconds{@})", "")],
         thresholds: &[(None, "orange"), (Some(10.0), "green")],
         shows: "How long that has been the case on all nodes. Nodes check it ten times a second, so this also shows \
                states that end before Prometheus asks again.",
@@ -32,11 +32,12 @@ const PANELS: &[Panel] = &[
     Panel {
         title: "Distinct set hashes",
         queries: &[query(
-            "max(count by (site) (count_values by (site) (\"hash\", rumormq_route_set_hash{@} + on (cluster, node) group_left (site) 0 * rumormq_site_members)))",
+            "max(count by (site) (count_values by (site) (\"hash\", rumormq_route_set_hash{@} + on (cluster, node) group_left (site) 0 * rumormq_site_members))) unless on () up{@, job=\"rumormq\"} == 0",
             "",
         )],
         thresholds: &[(None, "green"), (Some(2.0), "red")],
-        shows: "How many different route tables the nodes have, compared by hash.",
+        shows: "How many different route tables the nodes have, compared by hash. It is not known while a node does \
+               not answer.",
         healthy: "1. In a partition, there is one for each side. While changes are on their way, there are more for a \
                  moment.",
         ..STAT
@@ -47,10 +48,11 @@ const PANELS: &[Panel] = &[
             query("min(sum by (node) (rumormq_members{@, state=~\"alive|suspect\"}))", "fewest"),
             query("max(sum by (node) (rumormq_members{@, state=~\"alive|suspect\"}))", "most"),
             query("count(rumormq_incarnation{@})", "scraped"),
+            query("count(up{@, job=\"rumormq\"})", "expected"),
         ],
         width: 8,
-        shows: "How many live members the nodes see, and how many nodes answer Prometheus.",
-        healthy: "all three are equal.",
+        shows: "How many live members the nodes see, how many nodes answer Prometheus, and how many should.",
+        healthy: "all four are equal.",
         ..STAT
     },
     Panel {
@@ -61,6 +63,7 @@ const PANELS: &[Panel] = &[
         healthy: "always 0. The replica is repaired automatically, but please report it.",
         ..STAT
     },
+    NODES_UP,
     Panel {
         title: "Lag, by node and origin",
         kind: Kind::Heatmap { max: 30 },
@@ -139,6 +142,18 @@ const PANELS: &[Panel] = &[
         ],
         shows: "Deltas between nodes.",
         healthy: "applied follows sent. Known already and too early are rare.",
+        ..LINES
+    },
+    Panel {
+        title: "Retained corrections",
+        kind: Kind::Stacked,
+        unit: "ops",
+        queries: &[query(
+            "sum by (node) (rate(rumormq_retained_corrections_total{@}[$__rate_interval]))",
+            "{{node}}",
+        )],
+        shows: "Retained values that were sent again to subscribers after a partition.",
+        healthy: "0, with a short peak when a partition heals.",
         ..LINES
     },
     Panel {

@@ -36,6 +36,7 @@ const PANELS: &[Panel] = &[
         unit: "s",
         width: 24,
         queries: &[query("topk(20, min by (edge) (rumormq_edge_away_seconds{@}) > 0)", "{{edge}}")],
+        thresholds: &[(None, "blue"), (Some(3600.0), "orange")],
         shows: "The twenty edges that have been offline for the longest time.",
         healthy: "none. `rumormq edges --away` has all.",
         ..LINES

@@ -1,4 +1,4 @@
-use super::{Dashboard, Kind, LINES, Panel, STAT, query};
+use super::{Dashboard, Kind, LINES, NODES_UP, Panel, STAT, query};
 
 pub const DASHBOARD: Dashboard = Dashboard {
     name: "mesh",
@@ -44,6 +44,7 @@ const PANELS: &[Panel] = &[
         healthy: "0, except for some seconds after a link breaks.",
         ..STAT
     },
+    NODES_UP,
     Panel {
         title: "Transport of each link",
         kind: Kind::States,
@@ -82,11 +83,12 @@ const PANELS: &[Panel] = &[
     },
     Panel {
         title: "Hops of each path",
-        kind: Kind::Heatmap { max: 8 },
+        kind: Kind::States,
         width: 24,
         queries: &[query("max by (node, peer) (rumormq_path_hops{@})", "{{node}} to {{peer}}")],
-        shows: "The number of links between a node and each live member, or 0 without a path.",
-        healthy: "steady, and never 0.",
+        values: &[(0, "no path", "red"), (1, "direct", "green")],
+        shows: "The number of links between a node and each live member. Paths through other nodes are blue.",
+        healthy: "steady, and never without a path.",
         ..LINES
     },
     Panel {
@@ -102,9 +104,11 @@ const PANELS: &[Panel] = &[
     },
     Panel {
         title: "The network is the bottleneck",
+        kind: Kind::States,
         queries: &[query("rumormq_network_bottleneck{@}", "{{node}}")],
-        shows: "1 while a node's messages wait because the network within its site is full.",
-        healthy: "0, except after a burst or a partition.",
+        values: &[(0, "no", "green"), (1, "yes", "orange")],
+        shows: "Whether a node's messages wait because the network within its site is full.",
+        healthy: "no, except after a burst or a partition.",
         ..LINES
     },
     Panel {

@@ -52,7 +52,7 @@ export function NodePage({ name }: { name: string }): JSX.Element {
   ]);
   return (
     <>
-      <Card title={name} aside={<State member={member} />}>
+      <Card title={member.address ? `${name} (${member.address})` : name} aside={<State member={member} />}>
         {report ? (
           <Facts
             of={[

@@ -3,7 +3,7 @@
 import type { JSX } from "preact";
 import { useEffect, useMemo, useRef, useState } from "preact/hooks";
 import type { Member } from "../answers";
-import { brief, counted, shortened, shortName, sum } from "../format";
+import { brief, counted, nameParts, shortened, sum } from "../format";
 import { link, useWidth } from "../hooks";
 import { isAway, siteNames, useLive } from "../live";
 import { type Box, type Caption, captionOf, type Island, islandsOf, layOut } from "./layout";
@@ -183,6 +183,7 @@ function Node({ member, box, caption }: { member: Member; box?: Box; caption: Ca
   }
   if (!box) return null;
   const radius = box.width / 2;
+  const [label, detail] = nameParts(name);
   const nameY = caption === "above" ? -radius - 27 : radius + 20;
   const isTroubled =
     state !== "alive" ||
@@ -198,7 +199,7 @@ function Node({ member, box, caption }: { member: Member; box?: Box; caption: Ca
       : state;
   return (
     <a href={link("nodes", name)} class={`node ${tone}`} data-name={name} data-state={state}>
-      <title>{`${name}: ${facts}`}</title>{" "}
+      <title>{`${name}${member.address ? ` (${member.address})` : ""}: ${facts}`}</title>{" "}
       <g transform={`translate(${box.x} ${box.y})`}>
         {seen.current.rings > 0 && (
           <circle key={seen.current.rings} class={seen.current.isSource ? "ring" : "ring later"} r={radius} />
@@ -209,14 +210,14 @@ function Node({ member, box, caption }: { member: Member; box?: Box; caption: Ca
           <>
             <circle class="core" r={radius * 0.36} />
             <text class="name" y={nameY}>
-              {shortened(shortName(name), 20)}
+              {shortened(label, 20)}
             </text>
-            <text y={nameY + 15}>{facts}</text>
+            <text y={nameY + 15}>{detail?.replace(/:\d+$/, "").replace(/^.{2,}(.{14})$/, "…$1") ?? facts}</text>
           </>
         ) : (
           radius >= 9 && (
             <text class="number" y="3.500">
-              {/\d{1,3}$/.exec(shortName(name))?.[0] ?? shortName(name).slice(0, 2)}
+              {/\d{1,3}$/.exec(label)?.[0] ?? detail?.match(/\.(\d+):/)?.[1] ?? label.slice(0, 2)}
             </text>
           )
         )}

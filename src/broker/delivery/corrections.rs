@@ -1,0 +1,164 @@
+//! Gives one client a correction: a topic's retained message, or the empty message, in the form of a live publish.
+
+use std::sync::Arc;
+use std::sync::atomic::{AtomicU64, Ordering};
+use std::time::{Duration, Instant};
+
+use parking_lot::Mutex;
+use rumormq_gossip::Stamp;
+
+use super::last_publishes::LastPublishes;
+use super::{Deliverer, Occasion, is_diverted};
+use crate::broker::client::{Client, ClientGuard, ClientState};
+use crate::broker::context::Batch;
+use crate::broker::record::Correction;
+use crate::broker::retained::value;
+use crate::codec::packet::QoS;
+use crate::expiring_map::{ExpiringMap, WhenFull};
+use crate::message::ApplicationMessage;
+use crate::router::{Choice, CombinedOptions, MatchOptions};
+use crate::session::Delivered;
+use crate::session::frames::Frames;
+use crate::topic::Topic;
+
+/// The most corrections that a connection sends before it lets other tasks run.
+const A_TURN: usize = 256;
+/// The most topics whose publisher with No Local is remembered. Beyond that, the oldest is forgotten.
+const WITHHELD_MAX: usize = 1 << 20;
+
+/// The facts about single clients that corrections need. No other lock is taken under these.
+pub(super) struct CorrectionNotes {
+    /// The stamp and the publisher of each retained message that No Local has withheld. Topics and clients are hashed.
+    withheld: Mutex<ExpiringMap<u64, (Stamp, u64)>>,
+    pub last: LastPublishes,
+    sent: AtomicU64,
+}
+
+impl Default for CorrectionNotes {
+    fn default() -> CorrectionNotes {
+        let withheld = Mutex::new(ExpiringMap::new(WITHHELD_MAX, WhenFull::ReplaceEarliest));
+        CorrectionNotes { withheld, last: LastPublishes::default(), sent: AtomicU64::new(0) }
+    }
+}
+
+impl Deliverer {
+    /// Returns the number of corrections that sessions have got.
+    pub fn corrections_sent(&self) -> u64 {
+        self.corrections.sent.load(Ordering::Relaxed)
+    }
+
+    /// Notes that a client with No Local has retained the message with this stamp.
+    #[cold]
+    pub(crate) fn note_withheld(&self, client: &Client, topic: Topic<'_>, stamp: Stamp, now: Instant) {
+        let (topic, client) = (Choice::key_of(topic.as_str()), Choice::key_of(client.id()));
+        self.corrections.withheld.lock().insert(topic, (stamp, client), now, now);
+    }
+
+    /// Spares a session that has just arrived the corrections for earlier changes. It has got those publishes elsewhere.
+    pub(crate) fn skip_corrections(&self, state: &mut ClientState) {
+        let through = self.retained.lapses().last_change();
+        state.record.subscriptions.values_mut().for_each(|it| it.skip_changes(through));
+    }
+
+    /// Gives a client a correction. `granted` is the highest QoS of its subscriptions.
+    pub(super) fn correct(
+        &self,
+        client: &Arc<Client>,
+        granted: QoS,
+        correction: &Arc<Correction>,
+        batch: &mut Batch,
+    ) {
+        let is_kept = granted.min(correction.qos.unwrap_or(QoS::AtLeastOnce)) > QoS::AtMostOnce;
+        if client.is_asleep() && !is_kept {
+            return;
+        }
+        let mut state = client.lock();
+        if !state.record.is_here() || state.record.departs {
+            return;
+        }
+        if is_kept && state.record.expiry > Duration::ZERO && !state.session.has_queue_limit() {
+            // The queue is stored, and moves with the session.
+            self.send_correction(client, state, correction, batch);
+        } else if is_kept || state.attachment.is_some() {
+            state
+                .record
+                .owed_retained
+                .corrections
+                .allocate()
+                .insert(correction.topic.clone(), correction.clone());
+            state.owes_retained = true;
+            state.wake_connection();
+        }
+    }
+
+    /// Sends some of the corrections that wait for a client. Returns `false` if its connection has to write first.
+    pub(super) fn send_corrections(&self, client: &Arc<Client>, epoch: u64, batch: &mut Batch) -> bool {
+        for _ in 0..A_TURN {
+            let mut state = client.lock();
+            if state.epoch != epoch || state.record.owed_retained.corrections.is_empty() {
+                break;
+            }
+            // Live messages with QoS 0 need room, too.
+            if !state.session.is_idle() || state.session.fills_outbox() {
+                return false;
+            }
+            if let Some((_, correction)) = state.record.owed_retained.corrections.allocate().pop_first() {
+                self.send_correction(client, state, &correction, batch);
+            }
+        }
+        true
+    }
+
+    fn send_correction(
+        &self,
+        client: &Arc<Client>,
+        state: ClientGuard<'_>,
+        correction: &Correction,
+        batch: &mut Batch,
+    ) -> Option<()> {
+        let (topic, record) = (topic_of(&correction.topic)?, &state.record);
+        // The message is looked up and sent under the client's lock, so a newer one follows it.
+        let found = self.retained.find(topic, batch.now);
+        let stamp = found.as_ref().map_or(correction.stamp, |found| found.entry.stamp());
+        let is_elsewhere = record.expiry > Duration::ZERO
+            && !record.identity.is_node()
+            && (state.connected(client) > stamp || state.session.positions().is_some());
+        let is_own = || {
+            let withheld = self.corrections.withheld.lock().peek(&Choice::key_of(topic.as_str())).copied();
+            is_elsewhere || withheld == Some((stamp, Choice::key_of(client.id())))
+        };
+        let matching =
+            record.subscriptions.iter().filter(|(it, _)| it.share.is_none() && it.filter.matches(topic));
+        let matching = Vec::from_iter(matching.map(|(_, options)| options));
+        let is_meant = |it: &&MatchOptions| {
+            correction.subscribed.contains(&it.corrected_after) && !(it.no_local && is_own())
+        };
+        let options = CombinedOptions::of_all(matching.iter().copied().filter(is_meant))?;
+        let all = CombinedOptions::of_all(matching.into_iter())
+            .filter(|all| !is_diverted(client, &all.identifiers))?;
+        let may_repeat = !correction.is_only_copy || is_elsewhere || stamp != correction.stamp;
+        let now = batch.now;
+        let deliver = |message: &ApplicationMessage<'_>| {
+            (!may_repeat || message.qos.min(all.qos) < QoS::ExactlyOnce).then_some(())?;
+            self.deliver_copy(client, state, &options, Occasion::Live, &mut Frames::new(message, now), batch)
+                .ok()
+        };
+        let delivered = match found {
+            Some(found) => value::with_application(&found.entry, found.expires_at, deliver)?,
+            None if correction.qos.is_some() => None,
+            None => deliver(&ApplicationMessage {
+                retain: true,
+                ..ApplicationMessage::plain(topic, &[], QoS::AtLeastOnce)
+            }),
+        };
+        self.corrections
+            .sent
+            .fetch_add(matches!(delivered?, Delivered::Sent | Delivered::Queued).into(), Ordering::Relaxed);
+        Some(())
+    }
+}
+
+/// Returns the topic of a key in the set of retained messages.
+pub(super) fn topic_of(key: &[u8]) -> Option<Topic<'_>> {
+    Topic::new(std::str::from_utf8(key).ok()?).ok()
+}

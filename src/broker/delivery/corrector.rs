@@ -1,0 +1,246 @@
+//! Decides when subscribers need a correction, so that the last retained publish that each has got is the topic's retained message.
+//!
+//! | a [lapse](crate::broker::retained::Lapse) | what happens |
+//! |---|---|
+//! | has no subscriber here | It ends. |
+//! | is of a message from a node that is reached | A fence waits for all that this node has sent. Usually the forward ends the lapse. |
+//! | is of a QoS 1 or 2 message from a member that is not reached | It waits, because the publish may still come. |
+//! | has passed its fence, or needs none | Subscribers get a correction. |
+
+use std::collections::{BTreeMap, VecDeque};
+use std::ops::Bound;
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+
+use parking_lot::Mutex;
+use rumormq_gossip::{ReplicaId, Winner};
+use tokio::sync::oneshot::{self, error::TryRecvError};
+
+use super::Deliverer;
+use super::corrections::topic_of;
+use super::last_publishes::{Arrival, LastPublish};
+use crate::broker::client::Subscriber;
+use crate::broker::context::Batch;
+use crate::broker::record::Correction;
+use crate::broker::retained::{FORWARD_WITHIN, Lapse, LapseId, value};
+use crate::cluster::Cluster;
+use crate::cluster::sets::SILENT;
+use crate::codec::packet::QoS;
+use crate::router::{MatchOptions, Router};
+
+/// The most topics and subscribers that one tick handles.
+const A_TICK: usize = 5000;
+/// The time after which a lapse that has to wait is judged again.
+const RETRY_AFTER: Duration = Duration::from_secs(2);
+/// The time for which the set may lag behind a forward, before subscribers get the set's older message.
+const SET_WITHIN: Duration = Duration::from_secs(30);
+
+/// Turns lapses into corrections.
+pub struct Corrector {
+    router: Arc<Router<Subscriber>>,
+    delivery: Arc<Deliverer>,
+    /// Only the broker's tick takes this lock, and before all others.
+    steps: Mutex<Steps>,
+}
+
+/// The lapses on their way. Each is in one place. The number beside one is that of its change for which the fence counts.
+#[derive(Default)]
+struct Steps {
+    waiting: VecDeque<(Instant, LapseId)>,
+    unfenced: BTreeMap<ReplicaId, Judged>,
+    fences: BTreeMap<ReplicaId, (oneshot::Receiver<()>, Judged)>,
+    fenced: VecDeque<(LapseId, u64)>,
+}
+
+type Judged = Vec<(LapseId, u64)>;
+
+impl Corrector {
+    pub(crate) fn new(router: Arc<Router<Subscriber>>, delivery: Arc<Deliverer>) -> Corrector {
+        Corrector { router, delivery, steps: Mutex::default() }
+    }
+
+    /// Returns whether the next tick has work.
+    pub(crate) fn has_work(&self, now: Instant) -> bool {
+        let steps = self.steps.lock();
+        !steps.fences.is_empty()
+            || !steps.fenced.is_empty()
+            || self.delivery.retained.lapses().has_overdue(now)
+    }
+
+    /// Does a limited part of the work that is due.
+    pub(crate) fn handle_tick(&self, batch: &mut Batch) {
+        let Some(cluster) = self.delivery.context.cluster() else { return };
+        let (steps, now, mut work) = (&mut *self.steps.lock(), batch.now, 0);
+        steps.fences.retain(|_, (fence, lapses)| {
+            match fence.try_recv() {
+                Err(TryRecvError::Empty) => return true,
+                Err(TryRecvError::Closed) => {
+                    steps.waiting.extend(lapses.drain(..).map(|(id, _)| (now + RETRY_AFTER, id)))
+                }
+                Ok(()) => steps.fenced.extend(lapses.drain(..)),
+            }
+            false
+        });
+        while work < A_TICK {
+            let next = steps.fenced.pop_front().map(|(id, change)| (id, Some(change))).or_else(|| {
+                let again = || steps.waiting.pop_front_if(|(due, _)| *due <= now).map(|(_, id)| id);
+                Some((self.delivery.retained.poll_lapse(now).or_else(again)?, None))
+            });
+            let Some((id, fenced)) = next else { break };
+            let lapse = self.delivery.retained.lapses().get(&id).cloned();
+            if let Some(lapse) = lapse {
+                work += 1 + self.judge(cluster, steps, (id, &lapse), fenced == Some(lapse.change), batch);
+            }
+        }
+        let unfenced =
+            Vec::from_iter(steps.unfenced.extract_if(.., |origin, _| !steps.fences.contains_key(origin)));
+        for (origin, lapses) in unfenced {
+            steps.fences.insert(origin.clone(), (cluster.fences.await_publishes_of(origin), lapses));
+        }
+        self.correct_late(cluster, batch);
+    }
+
+    /// Takes a lapse to its next step. Returns the number of its subscribers.
+    fn judge(
+        &self,
+        cluster: &Cluster,
+        steps: &mut Steps,
+        (id, lapse): (LapseId, &Lapse),
+        is_fenced: bool,
+        batch: &mut Batch,
+    ) -> usize {
+        let (retained, topic, now) = (&self.delivery.retained, topic_of(&id.0), batch.now);
+        let locals = topic.map(|topic| self.router.matches(topic, None).locals).unwrap_or_default();
+        let Some(topic) = topic.filter(|_| !locals.is_empty()) else {
+            steps.waiting.extend((!retained.end_lapse(&id, lapse.change)).then_some((now + RETRY_AFTER, id)));
+            return 0;
+        };
+        let (shown, latest) =
+            (retained.find(topic, now).map(|it| it.entry), cluster.sets.retained_or_cleared(&id.0));
+        let qos = shown.as_ref().and_then(value::summary).map(|it| it.qos);
+        let writer =
+            latest.as_ref().map(|it| &it.replica).filter(|it| it.name != *cluster.context.name_of_node());
+        let origin = writer
+            .and_then(|it| cluster.context.peer(&it.name)?.destination())
+            .filter(|it| cluster.context.is_reachable(it));
+        if let Some(origin) = origin.as_ref().filter(|_| !is_fenced) {
+            steps.unfenced.entry(origin.clone()).or_default().push((id, lapse.change));
+            return locals.len();
+        }
+        let may_come = !is_fenced
+            && lapse.is_unsent
+            && qos > Some(QoS::AtMostOnce)
+            && writer.is_some_and(|it| cluster.sets.is_member(it));
+        if may_come
+            || lapse.is_ahead() && now < lapse.changed + SET_WITHIN
+            || !retained.end_lapse(&id, lapse.change)
+        {
+            steps.waiting.push_back((now + RETRY_AFTER, id));
+            return locals.len();
+        }
+        if shown.is_some() || latest.as_ref().is_none_or(is_published_removal) {
+            let is_given = value::payload(lapse.given.as_ref()) == value::payload(shown.as_ref());
+            // A later start has only restored the message, and an heir may have the publish.
+            let is_publisher =
+                origin.as_ref() == writer && writer.is_some_and(|it| it.incarnation.0 <= lapse.stamp.ms());
+            let correction = Arc::new(Correction {
+                topic: id.0,
+                stamp: lapse.stamp,
+                qos,
+                subscribed: if is_given { lapse.given_at } else { 0 }..lapse.change,
+                is_only_copy: is_fenced && is_publisher && lapse.is_unsent && !is_given,
+            });
+            cluster.context.activity.note();
+            for local in locals.iter().filter(|_| !correction.subscribed.is_empty()) {
+                self.delivery.correct(&local.subscriber.0, local.qos, &correction, batch);
+            }
+        }
+        locals.len()
+    }
+
+    /// Corrects the sessions that have got older messages late, once they have caught up.
+    fn correct_late(&self, cluster: &Cluster, batch: &mut Batch) {
+        let (all, now, mut work) = (&self.delivery.corrections.last, batch.now, 0);
+        let clients = all.due(|noted| noted + FORWARD_WITHIN <= now);
+        if clients.is_empty() || !cluster.sets.has_converged() {
+            return;
+        }
+        let live = cluster.context.live_origins();
+        for client in clients {
+            let state = client.lock();
+            let behind = state.session.positions().map(|it| it.behind()).unwrap_or_default();
+            if let Some(notes) = all.lock().get_mut(client.id()) {
+                if state.attachment.is_none() {
+                    // The next connection notes the queue again.
+                    notes.topics.retain(|_, it| it.arrival != Arrival::Queued);
+                }
+                notes.awaits_runs &= state.attachment.is_some() && state.session.backlog().has_runs();
+                if notes.awaits_runs || behind.iter().any(|origin| live.contains(origin)) {
+                    continue;
+                }
+            }
+            drop(state);
+            let next = |after: Bound<Arc<[u8]>>| {
+                all.lock()
+                    .get(client.id())?
+                    .topics
+                    .range((after, Bound::Unbounded))
+                    .next()
+                    .map(|(key, it)| (key.clone(), *it))
+            };
+            let mut after = Bound::Unbounded;
+            while let Some((key, last)) = next(after) {
+                after = Bound::Excluded(key.clone());
+                let correction = self.correction_after(cluster, &key, last, now);
+                // During a lapse, the publish may still come.
+                if self.delivery.retained.lapses().of(&key).is_some() {
+                    continue;
+                }
+                let take = |topics: &mut BTreeMap<Arc<[u8]>, LastPublish>| {
+                    topics.get(&key) == Some(&last) && topics.remove(&key).is_some()
+                };
+                let is_last = all.lock().get_mut(client.id()).is_some_and(|it| take(&mut it.topics));
+                if let Some(correction) = correction.filter(|_| is_last) {
+                    cluster.context.activity.note();
+                    self.delivery.correct(&client, QoS::AtLeastOnce, &Arc::new(correction), batch);
+                }
+                work += 1;
+                if work == A_TICK {
+                    return;
+                }
+            }
+        }
+    }
+
+    /// Returns the correction that has to follow a session's last publish of a topic, if any.
+    fn correction_after(
+        &self,
+        cluster: &Cluster,
+        key: &Arc<[u8]>,
+        last: LastPublish,
+        now: Instant,
+    ) -> Option<Correction> {
+        let latest = cluster.sets.retained_or_cleared(key)?;
+        let shown = self.delivery.retained.find(topic_of(key)?, now).map(|it| it.entry);
+        let qos = shown.as_ref().and_then(value::summary).map(|it| it.qos);
+        let is_owed = match last.arrival {
+            Arrival::Live => false,
+            // No session gets a message with QoS 0 while its client is offline, and a removal may have been one.
+            Arrival::Queued => qos.map_or(last.has_cleared, |it| it > QoS::AtMostOnce),
+            Arrival::Late | Arrival::PutOff => true,
+        };
+        let differs = crc32fast::hash(value::payload(shown.as_ref())) != last.checksum;
+        (is_owed && differs && (shown.is_some() || is_published_removal(&latest))).then(|| Correction {
+            topic: key.clone(),
+            stamp: latest.entry.stamp(),
+            qos,
+            subscribed: 0..MatchOptions::UNCORRECTED,
+            is_only_copy: false,
+        })
+    }
+}
+
+/// Returns whether an entry is a tombstone of which subscribers are told.
+fn is_published_removal(latest: &Winner) -> bool {
+    latest.entry.value().is_none() && latest.entry.remark() != SILENT
+}

@@ -1,0 +1,170 @@
+//! The last retained publishes of sessions that get messages outside the order of their node.
+//!
+//! For example, a session has `online` and then an older will in its queue, and its node crashes before it adds the correction. The
+//! node on which the client connects has seen no lapse. So it notes the queue here, and compares that with the retained messages.
+
+use std::collections::BTreeMap;
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::{Arc, Weak};
+use std::time::Instant;
+
+use parking_lot::{Mutex, MutexGuard};
+
+use super::{Deliverer, Occasion};
+use crate::broker::client::Client;
+use crate::message::{ApplicationMessage, QueuedMessage};
+use crate::session::{Delivered, Session};
+
+/// The notes by client identifier. No other lock is taken under this one.
+#[derive(Default)]
+pub(super) struct LastPublishes {
+    sessions: Mutex<BTreeMap<Box<str>, SessionNotes>>,
+    /// Spares live publishes the lock.
+    has_any: AtomicBool,
+}
+
+pub(super) struct SessionNotes {
+    client: Weak<Client>,
+    noted: Instant,
+    /// Whether a part of the queue is on disk. Each of its runs is noted when it is loaded.
+    pub awaits_runs: bool,
+    pub topics: BTreeMap<Arc<[u8]>, LastPublish>,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) struct LastPublish {
+    pub checksum: u32,
+    pub arrival: Arrival,
+    /// Its number in the session.
+    place: u64,
+    /// Whether this or an earlier one has cleared the topic.
+    pub has_cleared: bool,
+}
+
+/// How a publish has reached a session.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Arrival {
+    /// In the order of this node, so a lapse covers it.
+    Live,
+    /// It was in the queue.
+    Queued,
+    /// From another holding, or from its origin.
+    Late,
+    /// The session has yet to read it from its origin.
+    PutOff,
+}
+
+impl LastPublishes {
+    pub fn lock(&self) -> MutexGuard<'_, BTreeMap<Box<str>, SessionNotes>> {
+        self.sessions.lock()
+    }
+
+    /// Drops empty notes. Returns the clients whose last note has a time that `is_due` accepts.
+    pub fn due(&self, is_due: impl Fn(Instant) -> bool) -> Vec<Arc<Client>> {
+        let mut all = self.lock();
+        all.retain(|_, it| it.client.strong_count() > 0 && (it.awaits_runs || !it.topics.is_empty()));
+        self.has_any.store(!all.is_empty(), Ordering::Relaxed);
+        all.values().filter(|it| is_due(it.noted)).filter_map(|it| it.client.upgrade()).collect()
+    }
+
+    fn with_notes(&self, client: &Arc<Client>, now: Instant, change: impl FnOnce(&mut SessionNotes)) {
+        let mut all = self.lock();
+        self.has_any.store(true, Ordering::Relaxed);
+        let new =
+            SessionNotes { client: Weak::new(), noted: now, awaits_runs: false, topics: BTreeMap::new() };
+        let notes = all.entry(client.id().into()).or_insert(new);
+        if notes.client.as_ptr() != Arc::as_ptr(client) {
+            // Another holding has its own numbers.
+            notes.topics.values_mut().for_each(|it| it.place = 0);
+        }
+        (notes.client, notes.noted) = (Arc::downgrade(client), now);
+        change(notes);
+    }
+}
+
+impl SessionNotes {
+    /// Notes a publish with this number in the session, which is 0 for a new one.
+    fn note(&mut self, session: &Session, (topic, payload): (&str, &[u8]), number: u64, arrival: Arrival) {
+        let place = if number == 0 { session.last_number() + 1 } else { number };
+        let new = LastPublish { checksum: crc32fast::hash(payload), arrival, place, has_cleared: false };
+        let last = self.topics.entry(topic.as_bytes().into()).or_insert(new);
+        let has_cleared = last.has_cleared || payload.is_empty();
+        let is_last = match (last.arrival, arrival) {
+            (_, Arrival::PutOff) => true,
+            (Arrival::PutOff, _) => {
+                session.positions().is_none_or(|it| it.behind().is_empty()) && number == 0
+            }
+            (Arrival::Late, Arrival::Queued) if last.checksum == new.checksum => false,
+            _ => last.place <= place,
+        };
+        *last = LastPublish { has_cleared, ..if is_last { new } else { *last } };
+    }
+
+    fn note_queued<'a>(&mut self, session: &Session, messages: impl Iterator<Item = &'a QueuedMessage>) {
+        for it in messages.filter(|it| is_retained(it)) {
+            self.note(session, (it.message.topic(), it.message.payload()), it.saved, Arrival::Queued);
+        }
+    }
+}
+
+impl Deliverer {
+    /// Notes the messages of a session whose client connects.
+    pub(crate) fn note_queue(&self, client: &Arc<Client>, session: &Session, now: Instant) {
+        let messages = || session.sent().chain(session.backlog().loose());
+        let has_runs = session.backlog().has_runs();
+        if self.context.cluster().is_some() && (has_runs || messages().any(is_retained)) {
+            self.corrections.last.with_notes(client, now, |notes| {
+                notes.awaits_runs = has_runs;
+                notes.note_queued(session, messages());
+            });
+        }
+    }
+
+    /// Notes the messages of a run. One that `is_doubtful` may be from another holding.
+    pub(super) fn note_run(
+        &self,
+        client: &Arc<Client>,
+        session: &Session,
+        messages: &[QueuedMessage],
+        is_doubtful: bool,
+        now: Instant,
+    ) {
+        let last = &self.corrections.last;
+        if is_doubtful && last.lock().get(client.id()).is_none_or(|it| !it.awaits_runs) {
+            self.note_queue(client, session, now);
+        }
+        if let Some(notes) = last.lock().get_mut(client.id()).filter(|it| it.awaits_runs) {
+            notes.note_queued(session, messages.iter());
+        }
+    }
+
+    /// Notes the delivery of a retained publish.
+    #[inline(never)]
+    pub(super) fn note_retained(
+        &self,
+        client: &Arc<Client>,
+        session: &Session,
+        message: &ApplicationMessage<'_>,
+        outcome: (Occasion<'_>, Delivered),
+        now: Instant,
+    ) {
+        let (last, publish) = (&self.corrections.last, (message.topic.as_str(), message.payload));
+        let arrival = match outcome {
+            (_, Delivered::PassedOver) => Arrival::PutOff,
+            (Occasion::Late(..), Delivered::Sent | Delivered::Queued) => Arrival::Late,
+            (_, Delivered::Sent | Delivered::Queued) if last.has_any.load(Ordering::Relaxed) => Arrival::Live,
+            _ => return,
+        };
+        if arrival != Arrival::Live {
+            last.with_notes(client, now, |notes| notes.note(session, publish, 0, arrival));
+        } else if let Some(notes) = last.lock().get_mut(client.id())
+            && (notes.awaits_runs || notes.topics.contains_key(publish.0.as_bytes()))
+        {
+            notes.note(session, publish, 0, arrival);
+        }
+    }
+}
+
+fn is_retained(queued: &QueuedMessage) -> bool {
+    queued.message.retain && queued.token.is_none()
+}

@@ -1,0 +1,57 @@
+//! Groups whose last member has ended its session with DISCONNECT.
+//!
+//! That member has chosen the group's end (MQTT 5.0, 4.8.2). The messages in its session, and those on their way to it, end as
+//! those of its other subscriptions do. They are no loss.
+
+use std::time::{Duration, Instant};
+
+use parking_lot::Mutex;
+
+use super::ShareGroups;
+use crate::backlog::{EndReason, Exit, LossReason};
+use crate::broker::client::ClientState;
+use crate::expiring_map::{ExpiringMap, WhenFull};
+use crate::machine::clock;
+use crate::topic::SubscriptionFilter;
+
+/// The most groups that are remembered, and the time for which they are. Beyond these, messages are reported as lost.
+const REMEMBERED: (usize, Duration) = (1000, Duration::from_secs(10));
+
+pub(super) struct ClosedGroups(Mutex<ExpiringMap<SubscriptionFilter, ()>>);
+
+impl Default for ClosedGroups {
+    fn default() -> ClosedGroups {
+        ClosedGroups(Mutex::new(ExpiringMap::new(REMEMBERED.0, WhenFull::ReplaceEarliest)))
+    }
+}
+
+impl ShareGroups {
+    /// Notes that a session ends, before it leaves its groups. `is_chosen` says whether its client has sent DISCONNECT.
+    pub(crate) fn note_leaving(&self, state: &ClientState, is_chosen: bool) {
+        for group in state.record.subscriptions.keys().filter_map(|it| self.group(it)) {
+            let (mut closed, now) = (self.closed.0.lock(), clock::now());
+            if is_chosen && !group.is_queue() && group.members().total() <= 1 && group.peers().is_empty() {
+                closed.insert((*group.share).clone(), (), now + REMEMBERED.1, now);
+            } else {
+                closed.remove(&*group.share);
+            }
+        }
+    }
+
+    /// Returns the closed group of which `is_it` holds.
+    pub(super) fn closed_group(
+        &self,
+        is_it: impl Fn(&SubscriptionFilter) -> bool,
+        now: Instant,
+    ) -> Option<SubscriptionFilter> {
+        self.closed.0.lock().iter(now).map(|it| it.0).find(|it| is_it(it)).cloned()
+    }
+
+    /// Returns how a message ends that a member may have got, and that no other member can get.
+    pub(crate) fn exit_without_member(&self, share: &SubscriptionFilter) -> Exit {
+        match self.closed.0.lock().get(share, clock::now()) {
+            Some(()) => Exit::End(EndReason::SessionEnded),
+            None => Exit::PossibleLoss(LossReason::NoMember),
+        }
+    }
+}

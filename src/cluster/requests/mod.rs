@@ -1,0 +1,286 @@
+//! Requests between nodes, and their responses.
+//!
+//! For example, `rumormq clients` makes one node send a request for a page of clients to each member. A [`Request`] names the type of
+//! its response, and each node has one [`Dispatcher`] with the handlers. A request travels over a link or through other nodes, and is
+//! repeated if that way changes. This folder does not know what the requests are about.
+
+mod dispatcher;
+mod request;
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+
+use futures_util::future::join_all;
+use parking_lot::Mutex;
+use rumormq_gossip::{NodeName, ReplicaId};
+use serde::{Deserialize, Serialize};
+use serde_bytes::{ByteBuf, Bytes};
+use tokio::sync::{Semaphore, oneshot};
+use tokio::time::{sleep_until, timeout_at};
+
+use crate::cluster::context::ClusterContext;
+use crate::cluster::link::QUIET_PROTOCOL;
+use crate::cluster::membership::Peer;
+use crate::cluster::sets::Sets;
+use crate::cluster::transport::ClusterTransport;
+use crate::cluster::wire::forward::append_skippable;
+use crate::cluster::wire::kind;
+use crate::expiring_map::{ExpiringMap, WhenFull};
+use crate::machine::{clock, spawn};
+pub use dispatcher::{Dispatcher, RESPONSE_MAX};
+pub use request::{Format, Request, RequestClass, Unanswered, decode_response, encode_request};
+
+/// A request fails when its node has not been reached for this time.
+const AWAY_MAX: Duration = Duration::from_secs(5);
+/// The bytes a second of the slowest WAN link. Rows are repeated when they could have crossed that, and [`AWAY_MAX`] has passed.
+const SLOWEST_RATE: u64 = 1000;
+/// How many requests of a class are remembered, so that a repeat is not carried out again, and for how long.
+const REMEMBERED: (usize, Duration) = (1024, Duration::from_secs(600));
+/// A longer response is remembered only for rows. Other requests with such a response only read.
+const REMEMBERED_LEN_MAX: usize = 1024;
+
+/// The response of each node, or the reason why there is none.
+pub type Responses<T> = Vec<(NodeName, Result<T, Unanswered>)>;
+
+/// The body of a frame with a request or a response. A response is `None` if the node cannot answer now.
+#[derive(Debug, Serialize, Deserialize)]
+pub(crate) struct Numbered<T> {
+    id: u64,
+    body: T,
+}
+
+/// The requests of this node, and those that it answers.
+pub struct Requests {
+    context: Arc<ClusterContext>,
+    transport: Arc<ClusterTransport>,
+    sets: Arc<Sets>,
+    /// The handlers. Add them before the cluster starts.
+    pub dispatcher: Dispatcher,
+    classes: [ClassState; 4],
+    /// The requests that wait for their response, by node and number. No other lock is taken while this is held.
+    pending: Mutex<BTreeMap<RequestKey, oneshot::Sender<Option<ByteBuf>>>>,
+}
+
+type RequestKey = (ReplicaId, u64);
+
+struct ClassState {
+    /// The permits for this node's requests. Further ones wait.
+    asking: Semaphore,
+    /// The permits for other nodes' requests. Further ones are refused.
+    answering: Arc<Semaphore>,
+    /// Other nodes' recent requests, each with its response once there is one.
+    recent: Mutex<ExpiringMap<RequestKey, Option<Vec<u8>>>>,
+}
+
+impl RequestClass {
+    /// The number of permits for asking and for answering, in the order of the variants.
+    const PERMITS: [(usize, usize); 4] = [(8, 8), (8, 8), (64, 4), (512, 512)];
+
+    fn frame(self) -> u8 {
+        if self == RequestClass::Rows { kind::CALL } else { kind::QUESTION }
+    }
+}
+
+/// An encoded request with its limits.
+pub struct Outgoing {
+    body: Vec<u8>,
+    class: RequestClass,
+    patience: Duration,
+}
+
+impl Outgoing {
+    /// Encodes a request.
+    pub fn of<R: Request>(request: &R) -> Outgoing {
+        Outgoing { body: encode_request(request), class: R::CLASS, patience: request.patience() }
+    }
+
+    /// Takes an operator's request that is encoded already.
+    pub fn of_operator(body: Vec<u8>) -> Outgoing {
+        Outgoing { body, class: RequestClass::Operator, patience: request::PATIENCE }
+    }
+
+    /// Returns the time after which the request is repeated on the same way. Only rows wait that long.
+    fn crossing(&self) -> Option<Duration> {
+        (self.class == RequestClass::Rows)
+            .then(|| AWAY_MAX + Duration::from_secs(self.body.len() as u64 / SLOWEST_RATE))
+    }
+}
+
+impl Requests {
+    pub(super) fn new(
+        context: Arc<ClusterContext>,
+        transport: Arc<ClusterTransport>,
+        sets: Arc<Sets>,
+    ) -> Requests {
+        let classes = RequestClass::PERMITS.map(|(asking, answering)| ClassState {
+            asking: Semaphore::new(asking),
+            answering: Arc::new(Semaphore::new(answering)),
+            recent: Mutex::new(ExpiringMap::new(REMEMBERED.0, WhenFull::ReplaceEarliest)),
+        });
+        Requests {
+            context,
+            transport,
+            sets,
+            dispatcher: Dispatcher::default(),
+            classes,
+            pending: Mutex::default(),
+        }
+    }
+
+    /// Asks the other members that `is_asked` accepts. Returns a result for each of them, sorted by name.
+    pub async fn ask<R: Request>(
+        &self,
+        request: &R,
+        is_asked: &(dyn Fn(&NodeName) -> bool + Sync),
+    ) -> Responses<R::Response> {
+        let responses = self.ask_encoded(Outgoing::of(request), is_asked).await.into_iter();
+        responses.map(|(node, response)| (node, response.and_then(|it| decode_response::<R>(&it)))).collect()
+    }
+
+    /// Asks one other member. Returns `None` if there is no such member.
+    pub async fn ask_one<R: Request>(
+        &self,
+        request: &R,
+        member: &str,
+    ) -> Option<Result<R::Response, Unanswered>> {
+        Some(self.ask(request, &|name| name.as_str() == member).await.pop()?.1)
+    }
+
+    /// Like [`Requests::ask`], without the types.
+    pub async fn ask_encoded(
+        &self,
+        request: Outgoing,
+        is_asked: &(dyn Fn(&NodeName) -> bool + Sync),
+    ) -> Responses<Vec<u8>> {
+        let deadline = clock::now()
+            + request.patience
+            + 2 * (self.context.round_trip() + request.crossing().unwrap_or_default());
+        let mut members = self.members();
+        members.retain(|name, _| is_asked(name));
+        let permit = timeout_at(deadline.into(), self.classes[request.class as usize].asking.acquire()).await;
+        let (request, has_permit) = (&request, permit.is_ok());
+        join_all(members.into_iter().map(|(name, start)| async move {
+            match start {
+                Ok(start) if has_permit => (name, self.exchange(start, request, deadline).await),
+                unasked => (name, unasked.and(Err(Unanswered::Late))),
+            }
+        }))
+        .await
+    }
+
+    /// Returns the live start of each other member, or the reason why it has none.
+    fn members(&self) -> BTreeMap<NodeName, Result<ReplicaId, Unanswered>> {
+        let mut members = BTreeMap::new();
+        members.extend(self.sets.missing_members().into_iter().map(|name| (name, Err(Unanswered::Dead))));
+        members.extend(self.sets.stopped_members().into_iter().map(|name| (name, Err(Unanswered::Stopped))));
+        let expected = self.sets.askable(self.transport.recent_members(clock::now()));
+        members.extend(expected.into_iter().map(|(name, start)| (name, start.ok_or(Unanswered::Dead))));
+        members
+    }
+
+    async fn exchange(
+        &self,
+        to: ReplicaId,
+        request: &Outgoing,
+        deadline: Instant,
+    ) -> Result<Vec<u8>, Unanswered> {
+        let peer =
+            self.context.peers.find(&to.name).filter(|it| it.has_way_to(&to)).ok_or(Unanswered::NoWay)?;
+        let frame = Numbered { id: self.context.number(), body: Bytes::new(&request.body) };
+        let (sender, mut response) = oneshot::channel();
+        let pending = Pending { requests: self, key: (to.clone(), frame.id) };
+        self.pending.lock().insert(pending.key.clone(), sender);
+        // Protocol 7 recognises only the repeats of rows.
+        let may_repeat =
+            request.class == RequestClass::Rows || self.context.protocol_of(&to) >= Some(QUIET_PROTOCOL);
+        let (mut changes, mut sent_on, mut repeat_at, mut give_up_at) =
+            (self.context.changes.subscribe(), None, None, None);
+        loop {
+            let (now, way) = (clock::now(), peer.way());
+            give_up_at = (!peer.is_reachable_as(&to)).then(|| give_up_at.unwrap_or(now + AWAY_MAX));
+            if give_up_at.is_some_and(|at| at <= now) {
+                return Err(Unanswered::NoWay);
+            }
+            if deadline <= now {
+                return Err(Unanswered::Late);
+            }
+            if sent_on.is_none_or(|sent_on| may_repeat && sent_on != way)
+                || repeat_at.is_some_and(|at| at <= now)
+            {
+                peer.send(&to, |out| append_skippable(out, request.class.frame(), &frame));
+                (sent_on, repeat_at) = (Some(way), request.crossing().map(|time| now + time));
+            }
+            tokio::select! {
+                biased;
+                body = &mut response => return body.ok().flatten().map(ByteBuf::into_vec).ok_or(Unanswered::Busy),
+                Ok(()) = changes.changed() => {}
+                () = sleep_until([repeat_at, give_up_at].into_iter().flatten().fold(deadline, Ord::min).into()) => {}
+            }
+        }
+    }
+
+    /// Answers a request that has come in a frame of this type.
+    pub(crate) fn handle_request(
+        self: &Arc<Self>,
+        peer: &Arc<Peer>,
+        from: &ReplicaId,
+        frame: u8,
+        request: Numbered<ByteBuf>,
+    ) {
+        let key = (from.clone(), request.id);
+        let Some((class, handler)) = self.dispatcher.find(frame, &request.body) else {
+            return respond(peer, &key, Some(request::UNKNOWN));
+        };
+        let (state, now) = (&self.classes[class as usize], clock::now());
+        let mut recent = state.recent.lock();
+        let permit = match (recent.peek(&key).cloned(), state.answering.clone().try_acquire_owned()) {
+            (None, Ok(permit)) => permit,
+            (Some(None), _) => return,
+            (response, _) => {
+                drop(recent);
+                return respond(peer, &key, response.flatten().as_deref());
+            }
+        };
+        recent.insert(key.clone(), None, now + REMEMBERED.1, now);
+        let (requests, peer) = (self.clone(), peer.clone());
+        spawn(async move {
+            let response = handler(request.body.into_vec()).await;
+            drop(permit);
+            let (recent, now) = (&requests.classes[class as usize].recent, clock::now());
+            match response.as_ref().filter(|it| class == RequestClass::Rows || it.len() <= REMEMBERED_LEN_MAX)
+            {
+                Some(kept) => {
+                    _ = recent.lock().insert(key.clone(), Some(kept.clone()), now + REMEMBERED.1, now)
+                }
+                None => _ = recent.lock().remove(&key),
+            }
+            respond(&peer, &key, response.as_deref());
+        });
+    }
+
+    /// Handles a response. Unexpected and repeated ones are ignored.
+    pub(crate) fn handle_response(&self, from: &ReplicaId, response: Numbered<Option<ByteBuf>>) {
+        if let Some(asker) = self.pending.lock().remove(&(from.clone(), response.id)) {
+            // The task that has asked may have ended.
+            let _ = asker.send(response.body.filter(|body| body.len() <= RESPONSE_MAX));
+        }
+    }
+}
+
+/// An entry in the table of pending requests. It is removed when no task waits for its response.
+struct Pending<'a> {
+    requests: &'a Requests,
+    key: RequestKey,
+}
+
+impl Drop for Pending<'_> {
+    fn drop(&mut self) {
+        self.requests.pending.lock().remove(&self.key);
+    }
+}
+
+fn respond(peer: &Peer, (to, id): &RequestKey, body: Option<&[u8]>) {
+    let body = body.filter(|body| body.len() <= RESPONSE_MAX).map(Bytes::new);
+    peer.send(to, |out| append_skippable(out, kind::ANSWER, &Numbered { id: *id, body }));
+}

@@ -1,0 +1,199 @@
+//! The types of requests, and their bytes. These are the bytes of protocol 7, which has several formats.
+
+use std::time::Duration;
+
+use serde::Serialize;
+use serde::de::DeserializeOwned;
+
+/// The time that a node may take for most requests.
+pub(super) const PATIENCE: Duration = Duration::from_secs(2);
+
+/// A request to another node.
+pub trait Request: Serialize + DeserializeOwned + Send + Sync + 'static {
+    /// The type of its response.
+    type Response: Serialize + DeserializeOwned + Send + 'static;
+    /// Its format. The beginning of its bytes tells it from all other requests.
+    const FORMAT: Format;
+    /// The format of its response.
+    const RESPONSE_FORMAT: Format = Format::Json(&[]);
+    /// The class whose permits it takes.
+    const CLASS: RequestClass = RequestClass::Operator;
+
+    /// Returns the time that the other node may take, without the time on the network.
+    fn patience(&self) -> Duration {
+        PATIENCE
+    }
+
+    /// Asks for less, because the response is too long. Returns `false` if that is not possible.
+    fn shrink(&mut self) -> bool {
+        false
+    }
+}
+
+/// Requests that share their limits. No class can use up the permits of another one.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum RequestClass {
+    /// Commands, the console and the HTTP API.
+    Operator,
+    /// Reads of histories.
+    History,
+    /// Scrapes of a member's metrics.
+    Metrics,
+    /// Rows that another node writes to a sink's target.
+    Rows,
+}
+
+/// The encoding of a request or a response.
+#[derive(Clone, Copy, Debug)]
+pub enum Format {
+    /// JSON within nested objects that have these keys.
+    Json(&'static [&'static str]),
+    /// This string in JSON, for a unit struct.
+    Name(&'static str),
+    /// A JSON object whose first key is this one.
+    Fields(&'static str),
+    /// Postcard after these bytes.
+    Postcard(&'static [u8]),
+}
+
+impl Format {
+    /// Returns the bytes with which each value begins.
+    pub(super) fn prefix(self) -> Vec<u8> {
+        match self {
+            Format::Json(keys) => keys.iter().flat_map(|key| Format::Fields(key).prefix()).collect(),
+            Format::Name(name) => format!("\"{name}\"").into(),
+            Format::Fields(key) => format!("{{\"{key}\":").into(),
+            Format::Postcard(mark) => mark.into(),
+        }
+    }
+
+    const fn is_binary(self) -> bool {
+        matches!(self, Format::Postcard(_))
+    }
+
+    fn wrap(self, body: Option<Vec<u8>>) -> Vec<u8> {
+        let body = body.expect("requests and responses are plain data");
+        match self {
+            Format::Json(keys) => [self.prefix(), body, vec![b'}'; keys.len()]].concat(),
+            Format::Name(_) => self.prefix(),
+            Format::Fields(_) | Format::Postcard([]) => body,
+            Format::Postcard(mark) => [mark, &body].concat(),
+        }
+    }
+
+    fn body(self, bytes: &[u8]) -> Option<&[u8]> {
+        let rest = bytes.strip_prefix(&*self.prefix())?;
+        match self {
+            Format::Json(keys) => rest.strip_suffix(&*vec![b'}'; keys.len()]),
+            Format::Name(_) => Some(b"null"),
+            Format::Fields(_) => Some(bytes),
+            Format::Postcard(_) => Some(rest),
+        }
+    }
+}
+
+// These are macros so that the format is a constant, and each type gets the code of only one library.
+macro_rules! encode {
+    ($format:expr, $value:expr) => {
+        $format.wrap(if const { $format.is_binary() } {
+            postcard::to_stdvec($value).ok()
+        } else {
+            serde_json::to_vec($value).ok()
+        })
+    };
+}
+
+macro_rules! decode {
+    ($format:expr, $bytes:expr) => {
+        $format.body($bytes).and_then(|body| {
+            if const { $format.is_binary() } {
+                postcard::from_bytes(body).ok()
+            } else {
+                serde_json::from_slice(body).ok()
+            }
+        })
+    };
+}
+
+/// The response to a request that a node does not know.
+pub(super) const UNKNOWN: &[u8] = b"\"unknown\"";
+
+/// The reason why there is no response.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
+pub enum Unanswered {
+    /// The node is not alive, as far as this node knows.
+    #[error("it is dead, or cannot be heard from here")]
+    Dead,
+    /// The node has announced its stop.
+    #[error("it is stopped")]
+    Stopped,
+    /// The node is alive, but there is no way to it.
+    #[error("there is no way to it, neither a link nor a node that relays")]
+    NoWay,
+    /// The node was asked, and has not answered in time.
+    #[error("it has not answered in time")]
+    Late,
+    /// The node has too many requests, is ending, or its response is too long.
+    #[error("it cannot answer now")]
+    Busy,
+    /// The node says that it does not know the request.
+    #[error("its version answers no such question")]
+    Unknown,
+    /// The response cannot be decoded.
+    #[error("its answer is malformed")]
+    Malformed,
+}
+
+/// Returns the bytes of a request.
+pub fn encode_request<R: Request>(request: &R) -> Vec<u8> {
+    encode!(R::FORMAT, request)
+}
+
+pub(super) fn decode_request<R: Request>(bytes: &[u8]) -> Option<R> {
+    decode!(R::FORMAT, bytes)
+}
+
+pub(super) fn encode_response<R: Request>(response: &R::Response) -> Vec<u8> {
+    encode!(R::RESPONSE_FORMAT, response)
+}
+
+/// Reads the response to a request.
+pub fn decode_response<R: Request>(bytes: &[u8]) -> Result<R::Response, Unanswered> {
+    match bytes {
+        UNKNOWN => Err(Unanswered::Unknown),
+        _ => decode!(R::RESPONSE_FORMAT, bytes).ok_or(Unanswered::Malformed),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[derive(Debug, PartialEq, Serialize, serde::Deserialize)]
+    struct Samples {
+        after: u64,
+    }
+
+    impl Request for Samples {
+        type Response = Vec<u8>;
+        const FORMAT: Format = Format::Json(&["inspect", "history"]);
+        const RESPONSE_FORMAT: Format = Format::Json(&["history"]);
+    }
+
+    #[test]
+    fn a_request_and_its_response_have_the_bytes_of_the_release_before() {
+        let (request, response) = (br#"{"inspect":{"history":{"after":7}}}"#, br#"{"history":[1]}"#);
+        assert_eq!(encode_request(&Samples { after: 7 }), request);
+        assert_eq!(decode_request(request), Some(Samples { after: 7 }));
+        assert_eq!(encode_response::<Samples>(&vec![1]), response);
+        assert_eq!(decode_response::<Samples>(response), Ok(vec![1]));
+    }
+
+    #[test]
+    fn only_a_node_that_says_so_is_taken_for_another_release() {
+        assert_eq!(decode_response::<Samples>(UNKNOWN), Err(Unanswered::Unknown));
+        for response in ["", r#"{"history":"#, r#"{"history":3}"#, r#"{"count":[1]}"#] {
+            assert_eq!(decode_response::<Samples>(response.as_bytes()), Err(Unanswered::Malformed));
+        }
+    }
+}

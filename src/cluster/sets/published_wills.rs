@@ -1,0 +1,31 @@
+//! Tells a node that a keeper has published the wills of its clients.
+//!
+//! The keeper's own notice ends with its replica, which may be dropped before the two meet. So the fact is also a tombstone in the
+//! set of claims, which every node passes on. Its key is no client identifier, because it begins with U+0000.
+
+use std::time::{Duration, Instant};
+
+use rumormq_gossip::{ReplicaId, Stamp};
+
+use super::{SESSIONS, Sets};
+use crate::cluster::stamps::wall_clock_ms;
+
+impl Sets {
+    /// Notes that the wills without a session are published, for the connections of a node up to this claim, and up to this delay.
+    pub fn note_wills_published(&self, of: &ReplicaId, claim: Stamp, delay: Duration, now: Instant) {
+        let claim = self.wills_published(of).map_or(claim, |(former, _)| former.max(claim));
+        let remark = postcard::to_stdvec(&(claim, delay)).expect("numbers can be encoded");
+        self.with_replication(now, |it| {
+            it.node.clear_saying(SESSIONS, key(of).as_bytes(), &remark, wall_clock_ms(), now)
+        });
+    }
+
+    /// Returns the last such claim and delay.
+    pub(crate) fn wills_published(&self, of: &ReplicaId) -> Option<(Stamp, Duration)> {
+        postcard::from_bytes(self.node().latest(SESSIONS, key(of).as_bytes())?.entry.remark()).ok()
+    }
+}
+
+fn key(of: &ReplicaId) -> String {
+    format!("\0wills/{of}")
+}

@@ -1,0 +1,100 @@
+//! Remembers where members have answered, and lists those that this node has to look for.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::net::SocketAddr;
+use std::time::{Duration, Instant};
+
+use rumormq_gossip::NodeName;
+
+use super::ClusterTransport;
+use crate::cluster::link::Hello;
+use crate::cluster::wire::REACHED_AT;
+use crate::store::MemberHints;
+use crate::thin::ThinCollect;
+
+/// The time in which two nodes have tried each other's outer addresses.
+const TRIED_WITHIN: Duration = Duration::from_secs(15);
+
+impl ClusterTransport {
+    /// Notes a complete handshake with a member, even if another link to it is preferred.
+    pub(crate) fn note_handshake(&self, hello: &Hello, remote: SocketAddr, dialled: bool) {
+        let name = &hello.replica.name;
+        self.known_peers.lock().note_link(name, dialled.then_some(remote));
+        self.refusal_log.forget(&remote.ip().to_string());
+        let mut book = self.locator.book();
+        if book.outer.handle_link(name, &hello.listens_at, remote, dialled) {
+            let text = book.outer.announcement();
+            drop(book);
+            self.announce(REACHED_AT, text);
+        }
+    }
+
+    /// Returns the further facts about a member.
+    pub fn hints_of(&self, name: &NodeName) -> MemberHints {
+        self.known_peers.lock().hints(name).cloned().unwrap_or_default()
+    }
+
+    /// Returns the further facts about all members, for the next start.
+    pub fn member_hints(&self) -> BTreeMap<NodeName, MemberHints> {
+        let known = self.known_peers.lock();
+        known
+            .addresses()
+            .filter_map(|(name, _)| Some((name.clone(), known.hints(name)?.clone())))
+            .collect_map()
+    }
+
+    /// Returns the members with a data directory. They stay members however long they are missing.
+    pub(crate) fn lasting_members(&self) -> BTreeSet<NodeName> {
+        let known = self.known_peers.lock();
+        let names = known.addresses().map(|(name, _)| name);
+        names.filter(|name| known.hints(name).is_some_and(|it| !it.is_diskless)).cloned().collect_set()
+    }
+
+    /// Returns the members that were met within this time.
+    pub(crate) fn members_met_within(&self, time: Duration, now: Instant) -> Vec<NodeName> {
+        self.known_peers.lock().met_within(time, now).cloned().collect()
+    }
+
+    /// Returns whether this node has to look for a member. A site that is reached looks for its own members.
+    pub(crate) fn seeks(&self, name: &NodeName) -> bool {
+        let context = &self.context;
+        match context.peers.site_of(name) {
+            None => context.peers.find(name).is_none_or(|peer| !peer.is_reached()),
+            Some(site) => {
+                context.sites.lines().iter().all(|line| line.site != site)
+                    && context.sites.statuses().iter().all(|it| it.name != site || it.line.is_none())
+            }
+        }
+    }
+
+    /// Returns all addresses of the members that this node has to look for.
+    pub(crate) fn sought_addresses(&self) -> Vec<(NodeName, String)> {
+        let names = Vec::from_iter(self.known_peers.lock().addresses().map(|(name, _)| name.clone()));
+        let mut sought = Vec::new();
+        for name in names.iter().filter(|name| self.seeks(name)) {
+            sought
+                .extend(self.known_peers.lock().addresses_of(name).into_iter().map(|it| (name.clone(), it)));
+        }
+        sought
+    }
+
+    /// Returns whether a member is known to be behind NAT.
+    pub fn is_behind_nat(&self, name: &NodeName) -> bool {
+        self.locator.book().outer.of(name).next().is_some()
+    }
+
+    /// Returns the live members of this site to which this node has never had a link, because both are behind NAT.
+    pub fn unlinked_by_nat(&self, now: Instant) -> Vec<NodeName> {
+        let is_tried = |name: &NodeName| {
+            self.locator.book().outer.told_at(name).is_some_and(|at| now > at + TRIED_WITHIN)
+        };
+        let mut names = Vec::from_iter(self.context.reachable().into_iter().map(|it| it.name));
+        names.retain(|name| {
+            is_tried(self.context.name_of_node())
+                && is_tried(name)
+                && self.dialer.dials(name)
+                && !self.hints_of(name).was_linked
+        });
+        names
+    }
+}

@@ -1,0 +1,151 @@
+//! The findings about members and their links.
+
+use std::collections::BTreeSet;
+
+use super::{Findings, LATE, guide, names};
+use crate::admin::view::{MemberState, NodeOverview, NodeReport};
+use crate::thin::ThinCollect;
+
+impl Findings<'_> {
+    /// Finds nodes that are in each other's way. This is the cause of other findings, so it comes first.
+    pub(super) fn conflicts(&mut self) {
+        if let Some(twice) = self.named(|it| &it.same_name) {
+            let advice = "One of them probably runs from a copy of a data directory: stop it, and have it join with an empty one.";
+            self.add(true, guide::SAME_NAME, format!("Two nodes have the same name: {twice}."), advice);
+        }
+        let Some(hosts) = self.named(|it| &it.other_cluster).filter(|_| !self.view.stranded) else { return };
+        let text = match &self.view.nodes[..] {
+            [_] => {
+                format!("This node is alone, and another cluster takes it for a member: the one on {hosts}.")
+            }
+            nodes if nodes.iter().any(|it| it.state >= MemberState::Dead) => {
+                format!("A member is missing, and {hosts} answers for another cluster.")
+            }
+            _ => return,
+        };
+        let advice = "A node that starts with new_cluster and an empty disk founds a second cluster. Empty its data directory, and \
+                      invite it. A node that has missed a change of the cookie needs only the invitation.";
+        self.add(true, guide::OTHER_CLUSTER, text, advice);
+    }
+
+    /// Returns the entries of a list in all reports, as a part of a sentence.
+    fn named(&self, list: fn(&NodeReport) -> &Vec<String>) -> Option<String> {
+        names(self.reports().flat_map(list).map(String::as_str).collect_set().into_iter())
+    }
+
+    pub(super) fn members(&mut self) {
+        if self.view.stranded {
+            let advice = "It does not have the cluster's access rules, users and bans yet: start the other nodes, or correct --join.";
+            self.add(
+                true,
+                guide::NOT_JOINED,
+                "This node has never reached the cluster that it should join.".to_owned(),
+                advice,
+            );
+        }
+        let nodes = &self.view.nodes;
+        let with = |state| nodes.iter().filter(move |node| node.state == state);
+        let is_gone =
+            |site: &str| nodes.iter().all(|node| node.site != site || node.state >= MemberState::Dead);
+        let sites: BTreeSet<String> = with(MemberState::Dead)
+            .filter(|node| is_gone(&node.site))
+            .map(|node| format!("Site {}", node.site))
+            .collect_set();
+        let singles =
+            Vec::from_iter(with(MemberState::Dead).filter(|node| !is_gone(&node.site)).map(with_address));
+        if let Some(away) = names(sites.iter().chain(&singles).map(String::as_str)) {
+            let (gone, argument) = if sites.is_empty() { ("node", "NODE") } else { ("site", "--site NAME") };
+            let advice = &format!(
+                "Messages wait, and are delivered when it is reachable again: check the machines and the network. \
+                 If a {gone} will not come back, run `rumormq forget {argument}`."
+            );
+            self.add(
+                true,
+                guide::UNREACHABLE,
+                format!("{away} cannot be reached: down, or behind a partition."),
+                advice,
+            );
+        }
+        let stopped = Vec::from_iter(with(MemberState::Stopped).map(with_address));
+        if let Some(stopped) = names(stopped.iter().map(String::as_str)) {
+            self.add(
+                false,
+                guide::UNREACHABLE,
+                format!("Stopped: {stopped}."),
+                "Messages wait for a stopped node: start it again, or run `rumormq forget NODE`.",
+            );
+        }
+        if let Some(suspects) = names(with(MemberState::Suspect).map(|node| &*node.name)) {
+            self.add(
+                false,
+                guide::UNREACHABLE,
+                format!("Probes get no answer from {suspects}."),
+                "If this continues, check the machine and its network.",
+            );
+        }
+        // A link to a node that does not answer at all is no fault of its other end.
+        let answering =
+            with(MemberState::Alive).filter(|it| it.report.is_some()).map(|it| &*it.name).collect_set();
+        let links = self.reports().filter_map(|it| it.links.as_ref()).flatten();
+        let broken =
+            links.filter(|it| it.silent && answering.contains(&*it.from) && answering.contains(&*it.to));
+        let broken = broken
+            .map(|it| format!("from {} to {}", (&it.from).min(&it.to), (&it.from).max(&it.to)))
+            .collect_set();
+        if let Some(broken) = names(broken.iter().map(String::as_str)) {
+            self.add(
+                false,
+                guide::BAD_LINK,
+                format!("A link is broken {broken}."),
+                "Other nodes relay the messages: check the network and the firewalls between the two.",
+            );
+        }
+        if let Some(unlinked) = self.named(|it| &it.unlinked_by_nat) {
+            let advice = "They lose each other if the nodes in between fail: forward the cluster port to one of them, and set its advertise_cluster.";
+            self.add(
+                false,
+                guide::BEHIND_NAT,
+                format!("Behind NAT, and without a link to each other: {unlinked}."),
+                advice,
+            );
+        }
+        let silent: Vec<_> =
+            nodes.iter().filter_map(|node| Some((&*node.name, node.silent.as_ref()?))).collect();
+        if let (Some(names), Some((_, reason))) =
+            (names(silent.iter().map(|(name, _)| *name)), silent.first())
+        {
+            self.add(
+                false,
+                guide::UNREACHABLE,
+                format!("No answer from {names}: {reason}."),
+                "If this continues, check the log of that node.",
+            );
+        }
+        if let Some((_, nodes)) = self.sum(|it| it.stats.divergence_total) {
+            self.add(
+                true,
+                guide::INTERNAL_ERROR,
+                format!("Replicated data has diverged on {nodes}."),
+                "The data is repaired automatically. This is a bug: keep the log, and report it.",
+            );
+        }
+        if let Some((_, nodes)) = self.sum(|it| {
+            it.stats.peers.iter().any(|peer| peer.state < MemberState::Dead && peer.lag_seconds > LATE).into()
+        }) {
+            self.add(
+                false,
+                guide::BAD_LINK,
+                format!("Routes are late on {nodes}."),
+                "Meanwhile, new subscriptions miss messages that are published there: check the load and the network.",
+            );
+        }
+    }
+}
+
+/// Returns the name of a node, with its address unless the name has that.
+fn with_address(node: &NodeOverview) -> String {
+    match node.address.as_ref().filter(|it| NodeOverview::adds_to_name(&node.name, it)) {
+        Some(address) => format!("{} ({address})", node.name),
+        None => node.name.clone(),
+    }
+}
