@@ -23,7 +23,7 @@ def pytest_addoption(parser):
     add = parser.getgroup("rumormq").addoption
     add("--binary", type=Path, default=TARGET / "debug/rumormq", help="the program to test (default: the debug build)")
     add("--logs", type=Path, metavar="DIR", help="copy the logs of each test to this directory")
-    add("--seed", type=int, help="mesh, week: repeat a schedule of faults; import: the first seed")
+    add("--seed", type=int, help="mesh, reunion, week: repeat a schedule of faults; import: the first seed")
     add("--seeds", type=int, default=4, help="import: the number of seeds (default: 4)")
     add("--mosquitto", default="mosquitto", metavar="PROGRAM", help="import: the Mosquitto to compare with")
     add("--rows", type=int, default=200_000, help="sinks: the rows of the long outage (default: 200000)")
