@@ -323,6 +323,21 @@ def maintenance(case: Case, page: Page) -> None:
     case.prints("the drained node's session is whole", first, f"mosquitto_sub {gauge} -i meter -c -C 1", "off")
 
 
+def grafana(case: Case, page: Page) -> None:
+    first, second = case.add_machine("192.168.1.10"), case.add_machine("192.168.1.11")
+    case.start(first, "rumormq run --data-dir data --new-cluster")
+    case.run(first, "rumormq invite > invitation; mkdir -p dashboards/prometheus")
+    copy(first, second, "invitation")
+    case.start(second, "rumormq run --data-dir data --invite-file invitation")
+    for name in ("prometheus.yml", "rumormq.rules.yml"):
+        first.write(f"dashboards/prometheus/{name}", (TOP / "dashboards/prometheus" / name).read_text())
+    case.shows("both nodes are listed", first, page.block(), '"targets"', 2)
+    case.start(first, page.block(), "Server is ready")
+    query = f"curl -fs {page.quote('http://127.0.0.1:9090')}/api/v1/query?query=rumormq_converged"
+    case.shows("Prometheus has both nodes", first, query, '"instance"', 2)
+    case.check("the dashboard exists", (TOP / page.quote("dashboards/grafana/dashboards/convergence.json")).exists())
+
+
 def troubleshooting(case: Case, page: Page) -> None:
     """Checks that a healthy cluster accepts each command, with real names for the placeholders."""
     machine, _ = start_production(case, Page("production"), 2)
@@ -413,6 +428,7 @@ GUIDES: dict[str, Callable[[Case, Page], None]] = {
     "sites": sites,
     "database": database,
     "edge": edge,
+    "grafana": grafana,
     "home": home,
     "from-mosquitto": from_mosquitto,
     "backup": backup,
@@ -426,6 +442,7 @@ NEEDS = {
     "troubleshooting": ["openssl"],
     "database": ["psql", "pg_ctlcluster"],
     "edge": ["openssl"],
+    "grafana": ["prometheus"],
     "from-mosquitto": ["mosquitto"],
 }
 NAMES = dict.fromkeys([*GUIDES, *sorted(page.stem for page in TOP.glob("docs/guides/*.md"))])
