@@ -31,7 +31,7 @@ pub(super) struct AwaitedMembers {
     pub names: BTreeSet<NodeName>,
     /// The members of the sites that cannot be reached. They may all be alive, so all their routes count.
     silent: BTreeSet<ReplicaId>,
-    /// Whether a member is awaited or missing, and when the last such one has returned.
+    /// Whether a member that may return is away, and when the last such one has returned.
     is_any_away: bool,
     returned: Option<Instant>,
     /// Whether any member has ever been away for `forget_after`.
@@ -145,7 +145,9 @@ impl Sets {
         let awaited = self.with_replication(now, |replication| {
             let node = &replication.node;
             let is_last = |it: &ReplicaId| node.replicas().all(|other| other.name != it.name || other <= it);
-            let goes_missing = node.overdue(now).any(|(it, _)| lasting.contains(&it.name) && is_last(it));
+            let is_any_down = node
+                .members_in(|state| !state.is_live())
+                .any(|it| !node.has_left(it) && lasting.contains(&it.name) && is_last(it));
             replication.forget_overdue(&self.context, now);
             let node = &replication.node;
             let absent = node.members_in(|state| matches!(state, MemberState::Dead | MemberState::Stopped));
@@ -155,7 +157,7 @@ impl Sets {
             replication.awaited.names.extend(unheard.iter().cloned());
             let known = replication.awaited.replicas.keys().map(|replica| replica.name.clone());
             let awaited: Vec<NodeName> = known.chain(unheard.into_iter().filter(|_| is_in_time)).collect();
-            let is_any_away = is_any_missing || goes_missing || !awaited.is_empty();
+            let is_any_away = is_any_missing || is_any_down || !awaited.is_empty();
             let was_any_away = std::mem::replace(&mut replication.awaited.is_any_away, is_any_away);
             if is_any_away {
                 // The process may stand still until long after this call.
