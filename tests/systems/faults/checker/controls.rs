@@ -230,6 +230,26 @@ fn another_order_is_caught() {
 }
 
 #[test]
+fn corrections_keep_the_order_of_their_topic_and_repeat_no_qos_2() {
+    let retained = |qos, counters: &[u64]| {
+        let mut tale = tale("a/+");
+        tale.publishes(1, qos, 3).publishes(2, qos, 3);
+        for event in &mut tale.0.events {
+            if let Event::Published(published) = event {
+                published.retain = true;
+            }
+        }
+        for (at, counter) in (4..).zip(counters) {
+            tale.gets(SUBSCRIBER, *counter, qos, at);
+        }
+        tale
+    };
+    retained(0, &[1, 2, 2]).is_kept();
+    retained(0, &[2, 1]).is_caught("messages of a publisher come in order");
+    retained(2, &[1, 2, 2]).is_caught(ONCE);
+}
+
+#[test]
 fn a_message_that_nobody_published_is_caught() {
     tale("a/+").gets(SUBSCRIBER, 1, 1, 3).is_caught(PUBLISHED);
     let mut early = tale("a/+");

@@ -71,6 +71,11 @@ pub fn check(history: &History, promises: &Promises) -> Verdict {
     verdict
 }
 
+/// Returns whether a delivery may be a correction. A node sends one only after it has waited half a second for the publish.
+fn may_be_correction(published: &Published, delivered: &Delivered) -> bool {
+    published.retain && published.sent.first().is_some_and(|sent| delivered.at >= sent.at + 500_000)
+}
+
 impl<'a> Records<'a> {
     fn of(history: &'a History, troubles: &'a Troubles) -> Records<'a> {
         let mut records = Records {
@@ -92,6 +97,12 @@ impl<'a> Records<'a> {
                 }
                 _ => {}
             }
+        }
+        for ((_, id), copies) in &mut records.delivered {
+            let Some(published) = records.published.get(id) else { continue };
+            // A correction may repeat a delivery, but not one with QoS 2.
+            copies
+                .dedup_by(|again, first| again.qos.max(first.qos) < 2 && may_be_correction(published, again));
         }
         records
     }

@@ -14,7 +14,7 @@ use std::collections::{HashMap, HashSet};
 use super::filter::parts;
 use super::sessions::{Session, Why};
 use super::verdict::Verdict;
-use super::{Records, seconds};
+use super::{Records, may_be_correction, seconds};
 use crate::faults::history::{
     ClientNumber, Connection, Delivered, Event, MessageId, Moment, Node, Published,
 };
@@ -22,12 +22,12 @@ use crate::faults::history::{
 /// The message arrived after newer ones, through the session's former node.
 pub(super) const MOVED_LATE: &str = "late, for its session moved while nodes were apart";
 
-/// Session, publisher's connection, QoS of the publish and QoS of the delivery.
-type Stream = (usize, Connection, u8, u8);
+/// Session, publisher's connection, QoS of the publish and QoS of the delivery. Corrections have an order only in their topic.
+type Stream<'a> = (usize, Connection, u8, u8, Option<&'a str>);
 
 pub(super) fn check(records: &Records<'_>, verdict: &mut Verdict) {
     let mut seen: HashSet<(usize, MessageId)> = HashSet::new();
-    let mut newest: HashMap<Stream, (&Delivered, &Published)> = HashMap::new();
+    let mut newest: HashMap<Stream<'_>, (&Delivered, &Published)> = HashMap::new();
     let returns = returns(records);
     let in_group = |session: &Session| {
         session.subscriptions.iter().any(|subscription| parts(&subscription.filter).0.is_some())
@@ -53,7 +53,8 @@ pub(super) fn check(records: &Records<'_>, verdict: &mut Verdict) {
         {
             continue;
         }
-        let stream = (session, sent.connection, published.qos, delivered.qos);
+        let topic = may_be_correction(published, delivered).then_some(&*published.topic);
+        let stream = (session, sent.connection, published.qos, delivered.qos, topic);
         match newest.get(&stream) {
             Some((before, newer)) if newer.id.counter > id.counter => {
                 let tell = || {
