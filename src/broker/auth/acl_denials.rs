@@ -20,7 +20,7 @@ use crate::topic::Topic;
 /// The most pairs of a topic and a client whose denied publishes are remembered, and the time for which they are.
 const DENIED_KEPT: (usize, Duration) = (1000, Duration::from_secs(600));
 
-/// What the ACL has denied.
+/// The denials of the ACL.
 pub(super) struct Denials {
     /// The time and the reason of the last denied publish, by its topic and its client.
     publishes: Mutex<ExpiringMap<(String, String), (u64, Refusal)>>,

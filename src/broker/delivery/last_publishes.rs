@@ -35,7 +35,7 @@ pub(super) struct SessionNotes {
 pub(super) struct LastPublish {
     pub checksum: u32,
     pub arrival: Arrival,
-    /// Its number in the session.
+    /// The number of the publish in the session.
     place: u64,
     /// Whether this or an earlier one has cleared the topic.
     pub has_cleared: bool,
@@ -46,7 +46,7 @@ pub(super) struct LastPublish {
 pub(super) enum Arrival {
     /// In the order of this node, so a lapse covers it.
     Live,
-    /// It was in the queue.
+    /// The publish was in the queue.
     Queued,
     /// From another holding, or from its origin.
     Late,
