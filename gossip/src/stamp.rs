@@ -50,12 +50,17 @@ pub(crate) struct HybridClock {
     last: Stamp,
     /// The wall clock as last told; `None` before the first time.
     wall_ms: Option<u64>,
+    /// See [`Node::limit_lead`](crate::Node::limit_lead).
+    pub lead_max_ms: Option<u64>,
 }
 
 impl HybridClock {
     /// Notes the time of the wall clock.
     pub fn look(&mut self, wall_ms: u64) {
         self.wall_ms = Some(wall_ms);
+        if self.lead_max_ms.is_some_and(|lead| self.ahead_ms(wall_ms) / 2 > lead) {
+            self.last = Stamp::at_ms(wall_ms);
+        }
     }
 
     /// Returns a stamp above all stamps that were made or absorbed, and above the stamp that is replaced. Nothing is
@@ -68,7 +73,9 @@ impl HybridClock {
 
     /// Notes a stamp that another node has made.
     pub fn absorb(&mut self, stamp: Stamp) {
-        if self.wall_ms.is_none_or(|wall_ms| stamp.ms() <= wall_ms.saturating_add(MAX_AHEAD_MS)) {
+        if self.wall_ms.is_none_or(|wall_ms| {
+            stamp.ms() <= wall_ms.saturating_add(self.lead_max_ms.unwrap_or(MAX_AHEAD_MS))
+        }) {
             self.last = self.last.max(stamp);
         }
     }

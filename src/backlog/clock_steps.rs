@@ -1,4 +1,4 @@
-//! The steps of the wall clock. Runs have their times by that clock, and do not change when it is set. A box without a
+//! The steps of the cluster's time. Runs and records go by that time, and do not change when it is set. A box without a
 //! battery sets it some time after each start, and no waiting message has become older by that.
 
 use parking_lot::Mutex;
@@ -33,8 +33,12 @@ impl ClockSteps {
         self.skipped_since(run.times().oldest_ms)
     }
 
-    fn skipped_since(&self, wall_ms: u64) -> u64 {
-        self.0.iter().filter(|(after, _)| wall_ms < *after).fold(0, |sum, (_, by)| sum.saturating_add(*by))
+    /// Returns the milliseconds that the clock has skipped since this time. A time within a step is that of another node.
+    pub fn skipped_since(&self, wall_ms: u64) -> u64 {
+        self.0
+            .iter()
+            .filter(|(after, by)| wall_ms <= after.saturating_sub(*by) + STEP_MIN_MS)
+            .fold(0, |sum, (_, by)| sum.saturating_add(*by))
     }
 
     /// Notes that the clock shows `shown` in place of `expected`. A step back undoes the last steps forward.
@@ -58,11 +62,15 @@ impl ClockWatch {
         let clocks = Clocks::read();
         let expected = last.replace(clocks).map_or(clocks.wall_ms, |last| last.to_wall_ms(clocks.now));
         if expected.abs_diff(clocks.wall_ms) >= STEP_MIN_MS {
-            // Runs that were made between the step and this call count as older ones, and expire late.
             steps.handle_step(expected, clocks.wall_ms);
             *is_unsaved = true;
         }
         steps.clone()
+    }
+
+    /// Notes the clocks by which the state was restored.
+    pub fn begin_at(&self, clocks: Clocks) {
+        self.0.lock().last = Some(clocks);
     }
 
     /// Restores the steps of earlier starts.

@@ -3,12 +3,12 @@
 use time::OffsetDateTime;
 use time::format_description::well_known::Rfc3339;
 
-use crate::cluster::wall_clock_ms;
+use crate::machine::clock;
 use crate::unit::duration;
 
 /// Reads an age or a time of RFC 3339. Returns milliseconds since 1970.
 pub(super) fn moment(text: &str) -> Result<u64, String> {
-    let of_age = duration(text).map(|age| wall_clock_ms().saturating_sub(age.as_millis() as u64));
+    let of_age = duration(text).map(|age| clock::cluster_ms().saturating_sub(age.as_millis() as u64));
     let of_time =
         || u64::try_from(OffsetDateTime::parse(text, &Rfc3339).ok()?.unix_timestamp_nanos() / 1_000_000).ok();
     of_age

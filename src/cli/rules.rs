@@ -68,7 +68,7 @@ impl RulesArgs {
         let rows = TrialMessage { topic, client, username, qos: test.qos }.run(
             &test.sql,
             &payload,
-            clock::wall_ns(),
+            clock::cluster_ns(),
         );
         let rows = rows.map_err(|error| match &error {
             TrialError::Sql(mistake) => {

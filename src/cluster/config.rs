@@ -37,6 +37,8 @@ pub struct ClusterConfig {
     pub hints: std::collections::BTreeMap<rumormq_gossip::NodeName, crate::store::MemberHints>,
     /// Whether this node has no data directory.
     pub is_diskless: bool,
+    /// The facts that the data directory has about the last start.
+    pub last_run: crate::store::LastRun,
     /// When the cluster of its earlier starts was founded, in milliseconds since 1970.
     pub founded: Option<u64>,
     /// Whether all other members had left that cluster.

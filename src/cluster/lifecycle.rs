@@ -28,6 +28,7 @@ impl Cluster {
         let earlier = self.context.host.restored_batches().into_iter().map(|(start, _)| start);
         self.readers.note_known(had.into_keys().chain(earlier));
         self.start_transport(endpoint).await?;
+        self.transport.spawn(self.clone().keep_time());
         self.transport.spawn(tick::run(self.clone()));
         let copies = self.copies.clone();
         self.transport.spawn(self.handovers.clone().run(Arc::new(move |copy| copies.is_judged(copy))));

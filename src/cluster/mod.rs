@@ -4,7 +4,7 @@
 //!
 //! | module | part | job |
 //! |---|---|---|
-//! | `lifecycle`, `tick`, `connections` | | drive the parts: at the start and the end, when they have work, and with what other nodes send |
+//! | `lifecycle`, `tick`, `timekeeping`, `connections` | | drive the parts: at the start and the end, when they have work, and with what other nodes send |
 //! | `copies` | `Copies` | lets sessions survive the loss of their machine |
 //! | `handover` | `Handovers` | moves sessions between nodes |
 //! | `heirs` | `Heirs` | delivers the streams of origins that have ended |
@@ -32,7 +32,8 @@
 //! | `sites` | | works out the ways to other sites |
 //! | `addresses` | | knows where nodes may be reached, while their addresses change |
 //! | `activity` | | wakes the periodic tasks of a node that is in use |
-//! | `stamps`, `wakeups` | | read the clock, and wait |
+//! | `time` | `ClusterClock` | decides the cluster's time |
+//! | `wakeups` | | waits |
 
 pub mod activity;
 pub mod addresses;
@@ -61,9 +62,10 @@ pub mod requests;
 pub mod sets;
 pub mod shared;
 pub mod sites;
-mod stamps;
 pub mod stream;
 mod tick;
+pub mod time;
+mod timekeeping;
 pub mod transport;
 pub mod wakeups;
 pub mod wire;
@@ -92,7 +94,6 @@ use requests::Requests;
 use sets::SetWatcher;
 pub use sets::{AccessWatermark, ClusterStatus, RetainAt, Sets, state_label};
 use shared::SharedCopies;
-pub use stamps::wall_clock_ms;
 pub use transport::{ClusterTransport, Downtime, NameTaken, SecretsError};
 pub use wire::origin_of;
 

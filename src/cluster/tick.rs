@@ -14,7 +14,6 @@ use tokio::time::timeout;
 
 use super::activity::report_missed;
 use super::sets::HealthWatch;
-use super::stamps::wall_clock_ms;
 use super::wakeups::{ROUND, earliest, next_round, next_slow_round};
 use super::wire::{FULL, WORK_LEFT};
 use super::{Cluster, wakeups};
@@ -92,7 +91,7 @@ pub(super) async fn run(cluster: Arc<Cluster>) {
         }
         let now = clock::now();
         cluster.sets.with_replication(now, |replication| {
-            replication.node.handle_wall_clock(wall_clock_ms());
+            replication.node.handle_wall_clock(clock::cluster_ms());
             replication.node.handle_tick(now);
         });
         if now < due {

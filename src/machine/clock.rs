@@ -1,6 +1,8 @@
-//! The monotonic clock and the wall clock.
+//! The monotonic clock, the machine's wall clock, and the time of the cluster.
 
+use std::cell::Cell;
 use std::sync::OnceLock;
+use std::sync::atomic::{AtomicI64, Ordering};
 use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
 
 use super::simulated;
@@ -23,46 +25,83 @@ pub fn beginning() -> Instant {
     simulated().map_or_else(|| *BEGINNING.get_or_init(now), |machine| machine.started())
 }
 
-/// Returns the time on the wall clock. It may jump in both directions.
+/// Returns the time on the wall clock. It may jump in both directions. Only times from outside the cluster, such as
+/// those of certificates, are compared with it.
 pub fn wall() -> SystemTime {
     simulated().map_or_else(SystemTime::now, |machine| machine.wall_clock())
 }
 
-/// Returns the time of the wall clock in milliseconds since 1970.
-pub fn wall_ms() -> u64 {
-    wall_ns() / 1_000_000
+/// Returns the time of the cluster since 1970. All stamps, stored times and expiries go by it. It begins at the [`wall`] clock,
+/// and then advances with the monotonic clock. Only [`move_cluster_time`] sets it.
+pub fn cluster_time() -> Duration {
+    let (steady, moved_us) = with_steady(|it, time| (time, it.moved_us.load(Ordering::Relaxed)));
+    let moved = Duration::from_micros(moved_us.unsigned_abs());
+    if moved_us < 0 { steady.saturating_sub(moved) } else { steady + moved }.saturating_sub(HELD_BACK.get())
 }
 
-/// Returns the time of the wall clock in nanoseconds since 1970.
-pub fn wall_ns() -> u64 {
-    wall().duration_since(SystemTime::UNIX_EPOCH).map_or(0, |time| time.as_nanos() as u64)
+/// Returns the [`cluster_time`] in milliseconds.
+pub fn cluster_ms() -> u64 {
+    cluster_time().as_millis() as u64
 }
 
-/// Returns the time of the cluster. That is the [`wall`] clock, unless it was [found to be ahead](correct) and still is.
-/// Stored times and stamps are by this clock.
-pub fn cluster_time() -> SystemTime {
-    let wall = wall();
-    let Some(Correction { at, time, ahead }) = with_correction(|it| it.get().copied()) else { return wall };
-    let corrected = time + since(at);
-    if wall > corrected + ahead / 2 { corrected } else { wall }
+/// Returns the [`cluster_time`] in microseconds.
+pub fn cluster_us() -> u64 {
+    cluster_time().as_micros() as u64
 }
 
-/// Notes that the wall clock is ahead of the cluster's time by this much. Only the first call of a process counts.
-pub fn correct(ahead: Duration) {
-    with_correction(|it| _ = it.set(Correction { at: now(), time: wall() - ahead, ahead }));
+/// Returns the [`cluster_time`] in nanoseconds.
+pub fn cluster_ns() -> u64 {
+    cluster_time().as_nanos() as u64
 }
 
-/// The time of the cluster at one moment, and how far the wall clock was ahead of it.
-#[derive(Clone, Copy, Debug)]
-pub struct Correction {
-    at: Instant,
-    time: SystemTime,
-    ahead: Duration,
+/// Moves the cluster's time for this process by so many microseconds.
+pub fn move_cluster_time(by_us: i64) {
+    with_steady(|it, _| it.moved_us.fetch_add(by_us, Ordering::Relaxed));
 }
 
-fn with_correction<T>(work: impl FnOnce(&OnceLock<Correction>) -> T) -> T {
-    static CORRECTION: OnceLock<Correction> = OnceLock::new();
-    work(simulated().as_deref().map_or(&CORRECTION, |machine| machine.correction()))
+/// Returns by how many microseconds the wall clock is ahead of the cluster's time.
+pub fn wall_offset_us() -> i64 {
+    wall_steps_us() - with_steady(|it, _| it.moved_us.load(Ordering::Relaxed))
+}
+
+/// Returns by how many microseconds the wall clock was set forward while this process has run.
+pub fn wall_steps_us() -> i64 {
+    with_steady(|_, time| wall_time().as_micros() as i64 - time.as_micros() as i64)
+}
+
+/// Does work for which the cluster's time is earlier by `skipped`. Other threads are not affected.
+pub fn held_back<T>(skipped: Duration, work: impl FnOnce() -> T) -> T {
+    let outer = HELD_BACK.replace(skipped);
+    let result = work();
+    HELD_BACK.set(outer);
+    result
+}
+
+thread_local! {
+    static HELD_BACK: Cell<Duration> = const { Cell::new(Duration::ZERO) };
+}
+
+/// The state of the cluster's time in one process.
+#[derive(Debug, Default)]
+pub struct SteadyClock {
+    /// The monotonic clock and the wall clock at the first use.
+    origin: OnceLock<(Instant, Duration)>,
+    moved_us: AtomicI64,
+}
+
+/// Calls `work` with the time that the wall clock would show if it had never been set.
+fn with_steady<T>(work: impl FnOnce(&SteadyClock, Duration) -> T) -> T {
+    static STEADY: SteadyClock = SteadyClock { origin: OnceLock::new(), moved_us: AtomicI64::new(0) };
+    let machine = simulated();
+    // A real process may have several runtimes, each with its own paused clock.
+    let (steady, now) =
+        machine.as_deref().map_or_else(|| (&STEADY, Instant::now()), |it| (it.steady_clock(), now()));
+    let (at, time) = *steady.origin.get_or_init(|| (now, wall_time()));
+    work(steady, time + now.saturating_duration_since(at))
+}
+
+fn wall_time() -> Duration {
+    wall().duration_since(UNIX_EPOCH).unwrap_or_default()
 }
 
 /// Both clocks at one moment. They convert between `Instant`s, which mean nothing to another process, and the wall
@@ -78,10 +117,7 @@ pub struct Clocks {
 impl Clocks {
     /// Reads both clocks.
     pub fn read() -> Clocks {
-        Clocks {
-            now: now(),
-            wall_ms: cluster_time().duration_since(UNIX_EPOCH).unwrap_or_default().as_millis() as u64,
-        }
+        Clocks { now: now(), wall_ms: cluster_ms() }
     }
 
     /// Returns what the wall clock will show at `at`, which is not in the past.

@@ -16,7 +16,7 @@ use std::cell::RefCell;
 use std::io;
 use std::net::{IpAddr, SocketAddr};
 use std::pin::Pin;
-use std::sync::{Arc, OnceLock};
+use std::sync::Arc;
 use std::time::{Duration, Instant, SystemTime};
 
 use files::Files;
@@ -35,8 +35,11 @@ pub trait Simulated: Send + Sync {
     /// Returns the time on its wall clock.
     fn wall_clock(&self) -> SystemTime;
 
-    /// Returns its process's correction of that clock.
-    fn correction(&self) -> &OnceLock<clock::Correction>;
+    /// Returns its process's state of the cluster's time.
+    fn steady_clock(&self) -> &clock::SteadyClock;
+
+    /// Returns how often it has lost its power.
+    fn boots(&self) -> u64;
 
     /// Binds a TCP port.
     fn listen(&self, address: SocketAddr) -> io::Result<Box<dyn SimulatedListener>>;
@@ -89,4 +92,12 @@ pub fn processor_time() -> Option<Duration> {
     let time =
         simulated().is_none().then(|| rustix::time::clock_gettime(rustix::time::ClockId::ProcessCPUTime))?;
     time.try_into().ok()
+}
+
+/// Returns a text that changes each time that the machine boots, if the system has one.
+pub fn boot_id() -> Option<String> {
+    match simulated() {
+        Some(machine) => Some(machine.boots().to_string()),
+        None => Some(std::fs::read_to_string("/proc/sys/kernel/random/boot_id").ok()?.trim().to_owned()),
+    }
 }

@@ -10,14 +10,18 @@ use tokio::sync::oneshot;
 use tokio::task::JoinHandle;
 
 use super::blocking::blocking;
-use crate::cluster::{Cluster, wakeups, wall_clock_ms};
+use crate::cluster::{Cluster, wakeups};
+use crate::machine::clock;
 use crate::machine::spawn;
+use crate::store::LastRun;
 use crate::store::{DataDir, FoundIdentity, StoreError, StoredIdentity};
 
 /// Time between two checks for changes. New members are written at once: after a crash, a node that knows none
 /// serves its clients as if it were alone.
 const CHECK_EVERY: Duration = Duration::from_secs(1);
 
+/// The time after which the file is written again, so that the next start knows when the node has last run.
+const REFRESH_MS: u64 = 300_000;
 /// How far the clock may be behind the last start without a warning.
 const CLOCK_TOLERANCE_MS: u64 = 60_000;
 
@@ -63,14 +67,19 @@ impl Start {
         let (departed, last_starts) =
             former.as_ref().map(|it| (it.departed.clone(), it.last_starts.clone())).unwrap_or_default();
         let hints = former.as_ref().map(|it| it.hints.clone()).unwrap_or_default();
+        let mut last_run = former.as_ref().map(|it| it.last_run.clone()).unwrap_or_default();
         let (last, peers) = former.map_or((0, Vec::new()), |former| (former.incarnation.0, former.peers));
+        if last_run.time_ms == 0 {
+            last_run.time_ms = peers.iter().map(|it| it.last_seen_ms).fold(last, u64::max);
+        }
         // If the clock was set back, the incarnation must not be one that was used before.
-        let now = wall_clock_ms();
+        let now = clock::cluster_ms();
         let incarnation = Incarnation(now.max(last.saturating_add(1)));
-        if let Some(behind) = last.checked_sub(now).filter(|behind| *behind > CLOCK_TOLERANCE_MS) {
+        if let Some(behind) = last_run.time_ms.checked_sub(now).filter(|behind| *behind > CLOCK_TOLERANCE_MS)
+        {
             tracing::warn!(
                 behind_seconds = behind / 1000,
-                "the clock is behind this node's last start, and the node goes on as if it were later: check the clock (NTP)"
+                "the clock is behind this node's last start: check the clock (NTP)"
             );
         }
         StoredIdentity {
@@ -83,6 +92,7 @@ impl Start {
             last_starts,
             hints,
             has_left: false,
+            last_run,
         }
     }
 }
@@ -206,6 +216,10 @@ impl Book {
             departed: self.cluster.sets.departed(),
             last_starts: self.cluster.sets.last_starts(),
             hints: self.cluster.transport.member_hints(),
+            last_run: LastRun {
+                time_ms: clock::cluster_ms(),
+                wall_offset_ms: clock::wall_offset_us() / 1_000_000 * 1000,
+            },
             has_left: false,
         }
     }
@@ -230,7 +244,7 @@ impl Book {
     }
 }
 
-/// Returns whether a member came, restarted, left or moved, or the cluster is another one. The time at which a member was
+/// Returns whether a member came, restarted, left or moved, the cluster is another one, or a clock has moved. The time at which a member was
 /// last seen does not matter.
 fn has_news(written: &StoredIdentity, present: &StoredIdentity) -> bool {
     let places = |identity: &StoredIdentity| -> Vec<(NodeName, String)> {
@@ -241,4 +255,6 @@ fn has_news(written: &StoredIdentity, present: &StoredIdentity) -> bool {
         || written.departed != present.departed
         || written.last_starts != present.last_starts
         || written.hints != present.hints
+        || written.last_run.time_ms.abs_diff(present.last_run.time_ms) > REFRESH_MS
+        || written.last_run.wall_offset_ms.abs_diff(present.last_run.wall_offset_ms) > 1000
 }

@@ -284,12 +284,18 @@ impl Node {
         broker.join(cluster.clone());
         let cookies = Cookies::new(cluster.clone(), start.dir.clone().zip(enrolled.cookies));
         let dir = start.dir.map(|dir| (dir, identity_file::count_errors(&broker.context.metrics.registry)));
-        let directory = dir.clone().map(|(dir, errors)| Directory { dir, fsync: config.fsync, errors });
+
         let is_prompt = config.fsync == Fsync::Always;
         broker.storage.let_qos0_wait(if is_prompt { Duration::ZERO } else { config.qos0_write_interval });
         let scope = if config.session_copies > 1 { CopyScope::Sessions } else { CopyScope::Wills };
         let configuration = Configuration::new(config.clone(), authentication, broker.clone());
         let downtime = cluster.transport.check_clock(scope == CopyScope::Sessions).await;
+        let directory = dir.clone().map(|(dir, errors)| Directory {
+            dir,
+            fsync: config.fsync,
+            errors,
+            skipped: downtime.skipped,
+        });
         let saver = Saver::start(
             directory,
             scope,
@@ -365,7 +371,7 @@ impl Node {
             spawn(inspector.record()),
             spawn(spread::run(broker.clone(), cluster.clone())),
             spawn(histories.clone().serve_subscribers()),
-            spawn(histories.follow_clocks()),
+            spawn(histories.follow_fastest_clock()),
             spawn(paging::load_runs(broker.clone())),
             spawn(paging::serve_queues(broker.clone(), cluster.clone())),
             spawn(paging::serve_groups(broker.clone(), cluster.clone())),
@@ -388,6 +394,7 @@ impl Node {
         cluster.transport.ready(|| cluster.sets.arriving_lanes()).await?;
         configuration.catch_up().await;
         cluster.copies.await_serving().await;
+        cluster.decide_time();
         broker.permissions.apply_users();
         configuration.catch_up().await;
         preflight::warn_of_doubts(&configuration.in_force().config, &broker);
@@ -753,6 +760,7 @@ fn cluster_config(
         known: start.peers.clone(),
         hints: start.hints.clone(),
         is_diskless: config.data_dir.is_none(),
+        last_run: start.last_run.clone(),
         founded: start.founded_ms,
         was_last: start.is_last,
         departed: start.departed.clone(),

@@ -7,7 +7,6 @@ use std::time::{Duration, Instant};
 use crate::admin::view::{SlowSubscriberView, SlowSubscribersPage};
 use crate::admin::{FirstEntries, SlowQuery};
 use crate::broker::{Broker, Lag};
-use crate::cluster::wall_clock_ms;
 use crate::machine::clock;
 
 /// The time from which on a client is slow, if neither the request nor the setting has one.
@@ -15,7 +14,7 @@ const THRESHOLD: Duration = Duration::from_secs(1);
 
 /// Returns a page of the slow subscribers of `node`. It reads each session that is awake briefly.
 pub(super) fn list(broker: &Broker, node: &str, query: &SlowQuery) -> SlowSubscribersPage {
-    let (now, now_ms) = (clock::now(), wall_clock_ms());
+    let (now, now_ms) = (clock::now(), clock::cluster_ms());
     let asked = query.threshold_ms.map(Duration::from_millis);
     let threshold = asked.or_else(|| broker.context.slow.threshold()).unwrap_or(THRESHOLD);
     let mut late: HashMap<_, _> = broker.context.slow.late(now).into_iter().collect();

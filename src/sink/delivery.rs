@@ -15,7 +15,7 @@ use super::writing::{Attempt, Blame, Purpose};
 use super::{REVIEW_EVERY, SinkConfig};
 use crate::backlog::{BacklogSize, Exit, LossReason};
 use crate::broker::{Broker, StoredRow};
-use crate::cluster::{Cluster, wall_clock_ms};
+use crate::cluster::Cluster;
 use crate::log_throttle::LogThrottle;
 use crate::machine::clock;
 use crate::rules::{Row, SinkKeys};
@@ -161,7 +161,7 @@ impl Sink {
             tracing::info!(sink = self.keys.sink(), "the target takes rows again");
         }
         if let Some(reason) = ruling.waiting_for.as_ref().or(ruling.refused.last().map(|it| &it.1)) {
-            status.last_error = Some((wall_clock_ms(), reason.clone()));
+            status.last_error = Some((clock::cluster_ms(), reason.clone()));
         }
     }
 }

@@ -42,6 +42,25 @@ pub struct StoredIdentity {
     /// Whether the node has left a cluster that has other members, while it ran with `new_cluster`.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub has_left: bool,
+    /// The state of its last start.
+    #[serde(default, skip_serializing_if = "LastRun::is_unknown")]
+    pub last_run: LastRun,
+}
+
+/// The state of a node's last start, for the next one.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct LastRun {
+    /// The cluster's time when this was written, in milliseconds since 1970; 0 if it is not known.
+    pub time_ms: u64,
+    /// The milliseconds by which the machine's clock was ahead of that time.
+    pub wall_offset_ms: i64,
+}
+
+impl LastRun {
+    fn is_unknown(&self) -> bool {
+        *self == LastRun::default()
+    }
 }
 
 /// Another member, as last known.

@@ -41,7 +41,7 @@ pub use data_dir::{DataDir, FoundIdentity};
 pub use disk::Sync;
 pub use fsync::Fsync;
 pub(crate) use identity::FORMAT as IDENTITY_FORMAT;
-pub use identity::{KnownPeer, MemberHints, StoredIdentity};
+pub use identity::{KnownPeer, LastRun, MemberHints, StoredIdentity};
 pub use key::Key;
 pub use membership::{COOKIE_FILE, NONCE_FILE, StoredMembership};
 pub use packed_map::{PackedEntry, PackedMap};

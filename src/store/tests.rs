@@ -53,6 +53,7 @@ fn identity(incarnation: u64) -> StoredIdentity {
         last_starts: Vec::new(),
         hints: Default::default(),
         has_left: false,
+        last_run: Default::default(),
     }
 }
 

@@ -159,6 +159,12 @@ impl Node {
         self.clock.look(wall_ms);
     }
 
+    /// Follows only stamps that are ahead by at most `lead`, in place of a day. If the wall clock is set back by more than twice
+    /// that, new stamps go back with it. This suits an application that keeps the clocks of its nodes together.
+    pub fn limit_lead(&mut self, lead: std::time::Duration) {
+        self.clock.lead_max_ms = Some(lead.as_millis() as u64);
+    }
+
     /// Notes a stamp that was seen outside of the sets. Later writes of this node have higher stamps, unless this one
     /// is more than a day ahead.
     pub fn absorb(&mut self, stamp: Stamp) {

@@ -7,7 +7,7 @@ use axum::http::{HeaderMap, Method, Version, header};
 
 use super::guard::{Caller, bearer};
 use super::refused::Refused;
-use crate::cluster::wall_clock_ms;
+use crate::machine::clock;
 use crate::team::{Login, Operator, OperatorRights, Operators, SignOn};
 
 /// The beginning of the name of a login's cookie. The operator's identifier follows, because a browser sends the cookies
@@ -135,7 +135,8 @@ impl RequestHead {
         let cookies = self.values(header::COOKIE.as_str()).flat_map(|all| all.split(';'));
         let mut logins =
             cookies.filter_map(|cookie| cookie.trim().strip_prefix(LOGIN_COOKIE)?.split_once('='));
-        let (operator, login) = logins.find_map(|(_, text)| operators.with_login(text, wall_clock_ms()))?;
+        let (operator, login) =
+            logins.find_map(|(_, text)| operators.with_login(text, clock::cluster_ms()))?;
         Some((Some(operator.name.clone()), Proof::Login(operator, login)))
     }
 

@@ -16,7 +16,7 @@ use super::guard::GUEST;
 use super::refused::Refused;
 use crate::admin::refusal::ApiError;
 use crate::admin::shared::Shared;
-use crate::cluster::wall_clock_ms;
+use crate::machine::clock;
 use crate::team::{AuditEntry, AuditKind, AuditResult, Right};
 
 /// The longest subject of an entry, and of that of a change, in bytes.
@@ -60,7 +60,7 @@ impl Requester {
         (head, principal): (RequestHead, Principal),
         subject: String,
     ) -> Requester {
-        let at_ms = wall_clock_ms();
+        let at_ms = clock::cluster_ms();
         let entry = AuditEntry {
             id: AuditEntry::id_at(at_ms, shared.requests.fetch_add(1, Ordering::Relaxed)),
             at_ms,

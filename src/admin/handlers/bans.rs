@@ -13,7 +13,7 @@ use crate::admin::parameters::{BanParameters, PageParameters, part};
 use crate::admin::refusal::ApiError;
 use crate::admin::shared::ApiView;
 use crate::admin::view::{BanRequest, BanView, BansPage, Confirmed, UnbannedView};
-use crate::cluster::wall_clock_ms;
+use crate::machine::clock;
 
 /// Longest reason, in bytes.
 const REASON_MAX: usize = 256;
@@ -37,7 +37,7 @@ pub(in crate::admin) async fn ban(
         return Err(ApiError::bad_request(format!("reason has at most {REASON_MAX} bytes")));
     }
     let target = target(request.client, request.user, request.address)?;
-    let since_ms = wall_clock_ms();
+    let since_ms = clock::cluster_ms();
     let until_ms = request.seconds.map(|seconds| since_ms.saturating_add(seconds.saturating_mul(1000)));
     let ban = Ban { reason: request.reason, since_ms, until_ms };
     requester.begins(format_args!(

@@ -172,7 +172,7 @@ pub(in crate::admin) async fn test_rule(body: Body) -> Answer<RuleTestView> {
             username: None,
             qos,
         })
-        .run(&sql, payload.as_bytes(), clock::wall_ns())
+        .run(&sql, payload.as_bytes(), clock::cluster_ns())
         {
             Ok(rows) => {
                 let row_count = rows.as_ref().map_or(0, Vec::len);

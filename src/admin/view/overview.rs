@@ -138,6 +138,9 @@ pub struct NodeReport {
     /// Whether its disk fails or is nearly full, so that it refuses publishes for persistent sessions.
     #[serde(default)]
     pub lacks_disk: bool,
+    /// The milliseconds by which its machine's clock is ahead of the cluster's time, if it was wrong in the last ten minutes.
+    #[serde(default)]
+    pub wrong_clock_ms: Option<i64>,
     /// The limit because of which it refuses new clients.
     pub refusing: Option<String>,
     /// Acknowledged messages that are lost, as far as no operator has seen that.

@@ -11,7 +11,6 @@ use crate::access::Identity;
 use crate::access::acl::Refusal;
 use crate::broker::client::Client;
 use crate::broker::context::IncidentKind;
-use crate::cluster::wall_clock_ms;
 use crate::expiring_map::{ExpiringMap, WhenFull};
 use crate::machine::clock;
 use crate::observation::trace::cut;
@@ -58,7 +57,12 @@ impl Permissions {
         self.context.trace_acl_denied(client, topic, || format!("the ACL denies the {action}: {refusal}"));
         if action == "publish" {
             let (key, now) = ((cut(topic), cut(client.id())), clock::now());
-            self.denied.publishes.lock().insert(key, (wall_clock_ms(), refusal), now + DENIED_KEPT.1, now);
+            self.denied.publishes.lock().insert(
+                key,
+                (clock::cluster_ms(), refusal),
+                now + DENIED_KEPT.1,
+                now,
+            );
         }
         if action == "subscribe" {
             self.denied.others.fetch_add(1, Ordering::Relaxed);

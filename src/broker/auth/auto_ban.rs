@@ -7,7 +7,6 @@ use super::Permissions;
 use super::recent_counts::RecentCounts;
 use crate::access::bans::{Ban, BanTarget};
 use crate::access::{Denial, network_of};
-use crate::cluster::wall_clock_ms;
 use crate::machine::clock;
 
 /// The time in which failures or connects are counted together.
@@ -54,7 +53,7 @@ impl Permissions {
 
     fn ban_automatically(&self, target: &BanTarget, reason: String, limit: &str) {
         self.context.metrics.limits_reached.with_label_values(&[limit]).inc();
-        let since_ms = wall_clock_ms();
+        let since_ms = clock::cluster_ms();
         let lasts = self.context.limits().rates.ban_time.as_millis() as u64;
         let ban = Ban { reason: Some(reason), since_ms, until_ms: Some(since_ms.saturating_add(lasts)) };
         if self.ban(target, &ban).is_err() {

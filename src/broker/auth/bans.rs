@@ -10,8 +10,8 @@ use crate::access::bans::{Ban, BanTarget};
 use crate::access::client_id::split_id;
 use crate::access::{Denial, Identity};
 use crate::broker::client::{Client, ClientState, Close};
-use crate::cluster::wall_clock_ms;
 use crate::codec::packet::Connect;
+use crate::machine::clock;
 
 impl Permissions {
     /// Bans clients on all nodes. Those that are connected are disconnected soon. A former ban of the same target is
@@ -41,7 +41,7 @@ impl Permissions {
 
     /// Calls `visit` with each ban in force, in no order.
     pub fn for_each_ban(&self, mut visit: impl FnMut(&BanTarget, &Ban)) {
-        let now_ms = wall_clock_ms();
+        let now_ms = clock::cluster_ms();
         self.replicated.bans.for_each(|target, ban| {
             if !ban.has_ended(now_ms) {
                 visit(target, ban);
@@ -66,7 +66,7 @@ impl Permissions {
         let address = peer.map(|peer| peer.ip());
         let is_banned = !bans.is_empty()
             && !identity.is_node()
-            && bans.has(id, identity.username(), address, wall_clock_ms());
+            && bans.has(id, identity.username(), address, clock::cluster_ms());
         let denial =
             is_banned.then_some(Denial::Banned).or(self.is_disabled(identity).then_some(Denial::Disabled));
         denial.map_or(Ok(()), |denial| Err(self.deny(denial, connect, peer)))
@@ -89,7 +89,7 @@ impl Permissions {
             return false;
         };
         let address = attachment.peer.map(|peer| peer.ip());
-        let has = |id| bans.has(id, identity.username(), address, wall_clock_ms());
+        let has = |id| bans.has(id, identity.username(), address, clock::cluster_ms());
         let is_banned = has(id) || split_id(id).is_some_and(|(_, own_id)| has(own_id));
         if is_banned {
             attachment.signal.close(Close::Banned);

@@ -14,8 +14,8 @@ use subtle::ConstantTimeEq;
 use super::Permissions;
 use crate::access::edge::{EDGE_CLIENTS, EdgeTopics, GrantConfig, edge_name};
 use crate::access::token_text::digest;
-use crate::cluster::wall_clock_ms;
 use crate::codec::packet::Connect;
+use crate::machine::clock;
 use crate::topic::check_name;
 
 /// The prefix of the keys of edges.
@@ -203,7 +203,7 @@ impl Permissions {
         let generation = former.unwrap_or_else(|| getrandom::u32().unwrap_or_default());
         self.replace_edge(
             name,
-            &EdgeRecord { grant: grant.to_owned(), token, added_ms: wall_clock_ms(), generation },
+            &EdgeRecord { grant: grant.to_owned(), token, added_ms: clock::cluster_ms(), generation },
         );
         tracing::info!(edge = name, grant, "an edge is added on all nodes");
         Ok(())
@@ -214,7 +214,7 @@ impl Permissions {
         let _deciding = self.replicated.edges.deciding.lock();
         let is_known = self.replicated.edges.edges.read().get(name).is_some_and(Entry::is_in_force);
         if is_known {
-            self.replace_edge(name, &EdgeRecord { added_ms: wall_clock_ms(), ..EdgeRecord::default() });
+            self.replace_edge(name, &EdgeRecord { added_ms: clock::cluster_ms(), ..EdgeRecord::default() });
             tracing::info!(edge = name, "an edge is revoked on all nodes");
         }
         is_known
@@ -255,7 +255,7 @@ impl Permissions {
         let deciding = register.deciding.lock();
         let is_unused = |entry: &Entry| entry.secret().is_none() && is_equal(&entry.record.token, &token);
         if register.edges.read().get(name).is_some_and(is_unused) {
-            let enrolment = Enrolment { token, at_ms: wall_clock_ms(), is_cloned: false };
+            let enrolment = Enrolment { token, at_ms: clock::cluster_ms(), is_cloned: false };
             self.write_access(&format!("{EDGE}{name}/{secret}"), Some(&enrolment));
             tracing::info!(edge = name, "an edge node has enrolled");
         }

@@ -24,7 +24,6 @@ use super::user_rights::{RIGHTS, RightsRegister};
 use crate::access::AddedUsers;
 use crate::access::bans::{Ban, BanTarget, Bans};
 use crate::access::password::file::{Fault, User};
-use crate::cluster::wall_clock_ms;
 use crate::machine::clock;
 use crate::team::{OperatorRefused, Operators, Team, TeamEntry};
 
@@ -273,7 +272,7 @@ impl Permissions {
     fn write_encoded(&self, key: &str, value: &[u8]) {
         match self.context.cluster() {
             Some(cluster) => cluster.sets.write_access(key.as_bytes(), value, clock::now()),
-            None => self.show_access(key.as_bytes(), value, Stamp::at_ms(wall_clock_ms())),
+            None => self.show_access(key.as_bytes(), value, Stamp::at_ms(clock::cluster_ms())),
         }
     }
 
@@ -303,7 +302,7 @@ impl Permissions {
     pub fn restore_access_backup(&self, key: &str, value: &str) -> Result<bool, AccessNotRestored> {
         if let Some(target) = ban_target(key.as_bytes()) {
             let ban: Ban = serde_json::from_str(value)?;
-            let is_new = self.replicated.bans.get(&target).is_none() && !ban.has_ended(wall_clock_ms());
+            let is_new = self.replicated.bans.get(&target).is_none() && !ban.has_ended(clock::cluster_ms());
             if is_new {
                 self.ban(&target, &ban)?;
             }
@@ -348,12 +347,12 @@ impl Permissions {
 
     /// Removes the entries whose time is over.
     pub(crate) fn tidy_access(&self, now: Instant) {
-        let ended = self.replicated.take_ended(now, wall_clock_ms());
+        let ended = self.replicated.take_ended(now, clock::cluster_ms());
         if ended.is_empty() {
             return;
         }
         for target in ended.iter().filter_map(|(key, _)| ban_target(key)) {
-            if self.replicated.bans.get(&target).is_some_and(|ban| ban.has_ended(wall_clock_ms())) {
+            if self.replicated.bans.get(&target).is_some_and(|ban| ban.has_ended(clock::cluster_ms())) {
                 self.replicated.bans.remove(&target);
             }
         }

@@ -14,7 +14,7 @@ use serde::{Deserialize, Serialize};
 use tokio::sync::Notify;
 
 use super::Permissions;
-use crate::cluster::wall_clock_ms;
+use crate::machine::clock;
 
 /// The prefix of the keys of revisions.
 pub(super) const REVISION: &str = "config/";
@@ -114,8 +114,10 @@ impl Permissions {
     /// Replaces all revisions by a new one, on all nodes. The draft gets its time, its node and its predecessors here.
     pub fn revise(&self, draft: Revision) {
         let known = self.replicated.revisions.all.lock().clone();
-        let at_ms =
-            known.values().map(|revision| revision.at_ms.saturating_add(1)).fold(wall_clock_ms(), u64::max);
+        let at_ms = known
+            .values()
+            .map(|revision| revision.at_ms.saturating_add(1))
+            .fold(clock::cluster_ms(), u64::max);
         let node = self.context.node_name().to_owned();
         let revision = Revision { at_ms, node, replaces: known.keys().cloned().collect(), ..draft };
         self.write_access(&format!("{REVISION}{}", revision.id()), Some(&revision));

@@ -10,7 +10,7 @@ use crate::machine::clock::Clocks;
 impl BudgetWatch {
     /// Announces the restored messages that have expired by this time, or whose sessions have. Call this before the first
     /// tick, which ends them. Those that had expired in the last run are not stored any more.
-    pub fn announce_downtime(&self, Downtime { until_ms, is_doubtful }: Downtime) {
+    pub fn announce_downtime(&self, Downtime { until_ms, .. }: Downtime) {
         let steps = self.context.blocks.clock.steps();
         let until = Clocks { now: Clocks::read().to_past_instant(until_ms), wall_ms: until_ms };
         let (blocks, exit, mut sessions) = (&self.context.blocks, Exit::Loss(LossReason::Downtime), 0);
@@ -22,14 +22,8 @@ impl BudgetWatch {
             {
                 continue;
             }
-            let mut state = client.lock();
-            let mut has_ended = state.record.timers.expiry.is_some_and(|timer| timer.at() <= until.now);
-            // Other nodes may have messages for the session, whose loss this one could not announce.
-            if has_ended && is_doubtful {
-                self.sessions.cancel_timer(state.record.timers.allocate().expiry.take());
-                self.sessions.set_expiry_timer(&client, &mut state, Clocks::read().now);
-                has_ended = false;
-            }
+            let state = client.lock();
+            let has_ended = state.record.timers.expiry.is_some_and(|timer| timer.at() <= until.now);
             let lost = || {
                 if has_ended { state.session.owed() } else { state.session.backlog().expired(until, &steps) }
             };

@@ -7,7 +7,6 @@ use rumormq_gossip::Stamp;
 use super::{Client, ClientState};
 use crate::broker::record::{Ancestry, PortableRecord, PortableWill, SessionHead, SessionImage, TimerKey};
 use crate::cluster::host::ClientAwareness;
-use crate::cluster::wall_clock_ms;
 use crate::custody::SessionPart;
 use crate::machine::clock;
 use crate::session::version::{Dot, Rank};
@@ -100,7 +99,7 @@ impl ClientState {
     /// Returns whether the current connection has lasted long enough for the client to have received its CONNACK.
     fn has_heard(&self) -> bool {
         let opened_ms = self.record.connection.as_ref().map(|connection| connection.since_ms);
-        opened_ms.is_some_and(|opened_ms| wall_clock_ms().saturating_sub(opened_ms) >= HEARD_MS)
+        opened_ms.is_some_and(|opened_ms| clock::cluster_ms().saturating_sub(opened_ms) >= HEARD_MS)
     }
 
     /// Returns the name of the last message that the session has got.

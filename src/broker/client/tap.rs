@@ -4,7 +4,7 @@ use std::sync::Arc;
 use std::sync::atomic::Ordering;
 
 use super::{Client, ClientState};
-use crate::cluster::wall_clock_ms;
+use crate::machine::clock;
 use crate::observation::trace::{Happening, Tap, Trace, TraceEvent, message};
 use crate::session::Delivered;
 use crate::session::frames::Frames;
@@ -23,7 +23,7 @@ impl Client {
         if !state.record.is_here() {
             return;
         }
-        trace.push(wall_clock_ms(), |_| {
+        trace.push(clock::cluster_ms(), |_| {
             let connected = state.attachment.is_some();
             state.describe(TraceEvent::of(Happening::Found, self.id()).with("connected", connected))
         });
@@ -59,7 +59,7 @@ impl ClientState {
     /// Adds an event to the client's traces, if there are any.
     pub(crate) fn tell(&self, make: impl Fn(usize) -> TraceEvent) {
         if let Some(tap) = &self.tap {
-            tap.tell(wall_clock_ms(), make);
+            tap.tell(clock::cluster_ms(), make);
         }
     }
 
@@ -70,7 +70,7 @@ impl ClientState {
             self.tap = None;
         }
         if let (Some(tap), Some(negotiated)) = (&mut self.tap, self.session.negotiated()) {
-            tap.handle_written(&bytes.to_vec(), negotiated.version, wall_clock_ms());
+            tap.handle_written(&bytes.to_vec(), negotiated.version, clock::cluster_ms());
         }
     }
 

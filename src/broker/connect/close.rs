@@ -7,7 +7,7 @@ use super::Connector;
 use crate::broker::client::{Client, ClientGuard};
 use crate::broker::context::Batch;
 use crate::broker::record::PendingWill;
-use crate::cluster::wall_clock_ms;
+use crate::machine::clock;
 use crate::observation::trace::{Happening, TraceEvent};
 
 /// The way in which a connection ended.
@@ -59,7 +59,7 @@ impl Connector {
         state.gated = None;
         state.session.handle_disconnected();
         if let Some(connection) = &mut state.record.connection {
-            connection.since_ms = wall_clock_ms();
+            connection.since_ms = clock::cluster_ms();
         }
         if !ending.publish_will {
             state.record.will = None; // [MQTT-3.14.4-3]

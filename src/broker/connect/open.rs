@@ -15,9 +15,9 @@ use crate::broker::naming::is_own_bridge_state;
 use crate::broker::record::{ConnectionRecord, SessionRecord};
 use crate::broker::settings::Limits;
 use crate::cluster::sets::Wanted;
-use crate::cluster::wall_clock_ms;
 use crate::codec;
 use crate::codec::packet::{ConnAck, Connect, Packet, Properties, PropertySet, ProtocolVersion, ReasonCode};
+use crate::machine::clock;
 use crate::session::outbox::Outbox;
 use crate::session::{Negotiated, Session, SessionLimits};
 
@@ -247,7 +247,7 @@ impl Connector {
             version: connect.version,
             clean_start: connect.clean_start,
             keep_alive_secs,
-            since_ms: wall_clock_ms(),
+            since_ms: clock::cluster_ms(),
             number: 0,
             epoch: 0,
         };

@@ -4,9 +4,8 @@ use std::borrow::Cow;
 use std::collections::VecDeque;
 use std::hash::{BuildHasher, RandomState};
 
+use crate::machine::clock;
 use parking_lot::Mutex;
-
-use crate::cluster::wall_clock_ms;
 
 /// The number of incidents that a node keeps of all clients together, and returns of one.
 const KEPT: (usize, usize) = (32_768, 10);
@@ -45,7 +44,7 @@ impl Incidents {
             }
             short => short,
         };
-        let entry = (self.hasher.hash_one(client), (wall_clock_ms(), kind, reason));
+        let entry = (self.hasher.hash_one(client), (clock::cluster_ms(), kind, reason));
         let mut latest = self.latest.lock();
         if latest.len() == KEPT.0 {
             latest.pop_front();

@@ -8,8 +8,8 @@ use std::time::Instant;
 use super::BrokerContext;
 use super::batch::Batch;
 use crate::broker::client::{Client, ClientState, Subscriber};
-use crate::cluster::wall_clock_ms;
 use crate::codec::packet::{Connect, Packet, PacketId, ReasonCode};
+use crate::machine::clock;
 use crate::message::ApplicationMessage;
 use crate::observation::trace::{Happening, Tap, Trace, TraceEvent, cut, message, packet};
 use crate::router::Match;
@@ -73,7 +73,7 @@ impl BrokerContext {
         if self.tracer.is_on_topics()
             && let Ok(topic) = Topic::new(topic)
         {
-            let at_ms = wall_clock_ms();
+            let at_ms = clock::cluster_ms();
             self.tracer.of_topic(topic).iter().for_each(|trace| trace.push(at_ms, |_| made()));
         }
     }
@@ -91,7 +91,7 @@ impl BrokerContext {
             return;
         }
         let tap = Tap::new(client.id(), traces);
-        tap.tell(wall_clock_ms(), |_| {
+        tap.tell(clock::cluster_ms(), |_| {
             let session = if resumed { "resumed" } else { "new" };
             state.describe(TraceEvent::of(Happening::Connected, client.id()).with("session", session))
         });
@@ -108,7 +108,7 @@ impl BrokerContext {
         // The client's lock must be taken before those of traces.
         let mut state = client.lock();
         let told = state.describe(TraceEvent::of(Happening::SessionArrives, client.id()));
-        let at_ms = wall_clock_ms();
+        let at_ms = clock::cluster_ms();
         for trace in &traces {
             trace.push(at_ms, |_| told.clone());
             client.tap(&mut state, trace);
@@ -150,7 +150,7 @@ impl BrokerContext {
         told: impl Fn(usize) -> TraceEvent,
         batch: &Batch,
     ) -> TracedPublish {
-        let (traces, at_ms) = (self.tracer.of_topic(topic), wall_clock_ms());
+        let (traces, at_ms) = (self.tracer.of_topic(topic), clock::cluster_ms());
         traces.iter().for_each(|trace| trace.push(at_ms, &told));
         TracedPublish { traces, before: batch.outcome(), rules: None }
     }
@@ -186,7 +186,7 @@ impl BrokerContext {
         let mut nodes: Vec<&str> = peers.iter().map(|peer| peer.name().as_str()).collect();
         nodes.sort_unstable();
         let nodes = names(&mut nodes.iter().copied(), nodes.len());
-        let at_ms = wall_clock_ms();
+        let at_ms = clock::cluster_ms();
         for trace in &traced.traces {
             trace.push(at_ms, |_| {
                 let told = TraceEvent { event: Happening::Routed, ..TraceEvent::default() };
@@ -202,7 +202,7 @@ impl BrokerContext {
     }
 
     fn tell_of_client(&self, id: &str, make: impl Fn(usize) -> TraceEvent) {
-        let at_ms = wall_clock_ms();
+        let at_ms = clock::cluster_ms();
         self.tracer.of_client(id).iter().for_each(|trace| trace.push(at_ms, &make));
     }
 

@@ -7,9 +7,8 @@ mod retention;
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
+use std::sync::atomic::AtomicBool;
 use std::sync::atomic::Ordering::Relaxed;
-use std::sync::atomic::{AtomicBool, AtomicU64};
-use std::time::SystemTime;
 
 use parking_lot::Mutex;
 use tokio::sync::Notify;
@@ -32,8 +31,6 @@ pub struct Histories {
     router: Arc<Router<Subscriber>>,
     storage: Arc<Storage>,
     delivery: Arc<Deliverer>,
-    /// The microseconds by which the fastest clock of the cluster is ahead of this node's.
-    lead: AtomicU64,
     /// Whether records come so much faster than the disk takes them that they fill the memory.
     is_flooded: AtomicBool,
     /// The readers that have no task yet.
@@ -57,7 +54,7 @@ impl Histories {
             router,
             storage,
             delivery,
-            lead: AtomicU64::new(0),
+
             is_flooded: AtomicBool::new(false),
             new_readers: Mutex::default(),
             has_new_readers: Notify::new(),
@@ -85,19 +82,9 @@ impl Histories {
         }
     }
 
-    /// Returns the time by this node's own clock, in microseconds since 1970.
-    pub fn own_time() -> u64 {
-        clock::cluster_time().duration_since(SystemTime::UNIX_EPOCH).map_or(0, |time| time.as_micros() as u64)
-    }
-
     /// Returns the time by the fastest clock. So the records of a publisher that moves to another node stay in order.
     pub fn now(&self) -> u64 {
-        Histories::own_time() + self.lead.load(Relaxed)
-    }
-
-    /// Notes by how many microseconds the fastest clock is ahead.
-    pub fn set_lead(&self, lead: u64) {
-        self.lead.store(lead, Relaxed);
+        clock::cluster_us() + self.context.cluster().map_or(0, |it| it.context.clock.lead_us())
     }
 
     /// Records a new message. Its publisher's acknowledgement then waits until the records are safe.

@@ -16,7 +16,7 @@ use crate::broker::context::Batch;
 use crate::broker::delayed::Entry;
 use crate::broker::naming::RewriteCache;
 use crate::broker::record::{PendingWill, SessionRecord};
-use crate::cluster::{RetainAt, wall_clock_ms};
+use crate::cluster::RetainAt;
 use crate::codec::packet::{QoS, ReasonCode};
 use crate::custody::Phase;
 use crate::machine::clock;
@@ -120,7 +120,7 @@ impl Publishing {
             }
             // A delayed message has got its claims when it was published.
             if !matches!(source, Source::Delayed(_)) && self.topics.claims.concern(message.topic) {
-                time = wall_clock_ms().to_string();
+                time = clock::cluster_ms().to_string();
                 birth = self.birth_of(&message);
                 claimed =
                     with_claims(message.properties, from.map_or("", Client::own_id), &time, birth.as_deref());

@@ -10,8 +10,8 @@ use super::readings::{Reading, Readings};
 use super::session_record::SessionRecord;
 use crate::access::{Identity, ListenerScope};
 use crate::cluster::host::MalformedSession;
-use crate::cluster::wall_clock_ms;
 use crate::history::{Request, is_reserved};
+use crate::machine::clock;
 use crate::router::MatchOptions;
 use crate::topic::{SubscriptionFilter, TopicFilter};
 
@@ -112,7 +112,7 @@ impl PortableRecord {
             if let (Ok(filter), Ok(request)) = (TopicFilter::parse(text), Request::parse(text, None)) {
                 self.readings
                     .entry(filter)
-                    .or_insert_with(|| Reading::new(request.start, wall_clock_ms() * 1000));
+                    .or_insert_with(|| Reading::new(request.start, clock::cluster_ms() * 1000));
             }
         }
         let parse = |text: &str| SubscriptionFilter::parse(text).map_err(|_| MalformedSession);

@@ -12,10 +12,10 @@ use super::readings::Readings;
 use super::timers::TimerKey;
 use crate::access::Identity;
 use crate::backlog::{Exit, LossReason};
-use crate::cluster::wall_clock_ms;
 use crate::codec::packet::{ProtocolVersion, Will};
 use crate::custody::Phase;
 use crate::log_throttle::LogThrottle;
+use crate::machine::clock;
 use crate::message::{ApplicationMessage, Message};
 use crate::router::MatchOptions;
 use crate::sparse::{Empty, Sparse};
@@ -188,7 +188,7 @@ impl SessionRecord {
     /// Returns how long the current connection has been open. Earlier waits are not the client's fault.
     pub(crate) fn connected_for(&self) -> Duration {
         let since_ms = self.connection.as_ref().map_or(0, |connection| connection.since_ms);
-        Duration::from_millis(wall_clock_ms().saturating_sub(since_ms))
+        Duration::from_millis(clock::cluster_ms().saturating_sub(since_ms))
     }
 }
 

@@ -12,9 +12,9 @@ use crate::access::lane::Lane;
 use crate::broker::auth::Operation;
 use crate::broker::client::{Client, Subscriber};
 use crate::broker::naming::{Names, Rewritten, is_system};
-use crate::cluster::wall_clock_ms;
 use crate::codec::packet::{QoS, ReasonCode, RetainHandling, SubscriptionOptions};
 use crate::history::{Request, is_reserved};
+use crate::machine::clock;
 use crate::router::MatchOptions;
 use crate::topic::{ShareName, SubscriptionFilter, TopicFilter};
 
@@ -123,7 +123,7 @@ impl Routing {
         match &filter.share {
             None => self.router.subscribe(&filter.filter, subscriber, subscription),
             Some(name) => {
-                let now_ms = wall_clock_ms();
+                let now_ms = clock::cluster_ms();
                 self.router.join(name, &filter.filter, subscriber, subscription, connected, now_ms)
             }
         };

@@ -120,7 +120,8 @@ impl RuleRunner {
             let Some(backlog) = waiting.backlog(key) else { return BacklogSize::default() };
             // The time in a row's identifier outlives restarts and takeovers.
             let first = backlog.loaded_from(0).next().and_then(|it| Row::decode_id(it.message.payload()));
-            let age = Duration::from_nanos(first.map_or(0, |id| clock::wall_ns().saturating_sub(id.at_ns)));
+            let age =
+                Duration::from_nanos(first.map_or(0, |id| clock::cluster_ns().saturating_sub(id.at_ns)));
             let size = backlog.size(Clocks::read());
             BacklogSize { oldest: size.oldest.max(age), ..size }
         })

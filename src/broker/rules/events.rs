@@ -51,7 +51,7 @@ impl RuleRunner {
             None if name == "node" => self.context.node_name().into(),
             None => client.get(name),
         };
-        self.run_all(self.set().of_event(event), &Input::new(event, &[], &field, clock::wall_ns()), None);
+        self.run_all(self.set().of_event(event), &Input::new(event, &[], &field, clock::cluster_ns()), None);
     }
 
     /// Runs the rules of a message that a client does not get. The client's lock is not held.
@@ -73,7 +73,7 @@ impl RuleRunner {
         let event = RuleEvent::DeliveryDropped;
         self.run_all(
             self.set().of_event(event),
-            &Input::new(event, message.payload, &field, clock::wall_ns()),
+            &Input::new(event, message.payload, &field, clock::cluster_ns()),
             None,
         );
     }

@@ -61,7 +61,7 @@ impl RuleRunner {
             _ => PublishFields(message).get(name).unwrap_or_else(|| self.field_of(from, name)),
         };
         let input =
-            Input::new(event, message.payload, &field, clock::wall_ns()).with_births(&self.certificates);
+            Input::new(event, message.payload, &field, clock::cluster_ns()).with_births(&self.certificates);
         let verdicts = self.run_all(rules, &input, cause);
         if verdicts.iter().any(|verdict| *verdict != Ok(0)) {
             batch.note_change(&self.storage.gate, true);

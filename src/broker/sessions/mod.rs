@@ -14,7 +14,6 @@ use parking_lot::Mutex;
 use crate::broker::client::{Client, ClientState, Close, Handled, Registry};
 use crate::broker::context::BrokerContext;
 use crate::broker::record::Timers;
-use crate::cluster::wall_clock_ms;
 use crate::machine::clock;
 use crate::observation::trace::{Order, Part, Selector, TracerFull};
 
@@ -139,7 +138,7 @@ impl Sessions {
     /// `bytes_max` bytes. Beginning a trace may take a while, because the clients that match are looked up.
     pub fn trace(&self, order: Order, after: u64, bytes_max: usize) -> Result<Part, TracerFull> {
         let now = clock::now();
-        let (trace, begun) = self.context.tracer.begin(order, after, now, wall_clock_ms())?;
+        let (trace, begun) = self.context.tracer.begin(order, after, now, clock::cluster_ms())?;
         if begun && let Selector::Client(pattern) = trace.selector() {
             match pattern.exact().filter(|id| self.registry.is_unambiguous(id)) {
                 Some(id) => self.registry.find(id).iter().for_each(|client| client.trace(&trace)),
@@ -150,6 +149,6 @@ impl Sessions {
                 }
             }
         }
-        Ok(trace.read(after, bytes_max, now, wall_clock_ms()))
+        Ok(trace.read(after, bytes_max, now, clock::cluster_ms()))
     }
 }

@@ -9,7 +9,6 @@ use super::ShareGroups;
 use crate::broker::client::{Client, ClientGuard, Subscriber};
 use crate::cluster::host::SharedMessage;
 use crate::cluster::shared::KeptShare;
-use crate::cluster::wall_clock_ms;
 use crate::machine::clock;
 use crate::message::QueuedMessage;
 use crate::router::{Choice, PeerMembers, ShareGroup, Strategy};
@@ -41,7 +40,7 @@ impl ShareGroups {
         if shared.is_empty() {
             return shared;
         }
-        let (subscriber, now_ms) = (Subscriber(client.clone()), wall_clock_ms());
+        let (subscriber, now_ms) = (Subscriber(client.clone()), clock::cluster_ms());
         for SubscriptionFilter { share, filter } in &shared {
             if let Some(name) = share {
                 self.router.set_connected(name, filter, &subscriber, connected, now_ms);

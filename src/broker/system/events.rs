@@ -14,8 +14,8 @@ use crate::broker::client::Client;
 use crate::broker::context::Batch;
 use crate::broker::record::{ConnectionRecord, protocol};
 use crate::broker::rules::ClientFields;
-use crate::cluster::wall_clock_ms;
 use crate::codec::packet::Connect;
+use crate::machine::clock;
 use crate::rules::RuleEvent;
 use crate::topic::SubscriptionFilter;
 
@@ -64,7 +64,7 @@ impl SystemTopics {
         self.announce(client_id, "disconnected", batch, || {
             let mut payload = describe(client_id, identity, connection.as_ref());
             payload["reason"] = reason.into();
-            payload["disconnected_at"] = wall_clock_ms().into();
+            payload["disconnected_at"] = clock::cluster_ms().into();
             payload
         });
     }
@@ -103,7 +103,7 @@ impl SystemTopics {
                     "username": identity.username(),
                     "protocol": "mqtt",
                     "topic": filter.to_string(),
-                    "ts": wall_clock_ms(),
+                    "ts": clock::cluster_ms(),
                 });
                 if let Some(subscription) = subscription {
                     payload["subopts"] = json!({
@@ -144,6 +144,6 @@ fn describe(client_id: &str, identity: &Identity, connection: Option<&Connection
         "proto_name": protocol.map(|(name, _)| name),
         "proto_ver": protocol.map(|(_, version)| version),
         "connected_at": connection.map(|connection| connection.since_ms),
-        "ts": wall_clock_ms(),
+        "ts": clock::cluster_ms(),
     })
 }

@@ -16,8 +16,8 @@ use crate::admin::view::{BackupList, BackupPage, ClusterView, MemberState, Stats
 use crate::cli::client::{AskedNode, AskedNodes, parse};
 use crate::cli::failure::Failure;
 use crate::cli::remote::ask::{print, tell};
-use crate::cluster::wall_clock_ms;
 use crate::history::Part;
+use crate::machine::clock;
 
 /// Arguments of `rumormq export`.
 #[derive(Debug, Args)]
@@ -85,7 +85,7 @@ impl Export {
     ) -> Result<(Entries, Option<String>), Failure> {
         let failed = |error| self.failed(error);
         let mut writer =
-            Writer::begin(BufWriter::new(file), wall_clock_ms(), self.histories).map_err(failed)?;
+            Writer::begin(BufWriter::new(file), clock::cluster_ms(), self.histories).map_err(failed)?;
         for list in [BackupList::Retained, BackupList::Access] {
             let mut cursor = None;
             loop {

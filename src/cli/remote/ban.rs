@@ -8,7 +8,7 @@ use crate::admin::view::{BanRequest, BanView, BansPage, UnbannedView};
 use crate::cli::client::{ApiClient, unparse};
 use crate::cli::failure::Failure;
 use crate::cli::table::TextTable;
-use crate::cluster::wall_clock_ms;
+use crate::machine::clock;
 use crate::unit::duration;
 
 /// The clients that a ban is for.
@@ -92,7 +92,7 @@ impl Unban {
 
 impl BansArgs {
     pub(in crate::cli) fn execute(self) -> Result<(), Failure> {
-        self.client.print_list::<BansPage>(BANS, &[], |all| bans(all, wall_clock_ms()))
+        self.client.print_list::<BansPage>(BANS, &[], |all| bans(all, clock::cluster_ms()))
     }
 }
 

@@ -15,8 +15,8 @@ use crate::admin::view::{
 use crate::cli::client::{ApiClient, parse, percent_encoded, unparse};
 use crate::cli::failure::Failure;
 use crate::cli::table::printable;
-use crate::cluster::wall_clock_ms;
 use crate::config::CommonConfig;
+use crate::machine::clock;
 use crate::text_file::{self, Kind};
 
 const CONFIG: &str = "/api/v1/config";
@@ -138,7 +138,7 @@ impl Get {
         }
         let ConfigView { revision, lost, overridden } = parse(&body)?;
         let about = |it: &RevisionView| {
-            let age = shown(wall_clock_ms().saturating_sub(it.at_ms));
+            let age = shown(clock::cluster_ms().saturating_sub(it.at_ms));
             printable(&format!("revision {} by {} on {}, {age} ago", it.id, author_of(it), it.node))
         };
         let current =

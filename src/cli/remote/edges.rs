@@ -14,7 +14,7 @@ use crate::admin::view::{
 use crate::cli::client::{ApiClient, parse, percent_encoded, unparse};
 use crate::cli::failure::Failure;
 use crate::cli::table::{TextTable, terminal_width};
-use crate::cluster::wall_clock_ms;
+use crate::machine::clock;
 use crate::pki::files;
 
 pub(in crate::cli) const EDGES: &str = "/api/v1/edges";
@@ -144,7 +144,7 @@ fn table(edges: Vec<EdgeView>) -> TextTable {
             Some(edge.name),
             Some(edge.grant),
             Some(state.to_owned()),
-            edge.since_ms.map(|since| shown(wall_clock_ms().saturating_sub(since))),
+            edge.since_ms.map(|since| shown(clock::cluster_ms().saturating_sub(since))),
             edge.node,
             edge.version,
             edge.waiting_up.map(|count| count.to_string()),

@@ -14,8 +14,8 @@ use crate::admin::view::{
 use crate::cli::client::{ApiClient, parse, percent_encoded, unparse};
 use crate::cli::failure::Failure;
 use crate::cli::table::{TextTable, terminal_width};
-use crate::cluster::wall_clock_ms;
 use crate::config::HostPort;
+use crate::machine::clock;
 use crate::unit::Unit;
 
 const INVITATIONS: &str = "/api/v1/invitations";
@@ -109,7 +109,8 @@ fn list(client: &ApiClient) -> Result<(), Failure> {
     }
     let mut table = TextTable::new(&["INVITATION", "STATE", "EXPIRES IN", "USED", "BY"]);
     for it in invitations {
-        let left = (it.state == InvitationState::Open).then(|| it.expires_ms.saturating_sub(wall_clock_ms()));
+        let left =
+            (it.state == InvitationState::Open).then(|| it.expires_ms.saturating_sub(clock::cluster_ms()));
         table.push(vec![
             it.id,
             format!("{:?}", it.state).to_lowercase(),

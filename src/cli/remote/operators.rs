@@ -13,7 +13,7 @@ use crate::cli::client::{ApiClient, parse, percent_encoded, unparse};
 use crate::cli::failure::Failure;
 use crate::cli::passwd::{ask_password, verifiers_of};
 use crate::cli::table::{TextTable, terminal_width};
-use crate::cluster::wall_clock_ms;
+use crate::machine::clock;
 use crate::team;
 
 const OPERATORS: &str = "/api/v1/operators";
@@ -121,7 +121,7 @@ fn list(client: &ApiClient) -> Result<(), Failure> {
     let mut table = TextTable::new(&["OPERATOR", "ROLE", "PAYLOADS", "PASSWORD", "ADDED"]);
     let word = |is: bool| if is { "yes" } else { "-" }.to_owned();
     for it in parse::<OperatorsView>(&body)?.operators {
-        let added = format!("{} ago", shown(wall_clock_ms().saturating_sub(it.added_ms)));
+        let added = format!("{} ago", shown(clock::cluster_ms().saturating_sub(it.added_ms)));
         table.push(vec![it.name, it.role.name().to_owned(), word(it.payloads), word(it.password), added]);
     }
     print(&table.within(terminal_width()).to_string())

@@ -9,7 +9,7 @@ use crate::admin::view::{RuleView, SinkActedView, SinkAction, SinkRequest, SinkV
 use crate::cli::client::{ApiClient, AskedNodes, parse, percent_encoded, unparse};
 use crate::cli::failure::Failure;
 use crate::cli::table::{TextTable, printable, terminal_width};
-use crate::cluster::wall_clock_ms;
+use crate::machine::clock;
 
 const SINKS: &str = "/api/v1/sinks";
 
@@ -137,7 +137,7 @@ fn rules(rules: &[RuleView]) -> TextTable {
 fn errors(sinks: &[SinkView]) -> String {
     let line = |sink: &SinkView| {
         let error = sink.last_error.as_ref()?;
-        let ago = shown(wall_clock_ms().saturating_sub(error.at_ms));
+        let ago = shown(clock::cluster_ms().saturating_sub(error.at_ms));
         Some(format!(
             "\nlast error of {}, {ago} ago on {}: {}",
             sink.name,

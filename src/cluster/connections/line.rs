@@ -116,8 +116,8 @@ impl Cluster {
         link: &Arc<Link>,
     ) -> Result<Arc<Line>, LinkError> {
         let (now, sites, me, theirs) = (clock::now(), &self.context.sites, &own.replica, &hello.replica);
-        let ends = origin_of(me) ^ origin_of(theirs) ^ own.wall_clock_ms.min(hello.wall_clock_ms);
-        let id = own.wall_clock_ms.max(hello.wall_clock_ms) << 16 | ends & 0xffff;
+        let ends = origin_of(me) ^ origin_of(theirs) ^ own.time_ms.min(hello.time_ms);
+        let id = own.time_ms.max(hello.time_ms) << 16 | ends & 0xffff;
         let rate = [own.site.line_rate, hello.site.line_rate].into_iter().filter(|rate| *rate > 0).min();
         let site = &hello.site.name;
         let line = Arc::new(Line::new(

@@ -18,9 +18,6 @@ use crate::cluster::stream::Received;
 use crate::cluster::wire::{kind, origin_of};
 use crate::machine::clock;
 
-/// If clocks differ by more than this, the operator is warned.
-const CLOCKS_MAY_DIFFER_MS: u64 = 60_000;
-
 impl Cluster {
     pub(crate) fn hello(&self) -> Hello {
         // Clients' locks are taken while a stream's lock is held. So a stream's lock must not be awaited while that of
@@ -36,7 +33,8 @@ impl Cluster {
             addresses: self.transport.locator.advertised(),
             gossip,
             forwards_received,
-            wall_clock_ms: clock::wall_ms(),
+            time_ms: clock::cluster_ms(),
+            clock: self.context.clock.read().state,
             site: self.context.site().greeting.clone(),
             transport: self.context.config.transport,
             listens_at: self.transport.locator.book().own().to_vec(),
@@ -67,6 +65,13 @@ impl Cluster {
         self.transport.check_name(&gossip, me, handshake, now)?;
         if !self.transport.is_ready() {
             self.outdo_earlier_starts(&gossip, me, now)?;
+        }
+        if !self.context.clock.handle_reading(&theirs.name, hello.clock_reading(), handshake) {
+            self.context.clock.doubt();
+        }
+        // The peer's entries must not be judged by a wrong clock.
+        if !self.context.clock.is_confirmed() {
+            self.decide_time();
         }
         let dialled_by = if dialled { &me.name } else { &theirs.name };
         let link = Arc::new(Link {
@@ -154,7 +159,9 @@ impl Cluster {
         let theirs = &hello.replica;
         let node = self.sets.node();
         if !node.has_left(theirs) {
-            self.context.members.note_hello(hello, clock::wall_ms());
+            self.context
+                .members
+                .note_hello(hello, clock::cluster_ms().saturating_add_signed(clock::wall_offset_us() / 1000));
         }
         drop(node);
         self.transport.speak();
@@ -162,15 +169,6 @@ impl Cluster {
         self.context.changes.note();
 
         self.transport.end_if_revoked(link); // The handshake may have begun with a former revocation list.
-        let ahead_ms = hello.wall_clock_ms.wrapping_sub(clock::wall_ms()) as i64;
-        if ahead_ms.unsigned_abs() > CLOCKS_MAY_DIFFER_MS {
-            tracing::warn!(
-                peer = %theirs,
-                ahead_seconds = ahead_ms / 1000,
-                "the peer's clock differs from this node's: check both (NTP), because the latest time decides which \
-                 retained message and which session wins"
-            );
-        }
     }
 
     /// Takes a later incarnation if others remember one. This happens if the node's clock was behind when it started:

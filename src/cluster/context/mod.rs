@@ -21,7 +21,7 @@ use crate::cluster::host::Host;
 use crate::cluster::membership::{Link, Members, Peer, Peers};
 use crate::cluster::observe::{ClusterCounters, Events, LongWork};
 use crate::cluster::sites::{SiteConfig, SiteName, WaitFor};
-use crate::cluster::stamps::wall_clock_ms;
+use crate::cluster::time::ClusterClock;
 use crate::cluster::wakeups::{Changes, Condition};
 use crate::cluster::wire::identity_of;
 use crate::custody::{Phase, Standstill};
@@ -53,6 +53,10 @@ pub struct ClusterContext {
     pub activity: Arc<Activity>,
     /// Notified when the topology has changed, and after each message or round about custody.
     pub(super) custody_news: Condition,
+    /// The clocks of this node and of the others.
+    pub clock: ClusterClock,
+    /// When this node last went on as a new incarnation.
+    reborn_at: Mutex<Option<Instant>>,
     /// The lines, and the routes to other sites.
     pub sites: SiteRoutes,
     /// The number of this node's name, for groups that choose a member by it.
@@ -86,6 +90,8 @@ impl ClusterContext {
             phase: AtomicU8::new(Phase::Starting as u8),
             trusted_ms: AtomicU64::new(u64::MAX),
             created: clock::now(),
+            clock: ClusterClock::new(config.last_run.time_ms),
+            reborn_at: Mutex::default(),
             standstill: Mutex::default(),
             numbers: AtomicU64::new(1),
             longest_delay_ms: AtomicU64::new(0),
@@ -218,7 +224,8 @@ impl ClusterContext {
 
     /// Notes that the node reads from its clients again, after it has not for this long.
     pub(super) fn note_standstill(&self, length: Duration, is_informed: bool) {
-        if let Some(standstill) = Standstill::new(length, self.move_timeout(), wall_clock_ms(), clock::now())
+        if let Some(standstill) =
+            Standstill::new(length, self.move_timeout(), clock::cluster_ms(), clock::now())
         {
             *self.standstill.lock() = Some((standstill, is_informed));
         }
@@ -252,7 +259,9 @@ impl ClusterContext {
 
     /// Notes that this node goes on as a new incarnation.
     pub(super) fn set_me(&self, me: ReplicaId) {
-        *self.me.lock() = me;
+        if std::mem::replace(&mut *self.me.lock(), me.clone()) != me {
+            *self.reborn_at.lock() = Some(clock::now());
+        }
     }
 
     /// Shows all tasks the phase that the node's life has reached.
@@ -265,8 +274,7 @@ impl ClusterContext {
     /// Returns whether this node has lately gone on as a new incarnation. Origins had then dropped its routes, and
     /// their messages are only in the stale sessions.
     pub fn was_forgotten_lately(&self) -> bool {
-        let (first, present) = (self.config.replica.incarnation, self.me().incarnation);
-        present != first && wall_clock_ms() < present.0.saturating_add(FORGOTTEN_FOR.as_millis() as u64)
+        self.reborn_at.lock().is_some_and(|at| clock::since(at) < FORGOTTEN_FOR)
     }
 
     /// Returns the [awaited](LongWork::awaited) work of the site, for a [`Patience`](crate::custody::Patience).

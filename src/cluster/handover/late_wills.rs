@@ -12,9 +12,9 @@ use rumormq_gossip::{NodeName, Stamp};
 use super::Handovers;
 use crate::cluster::membership::Peer;
 use crate::cluster::sets::{Claim, RetainAt};
-use crate::cluster::stamps::{wall_clock_ms, wall_clock_stamp};
 use crate::cluster::wire::custody::CustodyMessage;
 use crate::expiring_map::{ExpiringMap, WhenFull};
+use crate::machine::clock;
 
 /// The most wills that are remembered. If there are more, the oldest is forgotten.
 const MAX: usize = 100_000;
@@ -40,7 +40,7 @@ impl Handovers {
         if let Some(later) =
             self.sets.owner_elsewhere(id).map(|it| it.connected()).filter(|it| *it > connected)
         {
-            let age = Duration::from_millis(wall_clock_ms().saturating_sub(later.ms()));
+            let age = Duration::from_millis(clock::cluster_ms().saturating_sub(later.ms()));
             return (age < TAKEOVER_TIMEOUTS * self.context.move_timeout())
                 .then_some(RetainAt::Before(later));
         }
@@ -61,7 +61,7 @@ impl Handovers {
             });
         }
         let until = now + self.context.config.gossip.forget_after;
-        self.late_wills.0.lock().insert(id.into(), (wall_clock_stamp(), silent), until, now);
+        self.late_wills.0.lock().insert(id.into(), (Stamp::at(clock::cluster_time()), silent), until, now);
         Some(RetainAt::Next(connected))
     }
 

@@ -12,11 +12,11 @@ use std::time::Instant;
 use rumormq_gossip::{Entry, ReplicaId, Stamp};
 use tokio::sync::oneshot;
 
-use crate::cluster::stamps::wall_clock_ms;
 use crate::cluster::wire::Rebalance;
 use crate::cluster::wire::forward::Addressees;
 use crate::custody::SessionPart;
 use crate::machine::FastHasher;
+use crate::machine::clock;
 use crate::message::{ApplicationMessage, LeaseId, PublishId, ShareOutcome, TokenOrigin};
 use crate::router::{MemberCount, PeerIndex, PeerMembers};
 use crate::topic::{SubscriptionFilter, TopicFilter};
@@ -357,6 +357,6 @@ pub struct Retained {
 impl HybridTime {
     /// Returns the time that belongs to a stamp, whose clock may be ahead.
     pub fn with_stamp(stamp: Stamp, now: Instant) -> HybridTime {
-        HybridTime { now, stamp_ms: wall_clock_ms().max(stamp.ms()) }
+        HybridTime { now, stamp_ms: clock::cluster_ms().max(stamp.ms()) }
     }
 }

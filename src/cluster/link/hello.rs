@@ -14,6 +14,7 @@ use serde::{Deserialize, Serialize};
 use crate::cluster::addresses::ADDRESSES_MAX;
 use crate::cluster::mesh::TransportChoice;
 use crate::cluster::sites::SiteGreeting;
+use crate::cluster::time::{ClockReading, ClockState};
 
 /// Longest HELLO, in bytes. The version vectors of 500 members take a tenth of it.
 pub const MAX_LEN: usize = 1024 * 1024;
@@ -41,8 +42,10 @@ pub struct Hello {
     pub gossip: Vec<u8>,
     /// The number of the last forward that the node received in each stream towards it, by the stream's origin.
     pub forwards_received: BTreeMap<ReplicaId, u64>,
-    /// The wall clock when the HELLO was sent, in milliseconds since 1970. It tells of clock skew.
-    pub wall_clock_ms: u64,
+    /// The cluster's time when the HELLO was sent, in milliseconds since 1970.
+    pub time_ms: u64,
+    /// The node's further facts about its clocks.
+    pub clock: ClockState,
     /// The node's site. Between two sites, the connection becomes a line.
     pub site: SiteGreeting,
     /// The transport that the node wants for links.
@@ -124,10 +127,11 @@ const REPLICA: u16 = 3;
 const ADDRESSES: u16 = 4;
 const GOSSIP: u16 = 5;
 const FORWARDS_RECEIVED: u16 = 6;
-const WALL_CLOCK_MS: u16 = 7;
+const TIME_MS: u16 = 7;
 const SITE: u16 = 8;
 const TRANSPORT: u16 = 9;
 const LISTENS_AT: u16 = 10;
+const CLOCK: u16 = 11;
 
 impl Hello {
     /// Appends the encoded HELLO to `out`.
@@ -138,7 +142,7 @@ impl Hello {
         entry(out, ADDRESSES, &self.addresses);
         raw_entry(out, GOSSIP, &self.gossip);
         entry(out, FORWARDS_RECEIVED, &self.forwards_received);
-        entry(out, WALL_CLOCK_MS, &self.wall_clock_ms);
+        entry(out, TIME_MS, &self.time_ms);
         if self.site != SiteGreeting::default() {
             entry(out, SITE, &self.site);
         }
@@ -148,6 +152,14 @@ impl Hello {
         if !self.listens_at.is_empty() {
             entry(out, LISTENS_AT, &self.listens_at);
         }
+        if self.clock != ClockState::default() {
+            entry(out, CLOCK, &self.clock);
+        }
+    }
+
+    /// Returns the node's clocks.
+    pub fn clock_reading(&self) -> ClockReading {
+        ClockReading { time_us: self.time_ms.saturating_mul(1000), state: self.clock }
     }
 
     /// Decodes a HELLO.
@@ -160,7 +172,8 @@ impl Hello {
             addresses: required(&entries, ADDRESSES)?,
             gossip: entries.get(&GOSSIP).map_or_else(Vec::new, |value| value.to_vec()),
             forwards_received: optional(&entries, FORWARDS_RECEIVED)?,
-            wall_clock_ms: optional(&entries, WALL_CLOCK_MS)?,
+            time_ms: optional(&entries, TIME_MS)?,
+            clock: optional(&entries, CLOCK)?,
             site: optional(&entries, SITE)?,
             transport: optional::<Option<_>>(&entries, TRANSPORT)?.unwrap_or(TransportChoice::Tcp),
             listens_at: optional(&entries, LISTENS_AT)?,
@@ -273,7 +286,8 @@ mod tests {
             addresses: Addresses { cluster: "host:7883".into(), mqtt: Some("[::1]:1883".into()), http: None },
             gossip: vec![1, 2, 3],
             forwards_received: BTreeMap::from([(replica("b@host", 1), 9)]),
-            wall_clock_ms: 1234,
+            time_ms: 1234,
+            clock: Default::default(),
         }
     }
 
@@ -297,14 +311,14 @@ mod tests {
         raw_entry(&mut longer, ADDRESSES, &addresses);
         let read = Hello::decode(&longer).unwrap();
         assert_eq!(read.addresses, hello().addresses);
-        assert_eq!((read.wall_clock_ms, read.gossip.len(), read.forwards_received.len()), (0, 0, 0));
+        assert_eq!((read.time_ms, read.gossip.len(), read.forwards_received.len()), (0, 0, 0));
     }
 
     #[test]
     fn duplicates_are_refused() {
         let mut body = encoded(&hello());
-        entry(&mut body, WALL_CLOCK_MS, &5_u64);
-        assert_eq!(Hello::decode(&body), Err(HelloError::OutOfOrder(WALL_CLOCK_MS)));
+        entry(&mut body, TIME_MS, &5_u64);
+        assert_eq!(Hello::decode(&body), Err(HelloError::OutOfOrder(TIME_MS)));
         body = encoded(&hello());
         entry(&mut body, CLUSTER, &"green");
         assert_eq!(Hello::decode(&body), Err(HelloError::OutOfOrder(CLUSTER)));

@@ -105,7 +105,9 @@ impl Members {
             known.entry(hello.replica.clone()).or_insert_with(|| Member::at(hello.addresses.clone()));
         member.addresses = hello.addresses.clone();
         // The peer can send any number.
-        member.clock_skew_ms = Some(hello.wall_clock_ms.wrapping_sub(wall_clock_ms) as i64);
+        member.clock_skew_ms =
+            Some(hello.time_ms.wrapping_add_signed(hello.clock.wall_offset_ms).wrapping_sub(wall_clock_ms)
+                as i64);
     }
 
     /// Notes a member that another peer has told of. If the member is known already, it has announced its addresses
@@ -268,7 +270,8 @@ mod tests {
                 addresses: Addresses { cluster: "127.0.0.1:1".to_owned(), ..Addresses::default() },
                 gossip: Vec::new(),
                 forwards_received: BTreeMap::new(),
-                wall_clock_ms: theirs,
+                time_ms: theirs,
+                clock: Default::default(),
             };
             members.note_hello(&hello, ours);
             assert_eq!(members.clock_skews(), [(replica.clone(), skew)]);

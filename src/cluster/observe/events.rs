@@ -6,11 +6,10 @@
 
 use std::collections::{BTreeMap, VecDeque};
 
+use crate::machine::clock;
 use parking_lot::Mutex;
 use rumormq_gossip::NodeName;
 use tokio::sync::watch;
-
-use crate::cluster::stamps::wall_clock_ms;
 
 /// Number of events that are kept.
 pub const KEPT: usize = 256;
@@ -106,7 +105,7 @@ struct List {
 
 impl Default for Events {
     fn default() -> Self {
-        Events::starting_at(wall_clock_ms())
+        Events::starting_at(clock::cluster_ms())
     }
 }
 
@@ -128,7 +127,7 @@ impl Events {
     pub fn note_all(&self, news: impl IntoIterator<Item = News>) {
         let mut list = self.list.lock();
         let before = list.next;
-        news.into_iter().for_each(|news| list.push(news, wall_clock_ms()));
+        news.into_iter().for_each(|news| list.push(news, clock::cluster_ms()));
         let newest = list.next - 1;
         drop(list);
         if newest >= before {

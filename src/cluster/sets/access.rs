@@ -11,7 +11,7 @@ use serde::{Deserialize, Serialize};
 
 use super::Sets;
 use super::interest::ACCESS;
-use crate::cluster::stamps::wall_clock_ms;
+use crate::machine::clock;
 
 /// Longest time that an operator waits for a decision to reach other nodes.
 const SPREAD_MAX: Duration = Duration::from_secs(3);
@@ -36,7 +36,7 @@ impl Sets {
     /// Sets the value of a key on all nodes. The value is shown to the broker before this returns.
     pub fn write_access(&self, key: &[u8], value: &[u8], now: Instant) {
         self.with_replication(now, |replication| {
-            replication.node.write(ACCESS, key, value, wall_clock_ms(), now);
+            replication.node.write(ACCESS, key, value, clock::cluster_ms(), now);
             if let Some(latest) = replication.node.latest(ACCESS, key) {
                 self.context.host.show_access(&latest.entry);
             }

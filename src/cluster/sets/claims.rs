@@ -8,7 +8,7 @@ use serde::{Deserialize, Serialize};
 
 use super::Sets;
 use super::interest::SESSIONS;
-use crate::cluster::stamps::{wall_clock_ms, wall_clock_stamp};
+use crate::machine::clock;
 use crate::thin::ThinCollect;
 
 /// The content of a claim beside its stamp. The tombstone of a claim that was taken back has it, too.
@@ -138,7 +138,7 @@ impl Sets {
                 ..ClaimValue::default()
             };
             let remark = remark.write();
-            node.retire_saying(SESSIONS, key, &remark, wall_clock_ms(), now);
+            node.retire_saying(SESSIONS, key, &remark, clock::cluster_ms(), now);
         });
     }
 
@@ -155,7 +155,7 @@ impl Sets {
         own: Stamp,
         now: Instant,
     ) -> Written {
-        let at = wall_clock_stamp();
+        let at = Stamp::at(clock::cluster_time());
         self.with_replication(now, |replication| {
             let key = id.as_bytes();
             // The claim must be later than that of a node to which the client was connected just before.
@@ -185,7 +185,7 @@ impl Sets {
     /// Claims a session for which no client has connected. If anything is known of the session, the claim gives way to
     /// that of a node to which the client connects.
     pub(in crate::cluster) fn write_next_claim(&self, id: &str, now: Instant) -> Written {
-        let wall_ms = wall_clock_ms();
+        let wall_ms = clock::cluster_ms();
         self.with_replication(now, |replication| {
             let (key, node) = (id.as_bytes(), &mut replication.node);
             let connected =

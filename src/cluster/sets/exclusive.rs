@@ -7,7 +7,7 @@ use rumormq_gossip::Stamp;
 
 use super::Sets;
 use super::interest::EXCLUSIVE;
-use crate::cluster::stamps::wall_clock_ms;
+use crate::machine::clock;
 use crate::topic::TopicFilter;
 
 impl Sets {
@@ -23,7 +23,7 @@ impl Sets {
                 Some(holder) if holder.entry.value() != Some(client_id.as_bytes()) => return false,
                 // The client's session was on this node before.
                 Some(holder) if holder.replica == *node.me() => {}
-                _ => drop(node.write(EXCLUSIVE, key, client_id.as_bytes(), wall_clock_ms(), now)),
+                _ => drop(node.write(EXCLUSIVE, key, client_id.as_bytes(), clock::cluster_ms(), now)),
             }
             true
         })
@@ -50,7 +50,7 @@ impl Sets {
                 return false;
             };
             if holder.replica != *node.me() {
-                node.write(EXCLUSIVE, key, client_id.as_bytes(), wall_clock_ms(), now);
+                node.write(EXCLUSIVE, key, client_id.as_bytes(), clock::cluster_ms(), now);
             }
             true
         })
@@ -59,7 +59,7 @@ impl Sets {
     /// Gives up a claim of this node, unless another client has the filter by now.
     pub fn release_exclusive(&self, filter: &TopicFilter, now: Instant) {
         self.with_replication(now, |replication| {
-            replication.node.retire(EXCLUSIVE, filter.as_str().as_bytes(), wall_clock_ms(), now);
+            replication.node.retire(EXCLUSIVE, filter.as_str().as_bytes(), clock::cluster_ms(), now);
         });
     }
 }

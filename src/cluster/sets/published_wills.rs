@@ -8,7 +8,7 @@ use std::time::{Duration, Instant};
 use rumormq_gossip::{ReplicaId, Stamp};
 
 use super::{SESSIONS, Sets};
-use crate::cluster::stamps::wall_clock_ms;
+use crate::machine::clock;
 
 impl Sets {
     /// Notes that the wills without a session are published, for the connections of a node up to this claim, and up to this delay.
@@ -16,7 +16,7 @@ impl Sets {
         let claim = self.wills_published(of).map_or(claim, |(former, _)| former.max(claim));
         let remark = postcard::to_stdvec(&(claim, delay)).expect("numbers can be encoded");
         self.with_replication(now, |it| {
-            it.node.clear_saying(SESSIONS, key(of).as_bytes(), &remark, wall_clock_ms(), now)
+            it.node.clear_saying(SESSIONS, key(of).as_bytes(), &remark, clock::cluster_ms(), now)
         });
     }
 

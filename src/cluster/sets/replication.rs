@@ -28,7 +28,6 @@ use crate::cluster::link::GossipEncoder;
 use crate::cluster::membership::{Link, Peer, Peers};
 use crate::cluster::observe::{EventSubject, News};
 use crate::cluster::sites::WaitFor;
-use crate::cluster::stamps::wall_clock_ms;
 use crate::cluster::wire::forward::append_small;
 use crate::cluster::wire::kind;
 use crate::machine::clock;
@@ -105,7 +104,8 @@ impl Replication {
     pub fn new(config: &ClusterConfig, now: Instant) -> Replication {
         let mut node = Node::new(config.gossip.clone(), config.replica.clone(), &SETS, now);
         node.restore_left(&config.departed);
-        node.handle_wall_clock(wall_clock_ms());
+        node.limit_lead(crate::cluster::time::LEAD_MAX);
+        node.handle_wall_clock(clock::cluster_ms());
         node.hold_earlier_starts(config.gossip.forget_after.saturating_add(HOLD_MAX));
         node.leave_forgetting_to_caller();
         node.work_in_turns();
@@ -220,7 +220,7 @@ impl Replication {
     /// Begins a new incarnation of this node, higher than `last`.
     pub fn begin_incarnation_after(&mut self, last: Incarnation, now: Instant) {
         self.restarted.get_or_insert_with(|| self.node.me().clone());
-        self.node.restart_lane(Incarnation(wall_clock_ms().max(last.0.saturating_add(1))), now);
+        self.node.restart_lane(Incarnation(clock::cluster_ms().max(last.0.saturating_add(1))), now);
     }
 
     /// Returns when to do the next periodic work, at the latest at `latest`.

@@ -12,7 +12,7 @@ use super::Sets;
 use super::interest::{LOCAL, LOCAL_RETAINED, RETAINED};
 use super::replication::Replication;
 use crate::cluster::host::{Host, HybridTime, Receipt, Retained, RetainedSource, confirm_all};
-use crate::cluster::stamps::{wall_clock_ms, wall_clock_stamp};
+use crate::machine::clock;
 
 /// The remark of a tombstone of which subscribers are not told.
 pub const SILENT: &[u8] = b"s";
@@ -52,7 +52,7 @@ impl Sets {
         now: Instant,
     ) -> Retained {
         self.with_replication(now, |replication| {
-            let (node, key, at) = (&mut replication.node, topic.as_bytes(), wall_clock_stamp());
+            let (node, key, at) = (&mut replication.node, topic.as_bytes(), Stamp::at(clock::cluster_time()));
             node.absorb(seen);
             node.absorb(at);
             let (set, mark) = self.retained_set(key);
@@ -194,7 +194,7 @@ impl Sets {
 
 impl Replication {
     pub(super) fn hybrid_time(&self, now: Instant) -> HybridTime {
-        let wall_ms = wall_clock_ms();
+        let wall_ms = clock::cluster_ms();
         HybridTime { now, stamp_ms: wall_ms + self.node.stamps_ahead_ms(wall_ms) }
     }
 

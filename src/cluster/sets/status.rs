@@ -10,7 +10,6 @@ use rumormq_gossip::{
 
 use super::Sets;
 use super::interest::{LOCAL_ROUTES, ROUTES, member_count};
-use crate::cluster::stamps::wall_clock_ms;
 use crate::machine::clock;
 use crate::router::PeerIndex;
 use crate::thin::ThinCollect;
@@ -83,7 +82,7 @@ impl Sets {
             converged: converged_since.is_some(),
             converged_for: converged_since
                 .map_or(Duration::ZERO, |since| now.saturating_duration_since(since)),
-            stamps_ahead_ms: node.stamps_ahead_ms(wall_clock_ms()),
+            stamps_ahead_ms: node.stamps_ahead_ms(clock::cluster_ms()),
             counters: *node.counters(),
         }
     }

@@ -8,7 +8,7 @@ use rumormq_gossip::ReplicaId;
 
 use super::Sets;
 use super::interest::EXCLUSIVE;
-use crate::cluster::stamps::wall_clock_ms;
+use crate::machine::clock;
 
 /// The node of each claimed connection, by user and by client identifier.
 #[derive(Debug, Default)]
@@ -49,7 +49,7 @@ impl Sets {
         self.with_replication(now, |replication| {
             let me = replication.node.me().clone();
             if replication.node.winner(EXCLUSIVE, &key).is_none_or(|holder| holder.replica != me) {
-                replication.node.write(EXCLUSIVE, &key, &[], wall_clock_ms(), now);
+                replication.node.write(EXCLUSIVE, &key, &[], clock::cluster_ms(), now);
                 replication.user_connections.handle_claim(&key, Some(&me));
             }
         });
@@ -59,7 +59,7 @@ impl Sets {
     pub fn release_connection(&self, user: &str, id: &str, now: Instant) {
         let key = key(user, id);
         self.with_replication(now, |replication| {
-            if replication.node.retire(EXCLUSIVE, &key, wall_clock_ms(), now).is_some() {
+            if replication.node.retire(EXCLUSIVE, &key, clock::cluster_ms(), now).is_some() {
                 replication.user_connections.handle_claim(&key, None);
             }
         });

@@ -33,7 +33,6 @@ use crate::cluster::link::LinkTls;
 use crate::cluster::membership::KnownPeers;
 use crate::cluster::quic::QuicEndpoint;
 use crate::cluster::sites::DEFAULT_SITE;
-use crate::cluster::stamps::wall_clock_ms;
 use crate::machine::clock;
 use crate::store::KnownPeer;
 use crate::thin::ThinCollect;
@@ -194,7 +193,7 @@ impl ClusterTransport {
             absent.iter().zip(addresses).filter_map(|(it, known)| Some((it, known?)))
         {
             if !known_peers.contains(&replica.name) {
-                known_peers.note(&replica.name, &addresses.cluster, now, wall_clock_ms());
+                known_peers.note(&replica.name, &addresses.cluster, now, clock::cluster_ms());
                 known_peers.note_announced(
                     &replica.name,
                     Vec::new(),
@@ -207,7 +206,7 @@ impl ClusterTransport {
 
     /// Lets a member that is away count as met now.
     pub(super) fn note_awaited(&self, name: &NodeName, now: Instant) {
-        self.known_peers.lock().renew(name, now, wall_clock_ms());
+        self.known_peers.lock().renew(name, now, clock::cluster_ms());
     }
 
     /// Notes which members are present.
@@ -223,7 +222,7 @@ impl ClusterTransport {
         let mut known_peers = self.known_peers.lock();
         let mut changed = known_peers.expire(now);
         for (name, address, further, is_diskless) in present.into_iter().filter(|(name, ..)| name != me) {
-            changed |= known_peers.note(&name, &address, now, wall_clock_ms());
+            changed |= known_peers.note(&name, &address, now, clock::cluster_ms());
             known_peers.note_announced(&name, further, is_diskless);
         }
         let mut names: BTreeSet<NodeName> =

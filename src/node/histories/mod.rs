@@ -1,6 +1,5 @@
 //! Reads [histories](crate::history) from all nodes, for subscribers and for the HTTP API.
 
-mod clocks;
 mod pull;
 mod subscribers;
 mod views;
@@ -12,7 +11,7 @@ use rumormq_gossip::NodeName;
 use serde::{Deserialize, Serialize};
 use tokio::sync::Semaphore;
 
-use crate::broker::{Broker, Histories, READERS_MAX};
+use crate::broker::{Broker, READERS_MAX};
 use crate::cluster::Cluster;
 use crate::cluster::requests::{Format, Request, RequestClass};
 use crate::custody::Phase;
@@ -36,17 +35,6 @@ pub(super) struct HistoryReading {
     last_kib: Semaphore,
     /// The number of [`pull::Pull`]s.
     pulls: AtomicUsize,
-}
-
-/// The request for a node's time.
-#[derive(Serialize, Deserialize)]
-struct GetTime;
-
-impl Request for GetTime {
-    type Response = u64;
-    const FORMAT: Format = Format::Postcard(b"H\0");
-    const RESPONSE_FORMAT: Format = Self::FORMAT;
-    const CLASS: RequestClass = RequestClass::History;
 }
 
 /// A query, and the name of the node that asks.
@@ -85,11 +73,19 @@ impl HistoryReading {
     /// Answers the readers of other nodes from now on.
     pub fn serve_requests(self: &Arc<Self>) {
         let dispatcher = &self.cluster.requests.dispatcher;
-        dispatcher.serve(self, |_: &GetTime, _| Some(Histories::own_time()));
+
         dispatcher.serve(self, |GetRecords(query, asker): &GetRecords, here| {
             let is_far = NodeName::parse(asker).ok().is_none_or(|name| here.cluster.context.is_far(&name));
             Some(here.records(query, is_far))
         });
+    }
+
+    /// Has the leads of the other nodes measured, as long as any history is declared.
+    pub async fn follow_fastest_clock(self: Arc<Self>) {
+        loop {
+            self.broker.histories.any_declared().await;
+            self.cluster.measure_leads().await;
+        }
     }
 
     fn records(&self, query: &Query, is_far: bool) -> Reply {

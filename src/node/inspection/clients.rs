@@ -8,7 +8,7 @@ use crate::admin::view::{
 use crate::admin::{FirstEntries, MAX_LIMIT, PageRange, RetainedSearch};
 use crate::broker::Broker;
 use crate::broker::client::Client;
-use crate::cluster::{Cluster, wall_clock_ms};
+use crate::cluster::Cluster;
 use crate::codec::packet::QoS;
 use crate::machine::clock::{self, Clocks};
 use crate::message::{Message, QueuedMessage};
@@ -126,7 +126,11 @@ pub(super) fn retained_messages(broker: &Broker, search: &RetainedSearch) -> Ret
         if first.admits(topic) {
             first.insert(
                 topic.to_owned(),
-                (topic.to_owned(), message.qos as u8, wall_clock_ms().saturating_sub(message.published_ms)),
+                (
+                    topic.to_owned(),
+                    message.qos as u8,
+                    clock::cluster_ms().saturating_sub(message.published_ms),
+                ),
             );
         }
     });

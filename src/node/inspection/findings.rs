@@ -63,6 +63,7 @@ pub(super) fn of(
     found.paths();
     found.network();
     found.members();
+    found.clocks();
     found.admission();
     found.denials();
     found.losses();

@@ -8,7 +8,7 @@ use parking_lot::Mutex;
 
 use super::Inspector;
 use crate::admin::view::{NodeStats, Sample, TrafficView};
-use crate::cluster::wall_clock_ms;
+use crate::machine::clock;
 use crate::machine::spawn_blocking;
 
 /// The time between two samples. All nodes take them at its multiples, so that they can be added up.
@@ -53,7 +53,7 @@ impl Inspector {
     pub async fn record(self: Arc<Self>) {
         let mut before = Totals::default();
         loop {
-            tokio::time::sleep(Duration::from_millis(STEP_MS - wall_clock_ms() % STEP_MS)).await;
+            tokio::time::sleep(Duration::from_millis(STEP_MS - clock::cluster_ms() % STEP_MS)).await;
             let inspector = self.clone();
             before = spawn_blocking(move || inspector.sample(before)).await.unwrap_or_default();
         }
@@ -86,7 +86,7 @@ impl Inspector {
 
     fn sample(&self, before: Totals) -> Totals {
         let (broker, cluster) = (&self.node.broker, &self.node.cluster);
-        let at = (wall_clock_ms() + STEP_MS / 2) / STEP_MS * STEP_MS / 1000;
+        let at = (clock::cluster_ms() + STEP_MS / 2) / STEP_MS * STEP_MS / 1000;
         if self.history.0.lock().back().is_some_and(|(last, _)| last.0 == at) {
             return before;
         }

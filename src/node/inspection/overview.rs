@@ -209,6 +209,7 @@ impl Inspector {
                 .disk
                 .map_or(0.0, |disk| share(usage.disk, disk))
                 .max(share(usage.memory, budget.memory)),
+            wrong_clock_ms: cluster.context.clock.wrong_wall_ms(),
             lacks_disk: broker.storage.lacks_disk(),
             unseen_losses: blocks.losses.unseen().messages,
             possible_losses: blocks.losses.unseen().possible,

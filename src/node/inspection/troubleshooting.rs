@@ -43,6 +43,7 @@ entries! {
     ALL_DENIED: "config", "access-rules-deny-all-traffic";
     OTHER_CLUSTER: "members", "a-node-is-in-another-cluster";
     SAME_NAME: "members", "two-nodes-have-the-same-name";
+    CLOCK: "clocks", "a-clock-is-wrong";
     BEHIND_NAT: "members", "nodes-behind-nat-have-no-link";
     BACKLOG: "backlogs", "a-backlog-grows";
     DISK: "backlogs", "the-disk-is-full";

@@ -16,10 +16,10 @@ use crate::access::network_of;
 use crate::access::token_text::digest;
 use crate::admin::view::{InvitationRequest, InvitationState, InvitationView, NewInvitationView};
 use crate::broker::{Broker, InvitationRecord};
+use crate::cluster::Cluster;
 use crate::cluster::link::Halves;
 use crate::cluster::requests::Unanswered;
 use crate::cluster::transport::InvitationHandler;
-use crate::cluster::{Cluster, wall_clock_ms};
 use crate::expiring_map::{ExpiringMap, WhenFull};
 use crate::machine::{Pending, clock};
 use crate::node::blocking::blocking;
@@ -77,7 +77,7 @@ impl Inviter {
         let InvitationRequest { seconds, nodes, addresses } = request;
         let addresses = if addresses.is_empty() { self.addresses() } else { addresses };
         let invitation = Invitation::new(self.cluster.context.name().to_owned(), addresses)?;
-        let (id, expires_ms) = (invitation.id(), wall_clock_ms() + seconds * 1000);
+        let (id, expires_ms) = (invitation.id(), clock::cluster_ms() + seconds * 1000);
         let record = InvitationRecord { secret: invitation.key(), nodes, expires_ms, is_revoked: false };
         self.broker.permissions.write_invitation(&id, &record);
         tracing::info!(id, nodes, seconds, "an invitation is made");
@@ -91,7 +91,7 @@ impl Inviter {
             let state = match () {
                 () if used_by.len() >= record.nodes => InvitationState::Used,
                 () if record.is_revoked => InvitationState::Revoked,
-                () if record.expires_ms <= wall_clock_ms() => InvitationState::Expired,
+                () if record.expires_ms <= clock::cluster_ms() => InvitationState::Expired,
                 () => InvitationState::Open,
             };
             InvitationView { id, state, expires_ms: record.expires_ms, nodes: record.nodes, used_by }
@@ -164,7 +164,7 @@ impl Inviter {
         let claims = self.claims_of_all(id).await?;
         let cookies = self.cookie_lines().await?;
         let record = self.broker.permissions.invitation(id).ok_or(JoinRefusal::Expired)?;
-        claims.judge(&claim, &record, wall_clock_ms())?;
+        claims.judge(&claim, &record, clock::cluster_ms())?;
         self.broker.permissions.use_invitation(id, &claim, request.node.to_string(), record.expires_ms);
         self.settle().await;
         Ok(cookies)

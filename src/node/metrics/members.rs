@@ -69,6 +69,12 @@ impl Page {
     }
 
     pub fn clock_skews(&mut self, cluster: &Cluster) {
+        let help = "How far this machine's clock is ahead of the cluster's time.";
+        self.gauge(
+            "clock_offset_seconds",
+            help,
+            (crate::machine::clock::wall_offset_us() / 1000) as f64 / 1e3,
+        );
         let skews = cluster.context.clock_skews();
         self.gauges(
             "clock_skew_seconds",

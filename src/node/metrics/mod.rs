@@ -30,7 +30,7 @@ use super::members::mesh::{links, paths};
 use super::tls_files::TlsFilesInUse;
 use crate::admin::view::SinksView;
 use crate::broker::Broker;
-use crate::cluster::{Cluster, wall_clock_ms};
+use crate::cluster::Cluster;
 use crate::machine::clock;
 
 /// Returns all metrics in the text format of Prometheus. `agreed` has the settings that should be the same in a site, and
@@ -53,7 +53,7 @@ pub(super) fn render(
     page.sites(cluster, &snapshot);
     page.sinks(sinks);
     let own = [(cluster.context.name_of_node().to_string(), inspection::edges::sessions(broker))];
-    page.edges(&inspection::edges::list(broker, &own), wall_clock_ms());
+    page.edges(&inspection::edges::list(broker, &own), clock::cluster_ms());
     page.queues(&inspection::queues::of_node(broker));
     page.histories(broker);
     page.configuration(

@@ -33,6 +33,7 @@ fn long_a_scrape_of_a_hundred_peers_and_a_million_routes_takes_less_than_50_ms()
         last_starts: Vec::new(),
         hints: Default::default(),
         has_left: false,
+        last_run: Default::default(),
     };
     let address = "127.0.0.1:7883".parse().expect("an address");
     let broker = Arc::new(Broker::new(Limits::default()));

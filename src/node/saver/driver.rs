@@ -58,13 +58,14 @@ pub(super) struct Driver {
 }
 
 impl Driver {
+    /// Creates the driver of a state whose times are by these `clocks`.
     pub fn new(
         disk: Option<DiskWriter>,
         scope: CopyScope,
+        clocks: Clocks,
         broker: Arc<Broker>,
         cluster: Arc<Cluster>,
     ) -> Driver {
-        let clocks = Clocks::read();
         let mut driver = Driver {
             saver: Saver::new(disk.is_some()),
             disk,
@@ -85,7 +86,7 @@ impl Driver {
             broker,
             cluster,
         };
-        driver.tick_at = driver.next_tick(clocks.now);
+        driver.tick_at = driver.next_tick(clock::now());
         driver.show_states();
         driver
     }

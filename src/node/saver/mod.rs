@@ -38,6 +38,8 @@ pub(super) struct Directory {
     pub fsync: Fsync,
     /// The counter of failed writes.
     pub errors: IntCounter,
+    /// The downtime by which nothing in it ages.
+    pub skipped: Duration,
 }
 
 /// The task that collects changes.
@@ -69,6 +71,8 @@ impl Saver {
         configuration: Arc<Configuration>,
     ) -> Result<Saver, StoreError> {
         let fsync = directory.as_ref().map(|directory| directory.fsync);
+        let stored_at =
+            clock::held_back(directory.as_ref().map_or(Duration::ZERO, |it| it.skipped), clock::Clocks::read);
         let disk = match directory {
             Some(directory) => {
                 if StateFile::exists(&directory.dir) {
@@ -85,7 +89,7 @@ impl Saver {
             broker.storage.gate.wait_for_disk();
         }
         let (requests, asked) = mpsc::unbounded_channel();
-        Ok(Saver { requests, task: spawn(Driver::new(disk, scope, broker, cluster).run(asked)) })
+        Ok(Saver { requests, task: spawn(Driver::new(disk, scope, stored_at, broker, cluster).run(asked)) })
     }
 
     /// Saves all changes, and waits until all that the node answers for is on another node. After `deadline`, it waits
@@ -139,13 +143,13 @@ async fn load(
     broker: Arc<Broker>,
     configuration: Arc<Configuration>,
 ) -> Result<DiskWriter, StoreError> {
-    let Directory { dir, fsync, errors } = directory;
+    let Directory { dir, fsync, errors, skipped } = directory;
     let sync = if fsync == Fsync::Never { Sync::No } else { Sync::Yes };
     let to = broker.clone();
     let state = blocking(move || {
         let state = Arc::new(StateFile::open(dir, sync)?);
         to.context.blocks.set_budget(with_disk(budget, &state));
-        let restored = to.restore(&state, || configuration.update(None))?;
+        let restored = clock::held_back(skipped, || to.restore(&state, || configuration.update(None)))?;
         for damage in state.damage() {
             tracing::error!(%damage, "the data directory is damaged, and the node goes on without what was hit: check the disk");
             to.context.blocks.note_exit(Exit::PossibleLoss(LossReason::Damage), Receiver::Unknown, || {

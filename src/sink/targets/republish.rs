@@ -68,7 +68,7 @@ impl Target for Republisher {
         let mut kept =
             row.origin.properties.as_deref().filter(|_| *keeps_properties).cloned().unwrap_or_default();
         if let Some(seconds) = &mut kept.expiry_secs {
-            let waited = Duration::from_nanos(clock::wall_ns().saturating_sub(row.id.at_ns)).as_secs();
+            let waited = Duration::from_nanos(clock::cluster_ns().saturating_sub(row.id.at_ns)).as_secs();
             // An interval of 0 lets the message reach the subscribers that are there.
             let Some(left) = u64::from(*seconds).checked_sub(waited).filter(|left| *left > 0 || waited == 0)
             else {

@@ -29,7 +29,8 @@ fn greet(runtime: &Runtime, listener: &TcpListener, remembered: &[ReplicaId]) ->
         addresses: Addresses { cluster: "127.0.0.1:9".to_owned(), mqtt: None, http: None },
         gossip: postcard::to_stdvec(&gossip).expect("it can be written"),
         forwards_received: BTreeMap::new(),
-        wall_clock_ms: 0,
+        time_ms: 0,
+        clock: Default::default(),
     };
     runtime.block_on(async {
         let (stream, _) = listener.accept().await.expect("a connection");

@@ -77,7 +77,8 @@ fn hello(name: &str, cluster: &str) -> Hello {
         addresses: Addresses { cluster: "127.0.0.1:9".to_owned(), mqtt: None, http: None },
         gossip: Vec::new(),
         forwards_received: Default::default(),
-        wall_clock_ms: 0,
+        time_ms: 0,
+        clock: Default::default(),
     }
 }
 

@@ -263,7 +263,8 @@ fn greet(node: &Process, protocol: ProtocolRange) -> TcpStream {
         addresses: Addresses { cluster: "127.0.0.1:9".to_owned(), mqtt: None, http: None },
         gossip: postcard::to_stdvec(&rumormq_gossip::Digest::default()).expect("it can be written"),
         forwards_received: BTreeMap::new(),
-        wall_clock_ms: 0,
+        time_ms: 0,
+        clock: Default::default(),
     };
     let mut bytes = Preamble::Plain.bytes().to_vec();
     frame::append(&mut bytes, kind::HELLO, false, |out| hello.encode(out)).expect("it fits");

@@ -31,6 +31,9 @@ pub struct Disk {
     /// The time that work with the medium takes beyond the usual one.
     pub slowness: Millis,
     pub is_full: bool,
+    pub power_cuts: u64,
+    /// The bytes that other programs leave for the files, unless there is no limit.
+    pub capacity: Option<u64>,
     /// The next so many reads fail with EIO.
     pub failing_reads: u32,
     /// The next so many syncs fail with EIO.
@@ -66,6 +69,15 @@ impl Step {
 }
 
 impl Disk {
+    /// Returns the bytes of all files.
+    pub fn used(&self) -> u64 {
+        self.files.values().map(|file| file.len() as u64).sum()
+    }
+
+    fn free(&self) -> u64 {
+        if self.is_full { 0 } else { self.capacity.map_or(FREE_BYTES, |it| it.saturating_sub(self.used())) }
+    }
+
     /// Returns whether the work since the last call has to wait for the medium.
     pub fn take_needs_medium(&mut self) -> bool {
         std::mem::take(&mut self.needs_medium)
@@ -92,6 +104,7 @@ impl Disk {
             }
         }
         self.files = self.durable.clone();
+        self.power_cuts += 1;
     }
 
     pub fn end_process(&mut self) {
@@ -140,7 +153,11 @@ impl Mounted {
         if disk.process != self.process {
             return Err(io::Error::other("the process has ended"));
         }
-        if disk.is_full && matches!(step, Step::Write(..)) {
+        if let Step::Write(name, offset, bytes) = &step
+            && (disk.is_full
+                || disk.free()
+                    < (offset + bytes.len()).saturating_sub(disk.files.get(name).map_or(0, Vec::len)) as u64)
+        {
             return Err(io::ErrorKind::StorageFull.into());
         }
         disk.needs_medium |= matches!(step, Step::Sync);
@@ -205,7 +222,7 @@ impl Files for Mounted {
     }
 
     fn free_bytes(&self) -> io::Result<u64> {
-        Ok(if self.disk.lock().is_full { 0 } else { FREE_BYTES })
+        Ok(self.disk.lock().free())
     }
 }
 

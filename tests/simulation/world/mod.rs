@@ -124,7 +124,7 @@ impl World {
             hardware: self.hardware.entry(host).or_default().clone(),
             started: (runtime.block_on(async { clock::now() }), now),
             has_ended: Arc::default(),
-            correction: Arc::default(),
+            steady_clock: Arc::default(),
         });
         let main = runtime.spawn(main);
         self.processes.insert(host, Process { runtime, system, main, now, is_paused: false });

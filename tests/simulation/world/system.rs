@@ -4,8 +4,8 @@ use std::fmt;
 use std::future::poll_fn;
 use std::io::{self, IoSlice};
 use std::net::{IpAddr, SocketAddr};
+use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicI64, Ordering};
-use std::sync::{Arc, OnceLock};
 use std::task::{Context, Poll};
 use std::time::{Duration, Instant, SystemTime};
 
@@ -45,7 +45,7 @@ pub struct System {
     pub started: (Instant, Millis),
     /// Whether the process has ended. Its tasks are still dropped then, and must have no effect.
     pub has_ended: Arc<AtomicBool>,
-    pub correction: Arc<OnceLock<clock::Correction>>,
+    pub steady_clock: Arc<clock::SteadyClock>,
 }
 
 impl System {
@@ -69,8 +69,12 @@ impl Simulated for System {
         SystemTime::UNIX_EPOCH + Duration::from_millis(ms)
     }
 
-    fn correction(&self) -> &OnceLock<clock::Correction> {
-        &self.correction
+    fn steady_clock(&self) -> &clock::SteadyClock {
+        &self.steady_clock
+    }
+
+    fn boots(&self) -> u64 {
+        self.hardware.disk.lock().power_cuts
     }
 
     fn listen(&self, address: SocketAddr) -> io::Result<Box<dyn SimulatedListener>> {

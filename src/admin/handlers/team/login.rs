@@ -22,7 +22,6 @@ use crate::admin::inspection::{self, Inspection};
 use crate::admin::refusal::ApiError;
 use crate::admin::shared::ApiView;
 use crate::admin::view::{Confirmed, LoginRequest, LoginView, PasswordRequest};
-use crate::cluster::wall_clock_ms;
 use crate::expiring_map::{ExpiringMap, WhenFull};
 use crate::machine::clock;
 use crate::team::{LOGIN_LASTS_MS, Operator, Operators};
@@ -149,7 +148,7 @@ impl LoginChecks {
             return Err(busy());
         }
         let id = getrandom::u64().map_err(|_| ApiError::cannot_answer())?;
-        let (file, login) = operators.prepare_login(name, wall_clock_ms(), id);
+        let (file, login) = operators.prepare_login(name, clock::cluster_ms(), id);
         let checked = self
             .hashing
             .verify(&Arc::new(file), name, password.as_bytes(), None, address)

@@ -16,7 +16,7 @@ use crate::admin::shared::ApiView;
 use crate::admin::view::{
     AddedOperatorView, Confirmed, OperatorRequest, OperatorView, OperatorsView, RemovedOperatorView,
 };
-use crate::cluster::wall_clock_ms;
+use crate::machine::clock;
 use crate::team::{Operator, OperatorRefused, OperatorRights, Operators, Right};
 
 pub(in crate::admin) async fn list(State(shared): ApiView) -> Result<Json<OperatorsView>, ApiError> {
@@ -48,7 +48,7 @@ pub(in crate::admin) async fn add(
     let token = {
         let _alone = shared.revising.lock();
         let (token, entries) =
-            node.team().operators.add(&name, (rights, verifier), replace, wall_clock_ms())?;
+            node.team().operators.add(&name, (rights, verifier), replace, clock::cluster_ms())?;
         requester.begins(format_args!(
             "{name} as {}{}",
             role.name(),

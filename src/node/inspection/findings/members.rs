@@ -28,6 +28,20 @@ impl Findings<'_> {
         self.add(true, guide::OTHER_CLUSTER, text, advice);
     }
 
+    pub(super) fn clocks(&mut self) {
+        let Some((_, nodes)) = self.sum(|it| it.wrong_clock_ms.is_some().into()) else { return };
+        let worst =
+            self.reports().filter_map(|it| it.wrong_clock_ms).max_by_key(|it| it.unsigned_abs()).unwrap_or(0);
+        let (time, side) = (
+            super::counted(worst.unsigned_abs() / 1000, "second"),
+            if worst < 0 { "behind" } else { "ahead of" },
+        );
+        let text = format!(
+            "In the last ten minutes, the clock of {nodes} was up to {time} {side} the cluster's time."
+        );
+        self.add(false, guide::CLOCK, text, "Messages and sessions go by the cluster's time. Certificates and JWTs do not: check NTP on all machines.");
+    }
+
     /// Returns the entries of a list in all reports, as a part of a sentence.
     fn named(&self, list: fn(&NodeReport) -> &Vec<String>) -> Option<String> {
         names(self.reports().flat_map(list).map(String::as_str).collect_set().into_iter())

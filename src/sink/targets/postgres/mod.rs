@@ -73,7 +73,7 @@ impl PostgresTable {
         secrets: Secrets,
     ) -> Result<PostgresTable, Away> {
         let (client, connection) = config.servers.connect(secrets, *timeout).await?;
-        let (table_read_ns, table) = (clock::wall_ns(), Table::read(&client, &config.table).await?);
+        let (table_read_ns, table) = (clock::cluster_ns(), Table::read(&client, &config.table).await?);
         Ok(PostgresTable {
             client,
             _connection: connection,
@@ -89,7 +89,7 @@ impl PostgresTable {
 
     /// Reads the columns, unless that was done lately and after these rows were made. Call this before they are encoded.
     pub(in crate::sink) async fn refresh(&mut self, rows: &[Row]) -> Result<(), Away> {
-        let (now_ns, read_ns) = (clock::wall_ns(), self.table_read_ns);
+        let (now_ns, read_ns) = (clock::cluster_ns(), self.table_read_ns);
         let is_recent = Duration::from_nanos(now_ns.abs_diff(read_ns)) < COLUMNS_HOLD;
         // A row with a reason is a dead letter that is tried again, probably after a change of the table.
         if !is_recent || rows.iter().any(|row| row.id.at_ns >= read_ns || row.reason.is_some()) {

@@ -189,7 +189,7 @@ impl Table {
         let id = shape.own_id.map(|at| {
             // Identifiers begin with their time. A uuid has its first hyphen behind these digits.
             let (id, limit) =
-                (format!("upper({}::text) COLLATE \"C\"", column(at)), clock::wall_ns() + ID_AHEAD_MAX_NS);
+                (format!("upper({}::text) COLLATE \"C\"", column(at)), clock::cluster_ns() + ID_AHEAD_MAX_NS);
             match row {
                 "kept" => format!("(CASE WHEN {id} < '{:08X}' THEN {id} END)", limit >> 32),
                 _ => format!("({id})"),

@@ -1,0 +1,233 @@
+//! Keeps the [time of the cluster](clock::cluster_time) on this node. Only this folder judges clocks.
+//!
+//! For example, one of three machines is set a month ahead. Its node asks the others, and finds no majority for that. So its time
+//! goes on as before, and it reports its wall clock. If all three are set, the time follows, and nothing stored ages by that step.
+//!
+//! | a member's [`ClockReading`] comes | when |
+//! |---|---|
+//! | in its HELLO | a link opens, and before a node restores its state after a downtime (`transport::clock_check`) |
+//! | on request (`timekeeping`) | clocks differ, a member's time has moved, and every hour |
+
+mod vote;
+
+use std::collections::BTreeMap;
+use std::sync::atomic::{AtomicBool, AtomicU64, Ordering::Relaxed};
+use std::time::{Duration, Instant};
+
+use parking_lot::Mutex;
+use rumormq_gossip::NodeName;
+use serde::{Deserialize, Deserializer, Serialize};
+
+use crate::machine::clock;
+pub(super) use vote::VOTERS_MAX;
+use vote::{Ballot, SAME_US, vote};
+
+/// The most by which another node's time may be ahead, for the stamps of this node to follow it.
+pub const LEAD_MAX: Duration = Duration::from_micros(crate::history::LEAD_MAX);
+/// A wall clock that differs from the cluster's time by more than this is wrong.
+const WRONG_US: u64 = 10_000_000;
+/// A wall clock has no vote for this time after it was set.
+const SETTLES_IN: Duration = Duration::from_secs(30);
+/// The time for which a reading has a vote.
+const VOTES_FOR: Duration = Duration::from_secs(20);
+/// The time for which a wrong wall clock is still shown, and for which the lead of an unreachable member counts.
+const REMEMBERED: Duration = Duration::from_secs(600);
+/// No clock shows a later time, in microseconds since 1970. A peer can send any number.
+const TIME_MAX: u64 = 1 << 54;
+
+/// The clocks of a node, as it tells them to others.
+#[derive(Clone, Copy, Debug, Serialize, Deserialize)]
+pub struct ClockReading {
+    /// Its cluster time, in microseconds since 1970.
+    pub time_us: u64,
+    /// Its further facts. Protocol 7 ends before them.
+    #[serde(deserialize_with = "default_at_end")]
+    pub state: ClockState,
+}
+
+/// The facts about a node's clocks beside its cluster time.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ClockState {
+    /// The milliseconds by which its wall clock is ahead of its cluster time.
+    pub wall_offset_ms: i64,
+    is_unsettled: bool,
+    is_confirmed: bool,
+}
+
+pub(super) fn default_at_end<'de, D: Deserializer<'de>, T: Deserialize<'de> + Default>(
+    from: D,
+) -> Result<T, D::Error> {
+    Ok(T::deserialize(from).unwrap_or_default())
+}
+
+/// This node's knowledge of all clocks. No other lock is taken under its own.
+#[derive(Debug)]
+pub struct ClusterClock {
+    known: Mutex<KnownClocks>,
+    /// The cluster's time when this node has last run, in microseconds since 1970.
+    last_run_us: u64,
+    /// Whether the members have to be asked.
+    is_in_doubt: AtomicBool,
+    /// Whether the members have still to be told that the time has moved.
+    has_moved: AtomicBool,
+    lead_us: AtomicU64,
+}
+
+#[derive(Debug, Default)]
+struct KnownClocks {
+    members: BTreeMap<NodeName, MemberClock>,
+    is_confirmed: bool,
+    /// The last [`clock::wall_steps_us`], and when it has changed.
+    wall_steps: (i64, Option<Instant>),
+    /// The last offset of the wall clock that was wrong, with its time.
+    wrong: Option<(i64, Instant)>,
+}
+
+#[derive(Debug)]
+struct MemberClock {
+    ballot: Ballot,
+    /// The lead of the reading before. A slow answer makes a lead too small, so the greater of two counts.
+    former_lead: i64,
+    at: Instant,
+}
+
+impl ClusterClock {
+    pub(super) fn new(last_run_ms: u64) -> ClusterClock {
+        let (known, is_in_doubt, has_moved, lead_us) = Default::default();
+        ClusterClock {
+            known,
+            last_run_us: last_run_ms.saturating_mul(1000).min(TIME_MAX),
+            is_in_doubt,
+            has_moved,
+            lead_us,
+        }
+    }
+
+    /// Reads this node's clocks.
+    pub(super) fn read(&self) -> ClockReading {
+        ClockReading { state: self.known.lock().own_state(), time_us: clock::cluster_us() }
+    }
+
+    /// Handles a member's reading that is at most this old. Returns whether the member has this node's time.
+    pub(super) fn handle_reading(
+        &self,
+        from: &NodeName,
+        ClockReading { time_us, state }: ClockReading,
+        age: Duration,
+    ) -> bool {
+        if !(1..TIME_MAX).contains(&time_us) || state.wall_offset_ms.unsigned_abs() > TIME_MAX / 1000 {
+            return true;
+        }
+        let (mut known, at) = (self.known.lock(), clock::now());
+        let least = time_us as i64 - clock::cluster_us() as i64;
+        // Only a difference counts that the time on the network cannot explain.
+        let [time, wall] = [least, least + 1000 * state.wall_offset_ms]
+            .map(|least| 0.clamp(least, least + age.as_micros() as i64));
+        let ballot =
+            Ballot { time, wall: (!state.is_unsettled).then_some(wall), is_confirmed: state.is_confirmed };
+        let former_lead = known.members.get(from).map_or(0, |it| it.ballot.time);
+        known.members.insert(from.clone(), MemberClock { ballot, former_lead, at });
+        known.members.retain(|_, it| at < it.at + REMEMBERED);
+        self.lead_us.store(known.lead(), Relaxed);
+        time.unsigned_abs() <= SAME_US
+    }
+
+    /// Sets the time by the recent readings. The cluster has this many members, with those that are down.
+    pub(super) fn decide(&self, members: usize) {
+        let mut known = self.known.lock();
+        let ClockState { wall_offset_ms, is_unsettled, is_confirmed } = known.own_state();
+        let own = Ballot { time: 0, wall: (!is_unsettled).then_some(1000 * wall_offset_ms), is_confirmed };
+        let ballots = Vec::from_iter([own].into_iter().chain(known.recent()));
+        let by;
+        (by, known.is_confirmed) =
+            vote(&ballots, members, self.last_run_us as i64 - clock::cluster_us() as i64);
+        if by.unsigned_abs() > SAME_US {
+            clock::move_cluster_time(by);
+            for MemberClock { ballot, former_lead, .. } in known.members.values_mut() {
+                (ballot.time, ballot.wall, *former_lead) =
+                    (ballot.time - by, ballot.wall.map(|wall| wall - by), 0);
+            }
+            known.wrong = None;
+            self.lead_us.store(0, Relaxed);
+            self.has_moved.store(true, Relaxed);
+            self.doubt();
+            tracing::info!(
+                seconds = by / 1_000_000,
+                is_confirmed = known.is_confirmed,
+                "the cluster's time is set on this node"
+            );
+        }
+    }
+
+    /// Has the members asked soon.
+    pub(super) fn doubt(&self) {
+        self.is_in_doubt.store(true, Relaxed);
+    }
+
+    /// If the members have to be asked, returns whether this node's time has moved since they were last.
+    pub(super) fn take_doubt(&self) -> Option<bool> {
+        self.is_in_doubt.swap(false, Relaxed).then(|| self.has_moved.swap(false, Relaxed))
+    }
+
+    /// Returns whether the time comes from a majority of the members.
+    pub(super) fn is_confirmed(&self) -> bool {
+        self.known.lock().is_confirmed
+    }
+
+    /// Returns whether a further vote may change the time: it is not confirmed, or the wall clock has settled on another one.
+    pub(super) fn is_contested(&self) -> bool {
+        let state = self.read().state;
+        !state.is_unsettled && (!state.is_confirmed || state.wall_offset_ms.unsigned_abs() > SAME_US / 1000)
+    }
+
+    /// Returns whether a member has just shown the same time.
+    pub(super) fn has_witness(&self) -> bool {
+        self.known.lock().recent().any(|it| it.time.unsigned_abs() <= WRONG_US)
+    }
+
+    /// Returns when a member was last read.
+    pub(super) fn read_at(&self, member: &NodeName) -> Option<Instant> {
+        self.known.lock().members.get(member).map(|it| it.at)
+    }
+
+    /// Returns by how many microseconds the fastest member is ahead. It is never too large, and it is too small by less than
+    /// a publisher needs to go from that member to this node.
+    pub fn lead_us(&self) -> u64 {
+        self.lead_us.load(Relaxed)
+    }
+
+    /// Returns by how many milliseconds the wall clock is ahead, if it is wrong or was so lately.
+    pub fn wrong_wall_ms(&self) -> Option<i64> {
+        let mut known = self.known.lock();
+        known.own_state();
+        known.wrong.map(|(offset, _)| offset / 1000)
+    }
+}
+
+impl KnownClocks {
+    /// Looks at the wall clock.
+    fn own_state(&mut self) -> ClockState {
+        let (steps, offset, now) = (clock::wall_steps_us(), clock::wall_offset_us(), clock::now());
+        if steps.abs_diff(self.wall_steps.0) > SAME_US {
+            self.wall_steps = (steps, Some(now));
+        }
+        self.wrong.take_if(|(_, at)| now >= *at + REMEMBERED);
+        if offset.unsigned_abs() > WRONG_US && self.wrong.replace((offset, now)).is_none() {
+            tracing::warn!(
+                ahead_seconds = offset / 1_000_000,
+                "this machine's clock differs from the cluster's time, by which the node goes: check the clocks (NTP)"
+            );
+        }
+        let is_unsettled = self.wall_steps.1.is_some_and(|at| now < at + SETTLES_IN);
+        ClockState { wall_offset_ms: offset / 1000, is_unsettled, is_confirmed: self.is_confirmed }
+    }
+
+    fn recent(&self) -> impl Iterator<Item = Ballot> {
+        self.members.values().filter(|it| clock::since(it.at) < VOTES_FOR).map(|it| it.ballot)
+    }
+
+    fn lead(&self) -> u64 {
+        let leads = self.members.values().flat_map(|it| [it.ballot.time, it.former_lead]);
+        leads.filter(|lead| *lead <= LEAD_MAX.as_micros() as i64).fold(0, i64::max) as u64
+    }
+}

@@ -1,0 +1,95 @@
+//! Decides the cluster's time from the clocks of the members. This module is pure.
+//!
+//! All times are microseconds by which a clock is ahead of this node's cluster time.
+
+use std::cmp::Reverse;
+
+/// Times that differ by no more than this count as the same.
+pub const SAME_US: u64 = 1_000_000;
+/// Wall clocks that differ by no more than this agree.
+const AGREE_US: u64 = 60_000_000;
+/// The most members whose clocks have to be known.
+pub const VOTERS_MAX: usize = 7;
+
+/// The clocks of one member.
+#[derive(Clone, Copy, Debug)]
+pub struct Ballot {
+    /// Its cluster time.
+    pub time: i64,
+    /// Its wall clock, unless that has just been set.
+    pub wall: Option<i64>,
+    /// Whether its cluster time comes from a majority.
+    pub is_confirmed: bool,
+}
+
+/// Returns the cluster's time, and whether it is confirmed. The first ballot is this node's. Only a majority of all `members`
+/// takes the time below `floor`, at which this node has last run.
+pub fn vote(ballots: &[Ballot], members: usize, floor: i64) -> (i64, bool) {
+    let mut walls: Vec<i64> = ballots.iter().filter_map(|it| it.wall).collect();
+    walls.sort_unstable();
+    let is_confirmed = ballots.iter().any(|it| it.is_confirmed);
+    let rank = |time: &i64| {
+        let same = ballots.iter().filter(|it| it.time.abs_diff(*time) <= SAME_US).count();
+        // The earlier time deletes less.
+        (walls.iter().filter(|wall| wall.abs_diff(*time) <= AGREE_US).count(), same, Reverse(*time))
+    };
+    let credible = ballots.iter().filter(|it| if is_confirmed { it.is_confirmed } else { it.time >= floor });
+    let time = credible.map(|it| it.time).max_by_key(rank).unwrap_or(floor);
+    // A node that is joining does not know yet how many members there are.
+    if is_confirmed && !ballots[0].is_confirmed {
+        return (time, true);
+    }
+    match nearest_agreed(time, &walls, members.min(VOTERS_MAX).max(ballots.len())) {
+        Some(agreed) => (agreed, true),
+        None if is_confirmed => (time, true),
+        None => {
+            (nearest_agreed(time, &walls, ballots.len()).filter(|it| *it >= floor).unwrap_or(time), false)
+        }
+    }
+}
+
+/// Returns the time nearest to `time` that no agreeing majority of the `voters` is ahead of or behind, if there is such a majority.
+fn nearest_agreed(time: i64, sorted: &[i64], voters: usize) -> Option<i64> {
+    let majorities = sorted.windows(voters / 2 + 1).map(|walls| (walls[0], walls[walls.len() - 1]));
+    let agreeing = majorities.filter(|(first, last)| first.abs_diff(*last) <= AGREE_US);
+    agreeing.fold(None, |found, (first, last)| Some(found.unwrap_or(time).clamp(first, last)))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const DAY: i64 = 86_400_000_000;
+
+    fn running(wall: i64) -> Ballot {
+        Ballot { time: 0, wall: Some(wall), is_confirmed: true }
+    }
+
+    fn booted(wall: i64) -> Ballot {
+        Ballot { time: wall, wall: Some(wall), is_confirmed: false }
+    }
+
+    #[test]
+    fn only_a_majority_that_agrees_moves_the_time() {
+        let time = |walls: &[i64], members| {
+            vote(&Vec::from_iter(walls.iter().copied().map(running)), members, -DAY).0
+        };
+        for wrong in [-9 * DAY, -5_000_000, 5_000_000, DAY] {
+            assert_eq!(
+                [time(&[wrong, 0], 2), time(&[0, wrong, 0], 3), time(&[wrong], 3), time(&[wrong; 2], 4)],
+                [0; 4]
+            );
+            assert_eq!([time(&[wrong], 1), time(&[0, wrong, wrong], 3), time(&[wrong; 4], 200)], [wrong; 3]);
+        }
+        assert_eq!(time(&[0, DAY, 2 * DAY], 3), 0);
+    }
+
+    #[test]
+    fn a_node_that_starts_takes_a_confirmed_time_or_else_the_earlier_credible_one() {
+        assert_eq!(vote(&[booted(0), Ballot { time: DAY, ..running(0) }], 2, -DAY), (DAY, true));
+        assert_eq!(vote(&[booted(0), booted(-DAY)], 2, -2 * DAY), (-DAY, false));
+        assert_eq!(vote(&[booted(0), booted(-9 * DAY)], 2, -2 * DAY), (0, false));
+        assert_eq!(vote(&[booted(0)], 3, DAY), (DAY, false));
+        assert_eq!(vote(&[booted(0), booted(0)], 3, DAY), (0, true));
+    }
+}

@@ -1,0 +1,98 @@
+//! Asks the members for their clocks, when the [cluster's clock](super::time) needs them.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use futures_util::future::join_all;
+use rumormq_gossip::ReplicaId;
+use serde::{Deserialize, Serialize};
+
+use super::requests::{Format, Request, RequestClass};
+use super::time::{ClockReading, VOTERS_MAX, default_at_end};
+use super::{Cluster, wakeups};
+use crate::backoff::Backoff;
+use crate::custody::Phase;
+use crate::machine::clock;
+use crate::thin::ThinSort;
+
+/// The pauses between the votes of a node whose time is contested.
+const CONTESTED: Backoff = Backoff::from_millis(2_000, 300_000);
+/// The time between two other votes. Clocks without NTP drift apart by some seconds a day.
+const VOTE_EVERY: Duration = Duration::from_secs(3600);
+/// The time between two measurements of a member's lead, in this site and in another one.
+const LEAD_EVERY: (Duration, Duration) = (Duration::from_secs(2), Duration::from_secs(60));
+
+/// The request for a node's clocks.
+#[derive(Serialize, Deserialize)]
+struct GetTime {
+    /// Whether the time of the asking node has moved. Protocol 7 does not have this.
+    #[serde(deserialize_with = "default_at_end")]
+    has_moved: bool,
+}
+
+impl Request for GetTime {
+    type Response = ClockReading;
+    const FORMAT: Format = Format::Postcard(b"H\0");
+    const RESPONSE_FORMAT: Format = Self::FORMAT;
+    const CLASS: RequestClass = RequestClass::History;
+}
+
+impl Cluster {
+    /// Answers the members, and holds the votes that are due, until the node stops.
+    pub(super) async fn keep_time(self: Arc<Self>) {
+        self.requests.dispatcher.serve_async(&self.context, |GetTime { has_moved }, context| {
+            if has_moved {
+                context.clock.doubt();
+            }
+            Box::pin(async move { context.clock.read() })
+        });
+        let (time, mut voted, mut repeats) = (&self.context.clock, clock::now(), 0);
+        loop {
+            // The system tells of no step of its clock.
+            wakeups::sleep(wakeups::SLOW_ROUND).await;
+            let is_contested = time.is_contested() && self.context.phase() == Phase::Serving;
+            repeats = if is_contested { repeats } else { 0 };
+            let pause = if is_contested { CONTESTED.pause(repeats + 1) } else { VOTE_EVERY };
+            let Some(has_moved) = time.take_doubt().or((clock::since(voted) >= pause).then_some(false))
+            else {
+                continue;
+            };
+            let mut members = self.context.reachable();
+            members.truncate(if has_moved { usize::MAX } else { VOTERS_MAX - 1 });
+            for members in members.chunks(VOTERS_MAX) {
+                join_all(members.iter().map(|it| self.read_clock_of(it, has_moved))).await;
+            }
+            self.decide_time();
+            (voted, repeats) = (clock::now(), repeats + 1);
+        }
+    }
+
+    /// Sets the time by the clocks that are known.
+    pub fn decide_time(&self) {
+        let others = self.sets.other_members().union(&self.transport.lasting_members()).count();
+        self.context.clock.decide(1 + others.max((!self.transport.is_cluster_of_one()).into()));
+    }
+
+    /// Measures the [leads](super::time::ClusterClock::lead_us) that are due, and pauses. Call this for as long as they are needed.
+    pub async fn measure_leads(&self) {
+        let (context, mut due) = (&self.context, self.context.reachable());
+        due.retain(|peer| {
+            // A slow way is often thin, too.
+            let near = (200 * context.round_trip_to(peer)).clamp(LEAD_EVERY.0, LEAD_EVERY.1);
+            let every = if context.is_far(&peer.name) { LEAD_EVERY.1 } else { near };
+            context.clock.read_at(&peer.name).is_none_or(|at| clock::since(at) >= every)
+        });
+        due.thin_sort_by_key(|peer| context.clock.read_at(&peer.name));
+        for peer in due.iter().take(VOTERS_MAX) {
+            self.read_clock_of(peer, false).await;
+        }
+        wakeups::sleep(wakeups::SLOW_ROUND).await;
+    }
+
+    async fn read_clock_of(&self, member: &ReplicaId, has_moved: bool) {
+        let asked = clock::now();
+        if let Some(Ok(reading)) = self.requests.ask_one(&GetTime { has_moved }, member.name.as_str()).await {
+            self.context.clock.handle_reading(&member.name, reading, clock::since(asked));
+        }
+    }
+}
