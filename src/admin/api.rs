@@ -294,6 +294,10 @@ fn endpoints() -> Vec<ApiEndpoint> {
         ApiEndpoint::get("/api/v1/histories", "histories", "The histories, with their sizes and ages.", histories::list)
             .answers::<HistoriesView>(OK, "All of them.")
             .refuses(NOT_FOUND, "The node has no such function."),
+        ApiEndpoint::delete("/api/v1/histories/{id}", "purgeHistory", "Deletes the records of a history.", histories::purge)
+            .in_path("id", "The name of the history.")
+            .answers::<super::view::PurgedHistoryView>(OK, "It is done on all nodes but the missing ones.")
+            .refuses(NOT_FOUND, "There is no such history."),
         ApiEndpoint::get("/api/v1/histories/{id}/messages", "records", "The messages that a history has recorded.", histories::messages)
             .needs(Right::Payloads)
             .in_path("id", "The name of the history.")

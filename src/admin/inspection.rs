@@ -4,6 +4,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use super::refusal::ApiError;
+use super::view::PurgedHistoryView;
 use super::view::{
     ClientsPage, ConfigView, DecisionView, DiagnosisView, EdgeRequest, EdgesView, InvitationRequest,
     InvitationView, MeshView, MessageView, NewInvitationView, OverviewView, PurgedQueueView, QueueActedView,
@@ -81,6 +82,9 @@ pub trait Inspection: Send + Sync + 'static {
     fn consumers(&self, topic: Topic<'_>) -> [Vec<ConsumerView>; 3];
     /// Returns the histories of the cluster.
     fn histories(self: Arc<Self>) -> Later<HistoriesView>;
+    /// Deletes the records of a history on all nodes.
+    fn purge_history(self: Arc<Self>, name: String) -> Later<PurgedHistoryView>;
+
     /// Returns records of a history, from all nodes.
     fn records(self: Arc<Self>, search: RecordsSearch) -> Later<Result<RecordsPage, RecordsRefused>>;
     /// Returns the latest publishes that this node has denied to topics which these filters match.

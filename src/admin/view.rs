@@ -50,7 +50,9 @@ pub use diagnosis::{
 };
 pub use edges::{AddedEdgeView, EdgeRequest, EdgeState, EdgeView, EdgesView, RevokedEdgeView};
 pub use events::{EventKind, EventView, EventsView};
-pub use histories::{HistoriesView, RecordView, RecordedHistoryView, RecordsPage};
+pub use histories::{
+    GapView, HistoriesView, PurgedHistoryView, RecordView, RecordedHistoryView, RecordsPage,
+};
 pub use invitations::{
     InvitationRequest, InvitationState, InvitationView, InvitationsView, NewInvitationView,
     RevokedInvitationView, RotateCookieRequest, RotatedCookieView,

@@ -29,6 +29,10 @@ pub struct UnusedBlock {
 pub struct Blocks {
     table: Mutex<Table>,
     budget: OnceLock<Budget>,
+    /// The budget for the disk, if the volume has got more room since the start.
+    raised_disk: AtomicUsize,
+    /// The limits of histories and queues that were just replaced.
+    pub former_limits: super::FormerLimits,
     pub(super) disk: OnceLock<Weak<StateFile>>,
     pub(super) loose: AtomicUsize,
     /// Whether a budget was used up at the last check.
@@ -171,7 +175,15 @@ impl Blocks {
     /// Returns the budgets.
     #[inline]
     pub fn budget(&self) -> Budget {
-        self.budget.get().copied().unwrap_or_default()
+        let budget = self.budget.get().copied().unwrap_or_default();
+        Budget { disk: budget.disk.map(|disk| disk.max(self.raised_disk.load(Ordering::Relaxed))), ..budget }
+    }
+
+    /// Raises the budget for the disk to these bytes, if that is clearly more.
+    pub fn raise_disk_budget(&self, bytes: usize) {
+        if self.budget().disk.is_some_and(|disk| bytes - bytes / 8 > disk) {
+            self.raised_disk.store(bytes, Ordering::Relaxed);
+        }
     }
 
     /// Keeps blocks in this file from now on, and takes over those that it has.

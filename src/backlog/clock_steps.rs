@@ -34,11 +34,23 @@ impl ClockSteps {
     }
 
     /// Returns the milliseconds that the clock has skipped since this time. A time within a step is that of another node.
-    pub fn skipped_since(&self, wall_ms: u64) -> u64 {
+    fn skipped_since(&self, wall_ms: u64) -> u64 {
         self.0
             .iter()
             .filter(|(after, by)| wall_ms <= after.saturating_sub(*by) + STEP_MIN_MS)
             .fold(0, |sum, (_, by)| sum.saturating_add(*by))
+    }
+
+    /// Returns the milliseconds that the clock has skipped while the last `age_ms` have passed.
+    pub fn skipped_within(&self, age_ms: u64, now_ms: u64) -> u64 {
+        let add = |skipped: u64, (after, by): &(u64, u64)| {
+            if now_ms.saturating_sub(*after) < age_ms.saturating_add(skipped) {
+                skipped.saturating_add(*by)
+            } else {
+                skipped
+            }
+        };
+        self.0.iter().rev().fold(0, add)
     }
 
     /// Notes that the clock shows `shown` in place of `expected`. A step back undoes the last steps forward.

@@ -53,6 +53,8 @@ pub enum Receiver<'a> {
     Client(&'a str),
     /// A shared subscription, or the backlog of a sink.
     Group(&'a SubscriptionFilter),
+    /// The readers of the history with this name.
+    History(&'a str),
     /// The subscribers on the node with this name.
     Node(&'a str),
     /// The other broker of the bridge with this name.
@@ -123,6 +125,7 @@ impl Receiver<'_> {
             Receiver::Client(_) => "client",
             Receiver::Group(share) if share.share.is_some() => "group",
             Receiver::Group(_) => "sink",
+            Receiver::History(_) => "history",
             Receiver::Node(_) => "node",
             Receiver::Bridge(_) => "bridge",
             Receiver::Unknown => "unknown",
@@ -135,6 +138,7 @@ impl fmt::Display for Receiver<'_> {
         match self {
             Receiver::Client(name) | Receiver::Node(name) => f.write_str(name),
             Receiver::Group(share) => share.fmt(f),
+            Receiver::History(name) => write!(f, "history {name}"),
             Receiver::Bridge(name) => write!(f, "bridge {name}"),
             Receiver::Unknown => f.write_str("the data directory"),
         }

@@ -25,11 +25,13 @@ mod publish_set;
 mod publishes;
 mod purging;
 mod reading;
+mod retention;
 mod run;
 mod saved_runs;
 mod sealing;
 #[cfg(test)]
 mod tests;
+mod volume;
 
 pub use block_ref::BlockRef;
 pub use blocks::{Blocks, UnusedBlock};
@@ -43,6 +45,8 @@ pub use packed::PackedBacklog;
 pub use publish_set::PublishSet;
 pub use publishes::Publishes;
 pub use reading::LoadedRun;
+pub use retention::{FormerLimits, KeptBy, Retention};
 pub use run::{How, Run, Stub};
 pub use saved_runs::{RunChanges, SavedRuns};
 pub use sealing::SharedBlock;
+pub use volume::Volume;

@@ -84,6 +84,13 @@ pub struct Stub {
     pub(super) size: u32,
 }
 
+impl Stub {
+    /// Returns the name of the block with its body.
+    pub fn block_name(&self) -> u64 {
+        self.block.name()
+    }
+}
+
 impl Run {
     /// Returns what is left of the run without the messages whose numbers `goes` accepts.
     pub fn without(&self, goes: impl Fn(u64) -> bool) -> Vec<Run> {

@@ -96,7 +96,7 @@ pub use edges::{EdgeLink, EdgeLinks};
 pub use endings::Kick;
 use endings::SessionEndings;
 use handover::{Departures, Installer};
-pub use histories::{Histories, HistorySize, READERS_MAX, Reader, Turn};
+pub use histories::{Histories, HistorySize, Reader, Turn};
 use host::ClusterHost;
 use naming::Rewrite;
 pub(crate) use naming::bridge_state_name;

@@ -6,11 +6,11 @@ use std::time::Duration;
 
 use serde::Deserialize;
 
+use crate::backlog::Retention;
 use crate::topic::{TopicFilter, check_name};
 use crate::unit::{ByteSize, TimeSpan};
 
 const DEFAULT_AGE: Duration = Duration::from_secs(7 * 24 * 3600);
-const AGE_MAX: Duration = Duration::from_secs(36_500 * 24 * 3600);
 const BYTES_MIN: usize = 64 << 10;
 
 /// A table `[[history]]`: records the publishes to some topics for later readers. A program makes one by deserializing
@@ -61,9 +61,9 @@ impl HistoryConfig {
     /// The most histories. Each publish to a new topic is compared with all of them.
     pub(crate) const MAX: usize = 100;
 
-    /// Returns `max_age` in microseconds.
-    pub(crate) fn max_age_us(&self) -> u64 {
-        self.max_age.as_micros() as u64
+    /// Returns its limits.
+    pub(crate) fn retention(&self) -> Retention {
+        Retention { max_age: self.max_age, max_bytes: self.max_bytes.unwrap_or(usize::MAX) }
     }
 }
 
@@ -78,7 +78,7 @@ impl TryFrom<Fields> for HistoryConfig {
             Ok(_) if filter.starts_with('$') => {
                 format!("filter {filter:?} begins with $: write a plain filter")
             }
-            Ok(_) if !(Duration::from_secs(1)..=AGE_MAX).contains(&max_age) => {
+            Ok(_) if !(Duration::from_secs(1)..=Retention::ALL.max_age).contains(&max_age) => {
                 "max_age is from 1s to 36500d".to_owned()
             }
             Ok(_) if max_bytes.is_some_and(|bytes| bytes < BYTES_MIN) => {

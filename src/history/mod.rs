@@ -21,6 +21,7 @@ mod request;
 mod scan;
 #[cfg(test)]
 mod tests;
+mod tracks;
 
 pub use config::{History, HistoryConfig, HistoryCounts};
 pub use merge::{Content, Found, Merge};
@@ -29,6 +30,7 @@ pub use part::Part;
 pub use position::Position;
 pub use request::{Request, Start, is_reserved};
 pub use scan::{Answer, Keep, NextPage, Query, scan};
+pub use tracks::{ClosedPage, Tracks};
 
 /// The microseconds of a second.
 pub const SECOND: u64 = 1_000_000;
@@ -36,3 +38,5 @@ pub const SECOND: u64 = 1_000_000;
 pub const AFTERLIFE: u64 = 7 * 24 * 3600 * SECOND;
 /// The most by which a clock may be ahead, for other nodes to follow it.
 pub const LEAD_MAX: u64 = 60 * SECOND;
+/// The end of records that are lost, in place of a time.
+pub const LOST: u64 = u64::MAX;

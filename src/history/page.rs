@@ -103,6 +103,11 @@ impl Page {
         self.number_at(0).unwrap_or_default()
     }
 
+    /// Returns the number of its records.
+    pub fn records(&self) -> usize {
+        std::iter::successors(self.record_at(0), |(_, body)| self.record_at(body.end)).count()
+    }
+
     /// Returns the time at which its records have ended, if it is a tombstone.
     pub fn ended(&self) -> Option<u64> {
         self.number_at(8).filter(|ended| *ended > 0)

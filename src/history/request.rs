@@ -8,7 +8,7 @@ use crate::topic::TopicFilter;
 use crate::unit::duration;
 
 /// The beginning of a subscription to a history.
-pub(super) const HISTORY: &str = "$history/";
+const HISTORY: &str = "$history/";
 /// The beginning of such a subscription in the form of EMQX.
 const STREAM: &str = "$stream/";
 

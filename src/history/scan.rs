@@ -1,11 +1,13 @@
 //! Finds the records that a reader wants among the parts of one node.
 
-use std::collections::HashMap;
+use std::borrow::Borrow;
+use std::collections::{HashMap, VecDeque};
 use std::ops::Range;
 
 use bytes::Bytes;
 use serde::{Deserialize, Serialize};
 
+use super::LOST;
 use super::{Page, Part, Position, Record};
 use crate::topic::{Topic, TopicFilter};
 
@@ -125,6 +127,8 @@ struct Scan<'a> {
     /// `None` stands for a record that a newer one has displaced.
     wanted: Vec<Option<Wanted>>,
     last_of_topic: HashMap<Bytes, usize>,
+    /// The indices of the records in `wanted`, for [`Keep::Last`].
+    newest: VecDeque<usize>,
     /// The bytes that `wanted` takes in the answer.
     bytes: usize,
 }
@@ -133,17 +137,28 @@ struct Scan<'a> {
 /// topics that this reader may not get from this node.
 pub fn scan(
     query: &Query,
-    parts: &[Part<'_>],
+    parts: &[impl Borrow<Part>],
     now: u64,
     mut page_after: impl FnMut(usize, u64) -> NextPage,
     stays: Option<&dyn Fn(&str) -> bool>,
 ) -> Answer {
-    let asked = parts.iter().enumerate().filter(|(_, it)| query.rest.is_none_or(|rest| rest.0 == it.track));
+    let asked = parts
+        .iter()
+        .map(Borrow::<Part>::borrow)
+        .enumerate()
+        .filter(|(_, it)| query.rest.is_none_or(|rest| rest.0 == it.track));
     let mut cursors: Vec<Cursor> = asked
         .map(|(part, it)| Cursor { part, track: it.track, reached: it.born, span: None, next: None })
         .collect();
-    let mut scan =
-        Scan { query, now, spans: Vec::new(), wanted: Vec::new(), last_of_topic: HashMap::new(), bytes: 0 };
+    let mut scan = Scan {
+        query,
+        now,
+        spans: Vec::new(),
+        wanted: Vec::new(),
+        last_of_topic: HashMap::new(),
+        newest: VecDeque::new(),
+        bytes: 0,
+    };
     let is_wanted = wanted_topics(&query.filter, stays);
     let (mut scanned, mut is_partial) = (0, false);
     let stopped_before = loop {
@@ -166,7 +181,7 @@ pub fn scan(
             match page_after(cursor.part, cursor.reached) {
                 NextPage::Page(page, last) if last > cursor.reached => {
                     scanned += page.0.len();
-                    cursor.begin(page, last, now);
+                    cursor.begin(page, last, query.through);
                 }
                 other => {
                     is_partial |= matches!(other, NextPage::Missing);
@@ -208,24 +223,26 @@ impl Cursor {
         self.next.as_ref().map_or(self.reached.saturating_add(1), |next| next.stamp)
     }
 
-    fn begin(&mut self, page: Page, last: u64, now: u64) {
+    fn begin(&mut self, page: Page, last: u64, through: u64) {
         if (self.reached + 1..last).contains(&page.after()) {
             // The records in between are on another node.
             (self.reached, self.span) = (page.after(), None);
         }
-        self.go_on(page, 0, last, now);
+        self.go_on(page, 0, last, through);
     }
 
-    /// Finds the next record from a place in a page on. The rest of a malformed page counts as ended.
-    fn go_on(&mut self, page: Page, mut at: usize, last: u64, now: u64) {
+    /// Finds the next record from a place in a page on. The rest of a malformed page counts as lost.
+    fn go_on(&mut self, page: Page, mut at: usize, last: u64, through: u64) {
         self.next = loop {
             match page.record_at(at) {
                 Some((stamp, body)) if stamp <= self.reached => at = body.end,
                 Some((stamp, body)) => break Some(Next { page, stamp, body, last }),
                 None if self.reached >= last => break None,
                 None => {
-                    let page = Page::tombstone(page.ended().unwrap_or(now));
-                    break Some(Next { page, stamp: last, body: 0..0, last });
+                    let page = Page::tombstone(page.ended().unwrap_or(LOST));
+                    // A gap that reaches beyond the query is told up to its end.
+                    let stamp = if self.reached < through { last.min(through) } else { last };
+                    break Some(Next { page, stamp, body: 0..0, last });
                 }
             }
         };
@@ -247,7 +264,7 @@ impl Scan<'_> {
                 && self.query.position.wants(cursor.track, stamp)
             {
                 let wanted = match topic {
-                    None => Err(page.ended().unwrap_or(self.now)),
+                    None => Err(page.ended().unwrap_or(LOST)),
                     Some(_) if ends < self.now => Err(ends),
                     Some(_) => Ok(page.0.slice(body.clone())),
                 };
@@ -257,7 +274,7 @@ impl Scan<'_> {
                 }
             }
             (cursor.reached, self.spans[span].stamp) = (stamp, stamp);
-            cursor.go_on(page, body.end, last, self.now);
+            cursor.go_on(page, body.end, last, self.query.through);
         }
         true
     }
@@ -269,9 +286,13 @@ impl Scan<'_> {
         }
         let displaced = match (self.query.keep, &wanted.body) {
             (Keep::All, _) => None,
-            // These readers take what there is.
-            (_, Err(_)) => return true,
-            (Keep::Last(count), _) => self.wanted.len().checked_sub(count),
+            // These readers miss no records that have reached their age.
+            (_, Err(_)) if wanted.stamp.saturating_add(self.query.max_age) < self.now => return true,
+            (_, Err(_)) => None,
+            (Keep::Last(count), _) => {
+                self.newest.push_back(self.wanted.len());
+                (self.newest.len() > count).then(|| self.newest.pop_front()).flatten()
+            }
             (Keep::LastOfEachTopic, Ok(body)) => {
                 let topic = body.slice_ref(Record::split(body).map_or(&[], |(topic, _)| topic));
                 self.last_of_topic.insert(topic, self.wanted.len())

@@ -32,7 +32,7 @@ fn query(filter: &str, keep: Keep, bytes: usize) -> Query {
 fn ask(node: &Node, query: &Query) -> Answer {
     let parts: Vec<_> = node
         .iter()
-        .map(|(track, _)| Part { history: "h", recorder: 0, track: *track, born: 0, copy: 0 })
+        .map(|(track, _)| Part { history: "h".into(), recorder: 0, track: *track, born: 0, copy: 0 })
         .collect();
     let page_after = |part: usize, stamp| {
         let page = node[part].1.iter().find(|(_, last)| *last > stamp);

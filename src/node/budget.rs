@@ -30,7 +30,8 @@ pub(super) fn of(config: &Config) -> Budget {
 }
 
 /// Returns the budgets with one for the disk: half of what would be free without this node's state, unless it is set.
-pub(super) fn with_disk(budget: Budget, state: &StateFile) -> Budget {
+/// `last` is the budget of the last run.
+pub(super) fn with_disk(budget: Budget, state: &StateFile, last: Option<u64>) -> Budget {
     let assume = || {
         if budget.disk.is_none() {
             tracing::warn!(
@@ -41,7 +42,7 @@ pub(super) fn with_disk(budget: Budget, state: &StateFile) -> Budget {
     };
     let (free, own) = (state.free_bytes().unwrap_or_else(assume), state.size());
     // A volume that others have filled since the last start is no reason to drop what is on it.
-    let half = ((free + own) / 2).max(own + own / 4 + (16 << 20));
+    let half = ((free + own) / 2).max((own + own / 4 + (16 << 20)).min(last.unwrap_or(u64::MAX)));
     Budget { disk: budget.disk.or(Some(usize::try_from(half).unwrap_or(usize::MAX))), ..budget }
 }
 

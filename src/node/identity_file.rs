@@ -219,6 +219,7 @@ impl Book {
             last_run: LastRun {
                 time_ms: clock::cluster_ms(),
                 wall_offset_ms: clock::wall_offset_us() / 1_000_000 * 1000,
+                disk_budget: self.cluster.context.blocks().budget().disk.map(|it| it as u64),
             },
             has_left: false,
         }
@@ -255,6 +256,7 @@ fn has_news(written: &StoredIdentity, present: &StoredIdentity) -> bool {
         || written.departed != present.departed
         || written.last_starts != present.last_starts
         || written.hints != present.hints
+        || written.last_run.disk_budget != present.last_run.disk_budget
         || written.last_run.time_ms.abs_diff(present.last_run.time_ms) > REFRESH_MS
         || written.last_run.wall_offset_ms.abs_diff(present.last_run.wall_offset_ms) > 1000
 }

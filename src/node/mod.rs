@@ -295,6 +295,7 @@ impl Node {
             fsync: config.fsync,
             errors,
             skipped: downtime.skipped,
+            last_budget: start.identity.last_run.disk_budget,
         });
         let saver = Saver::start(
             directory,
@@ -306,6 +307,7 @@ impl Node {
         );
         let saver = Some(saver.await?);
         broker.budgets.announce_downtime(downtime);
+        broker.histories.note_unconfirmed_downtime(downtime.unconfirmed);
         let (bridges, common_bridges, bridge_states) = Bridges::new(
             &broker,
             &config.bridge,

@@ -79,6 +79,7 @@ requests! {
         |_, here| queues::of_node(&here.node.broker);
     GetHistories as Name("histories") => Vec<RecordedHistoryView>,
         |_, here| histories::of_node(&here.node.broker);
+    PurgeHistory { name: String } as Json(&["purge_history"]) => u64, |it, here| here.node.broker.histories.purge(&it.name);
     ActOnQueue { name: String, action: QueueAction } as Json(&["act_on_queue"]) => QueueActedView,
         |it, here| queues::act_here(here, &it.name, it.action);
     PurgeQueue { name: String } as Json(&["purge_queue"]) => (u64, bool),

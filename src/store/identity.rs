@@ -55,6 +55,8 @@ pub struct LastRun {
     pub time_ms: u64,
     /// The milliseconds by which the machine's clock was ahead of that time.
     pub wall_offset_ms: i64,
+    /// Its budget for the disk, in bytes.
+    pub disk_budget: Option<u64>,
 }
 
 impl LastRun {

@@ -33,6 +33,7 @@ pub struct StateFile {
     /// The size of the file `state`.
     format_bytes: u64,
     segment_bytes: AtomicU64,
+    block_bytes: AtomicU64,
     wants_tidy: AtomicBool,
 }
 
@@ -54,6 +55,7 @@ impl StateFile {
             engine: Mutex::new(engine),
             damage: Mutex::new(damage),
             segment_bytes: AtomicU64::new(0),
+            block_bytes: AtomicU64::new(0),
             wants_tidy: AtomicBool::new(false),
         };
         state.with_engine(Engine::recover)?;
@@ -151,6 +153,11 @@ impl StateFile {
         self.format_bytes + self.segment_bytes.load(Ordering::Relaxed) + self.disk.dir.reserve.size()
     }
 
+    /// Returns the part of [`StateFile::size`] that the segments with blocks take.
+    pub fn size_of_blocks(&self) -> u64 {
+        self.block_bytes.load(Ordering::Relaxed)
+    }
+
     /// Returns the bytes that can still be written to the volume, if the system tells.
     pub fn free_bytes(&self) -> Option<u64> {
         self.disk.files().free_bytes().ok()
@@ -173,6 +180,7 @@ impl StateFile {
         let mut engine = self.engine.lock();
         let done = work(&mut engine);
         self.segment_bytes.store(engine.size(), Ordering::Relaxed);
+        self.block_bytes.store(engine.blocks.size(), Ordering::Relaxed);
         self.wants_tidy.store(done.is_ok() && engine.wants_tidy(), Ordering::Relaxed);
         self.damage.lock().append(&mut engine.log.damage);
         done

@@ -5,10 +5,12 @@ use axum::extract::rejection::PathRejection;
 use axum::extract::{Path, State};
 use axum::http::StatusCode;
 
+use crate::admin::authorization::Requester;
 use crate::admin::inspection::{self, RecordsRefused, RecordsSearch};
 use crate::admin::parameters::{RecordsParameters, part};
 use crate::admin::refusal::ApiError;
 use crate::admin::shared::ApiView;
+use crate::admin::view::PurgedHistoryView;
 use crate::admin::view::{HistoriesView, RecordsPage};
 use crate::topic::TopicFilter;
 
@@ -17,6 +19,19 @@ const LAST_MAX: usize = 10_000;
 
 pub(in crate::admin) async fn list(State(shared): ApiView) -> Result<Json<HistoriesView>, ApiError> {
     Ok(Json(inspection::of(&shared.view)?.histories().await))
+}
+
+pub(in crate::admin) async fn purge(
+    State(shared): ApiView,
+    requester: Requester,
+    name: Result<Path<String>, PathRejection>,
+) -> Result<Json<PurgedHistoryView>, ApiError> {
+    let (Path(name), node) = (name?, inspection::of(&shared.view)?);
+    requester.begins(&name);
+    if node.clone().histories().await.histories.iter().all(|it| it.name != name) {
+        return Err(ApiError::not_found(format!("there is no history {name:?}")));
+    }
+    Ok(Json(node.purge_history(name).await))
 }
 
 pub(in crate::admin) async fn messages(

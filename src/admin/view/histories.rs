@@ -4,6 +4,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use super::Missing;
+use crate::thin::ThinSort;
 
 /// `GET /api/v1/histories`.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
@@ -49,7 +50,45 @@ pub struct RecordsPage {
     pub messages: Vec<RecordView>,
     /// The `cursor` for the next page; null on the last page.
     pub next: Option<String>,
+    /// The times in which records are lost, or were deleted before their `max_age`.
+    #[serde(default)]
+    pub gaps: Vec<GapView>,
     /// The nodes whose records may be missing.
+    pub missing: Vec<Missing>,
+}
+
+/// A time in which records of a history are missing. Those of other nodes may be there.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[non_exhaustive]
+pub struct GapView {
+    /// The missing records are later than this, in microseconds since 1970.
+    pub after_us: u64,
+    /// The time of the last missing record.
+    pub until_us: u64,
+    /// Whether they are lost by damage or with a node. Otherwise a limit or a purge has deleted them.
+    pub lost: bool,
+}
+
+impl GapView {
+    /// Returns the gaps, with those of one kind joined that touch each other.
+    pub(crate) fn joined(mut gaps: Vec<GapView>) -> Vec<GapView> {
+        gaps.thin_sort_by_key(|gap| (gap.lost, gap.after_us));
+        gaps.dedup_by(|next, gap| {
+            let touches = next.lost == gap.lost && next.after_us <= gap.until_us;
+            gap.until_us = if touches { gap.until_us.max(next.until_us) } else { gap.until_us };
+            touches
+        });
+        gaps
+    }
+}
+
+/// `DELETE /api/v1/histories/{id}`.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[non_exhaustive]
+pub struct PurgedHistoryView {
+    /// The records that are deleted.
+    pub count: u64,
+    /// The nodes that keep theirs.
     pub missing: Vec<Missing>,
 }
 

@@ -4,7 +4,6 @@
 //! while the node was down. `short_queues` seals those of sleeping sessions together. The folder reads no block itself.
 
 mod downtime;
-mod histories;
 mod overflow;
 mod short_queues;
 

@@ -73,7 +73,7 @@ impl BudgetWatch {
             due.purge = Some(now + PURGE_EVERY + 100 * clock::since(now));
         }
         if is_due(due.records)
-            && let Some(freed) = self.let_records_give_way()
+            && let Some(freed) = self.histories.make_room(now)
         {
             (due.records, due.freed) = (Some(now + RELEASED_WITHIN), freed);
         }
@@ -81,7 +81,7 @@ impl BudgetWatch {
             blocks.unused();
         }
         let usage = blocks.usage();
-        self.watch_flood(usage);
+        self.histories.watch_flood(usage);
         // Records that have given way count until their blocks are unused, and the others can give way at any time.
         let usage = match budget.excess(usage, WARN_AT) {
             0 => usage,
@@ -110,7 +110,9 @@ impl BudgetWatch {
             due.relief = Some(clock::now() + RELEASED_WITHIN);
         }
         let (limit, used) = budget.of_blocks(blocks.usage());
-        self.storage.accept_blocks((limit / 100 * ROOM_BELOW).saturating_sub(used));
+        self.storage.accept_blocks(
+            (limit / 100 * ROOM_BELOW).min(self.histories.room_for_blocks()).saturating_sub(used),
+        );
         if is_due(due.announcement) && self.announce_losses() {
             self.context.activity.note();
             due.announcement = Some(now + ANNOUNCE_EVERY);

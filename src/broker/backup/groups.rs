@@ -9,8 +9,9 @@ use crate::backlog::Run;
 use crate::broker::persistence::write;
 use crate::cluster::Cluster;
 use crate::cluster::host::{GroupEntry, SharedMessage};
+use crate::cluster::shared::BacklogKey;
 use crate::codec::packet::QoS;
-use crate::history::{Page, Part};
+use crate::history::Page;
 use crate::machine::clock::{self, Clocks};
 use crate::message::{DeliveryToken, QueuedMessage};
 use crate::session::saved::SavedQueued;
@@ -40,12 +41,16 @@ impl SessionsBackup {
         let (clocks, mut parts, mut bytes) = (Clocks::read(), Vec::new(), self.bytes());
         let next = cluster.shared.with_backlogs(|waiting| {
             waiting.close_pages();
-            let is_of_histories = from.is_some_and(|from| Part::is_key(&from.0));
-            let all = waiting
-                .all_backlogs()
-                .filter(|_| !is_of_histories)
-                .chain(waiting.parts().filter(|_| is_of_histories));
-            for (share, backlog) in all.filter(|it| from.is_none_or(|from| **it.0 >= from.0)) {
+            let mut all: Vec<_> = match from
+                .is_some_and(|from| BacklogKey::is_of_records(&from.0.to_string()))
+            {
+                true => {
+                    waiting.parts().map(|(part, pages)| (BacklogKey::from(part).stored(), pages)).collect()
+                }
+                false => waiting.all_backlogs().map(|(share, backlog)| (share.clone(), backlog)).collect(),
+            };
+            all.thin_sort_by_key(|(key, _)| key.clone());
+            for (share, backlog) in all.iter().filter(|it| from.is_none_or(|from| *it.0 >= from.0)) {
                 let first = from.filter(|from| from.0 == **share).map_or(0, |from| from.1);
                 let has_room = |run: &&Run| {
                     bytes += run.bytes();
@@ -102,11 +107,11 @@ impl Imports {
         let mut messages = messages.peekable();
         let share = messages.peek().and_then(|(_, queued)| Some(queued.token.as_ref()?.share().clone()));
         let Some((share, cluster)) = share.zip(self.context.cluster()) else { return };
-        if let Some(part) = Part::of(&share) {
+        if let BacklogKey::Records(part) = BacklogKey::from_stored(share.clone()) {
             let pages = messages.map(|(last, it)| (Page(it.message.payload().clone()), last));
             return cluster
                 .shared
-                .with_backlogs(|it| pages.for_each(|(page, last)| it.import_page(part, page, last)));
+                .with_backlogs(|it| pages.for_each(|(page, last)| it.import_page(&part, page, last)));
         }
         let mut imported = self.groups.lock();
         // A queue is there before its first message, so nothing tells whether it has had these.

@@ -8,7 +8,7 @@ use tokio::sync::Notify;
 use super::BrokerContext;
 use crate::backlog::{Exit, LoadedRun, LossReason, Receiver, Run};
 use crate::broker::client::{Client, ClientState};
-use crate::cluster::shared::WaitingShares;
+use crate::cluster::shared::NamedBacklogs;
 use crate::machine::clock::Clocks;
 use crate::topic::SubscriptionFilter;
 
@@ -28,7 +28,7 @@ impl LoadRequests {
 }
 
 impl BrokerContext {
-    pub(in crate::broker) fn with_groups<T: Default>(&self, work: impl FnOnce(&mut WaitingShares) -> T) -> T {
+    pub(in crate::broker) fn with_groups<T: Default>(&self, work: impl FnOnce(&mut NamedBacklogs) -> T) -> T {
         self.cluster.get().map(|cluster| cluster.shared.with_backlogs(work)).unwrap_or_default()
     }
 

@@ -2,7 +2,8 @@
 
 use super::Histories;
 use crate::cluster::shared::StoredPage;
-use crate::history::{Answer, NextPage, Page, Part, Query, scan};
+use crate::history::LOST;
+use crate::history::{Answer, NextPage, Page, Query, scan};
 
 impl Histories {
     /// Answers a query. `is_far` says whether its reader is in another site. It reads the disk, and blocks.
@@ -11,9 +12,14 @@ impl Histories {
         let keys: Vec<_> = self.context.with_groups(|backlogs| {
             backlogs.close_pages();
             let keys = backlogs.parts().map(|(key, _)| key);
-            keys.filter(|key| Part::of(key).is_some_and(|it| it.history == query.history)).cloned().collect()
+            keys.filter(|part| *part.history == query.history).cloned().collect()
         });
-        let parts: Vec<_> = keys.iter().filter_map(|key| Part::of(key)).collect();
+        let max_age = self
+            .router
+            .history(&query.history)
+            .map_or(0, |it| self.max_age_us(&it.config))
+            .max(query.max_age);
+        let query = &Query { max_age, ..query.clone() };
         let page_after = |at: usize, stamp| match self
             .context
             .with_groups(|it| it.page_after(&keys[at], stamp))
@@ -23,11 +29,11 @@ impl Histories {
             Some(StoredPage { last, content: Err(run), .. }) => match self.context.blocks.load_now(&run) {
                 None => NextPage::Missing,
                 Some(loaded) => {
-                    NextPage::Page(loaded.first_payload().map_or_else(|| Page::tombstone(now), Page), last)
+                    NextPage::Page(loaded.first_payload().map_or_else(|| Page::tombstone(LOST), Page), last)
                 }
             },
         };
         let stays = |topic: &str| self.context.cluster().is_some_and(|it| it.context.site().is_local(topic));
-        scan(query, &parts, now, page_after, is_far.then_some(&stays as &dyn Fn(&str) -> bool))
+        scan(query, &keys, now, page_after, is_far.then_some(&stays as &dyn Fn(&str) -> bool))
     }
 }

@@ -4,6 +4,7 @@
 mod answering;
 mod readers;
 mod retention;
+mod room;
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -22,7 +23,7 @@ use crate::history::{History, HistoryConfig};
 use crate::machine::clock;
 use crate::message::ApplicationMessage;
 use crate::router::Router;
-pub use readers::{READERS_MAX, Reader, Turn};
+pub use readers::{Reader, Turn};
 pub use retention::HistorySize;
 
 /// The histories of this node. No other lock is taken under its own.
@@ -40,6 +41,8 @@ pub struct Histories {
     declared: Notify,
     /// The damaged blocks whose loss is announced.
     announced: Mutex<BTreeSet<u64>>,
+    reprieves: Mutex<retention::Reprieves>,
+    room: room::RecordRoom,
 }
 
 impl Histories {
@@ -60,6 +63,8 @@ impl Histories {
             has_new_readers: Notify::new(),
             declared: Notify::new(),
             announced: Mutex::default(),
+            reprieves: Mutex::default(),
+            room: room::RecordRoom::default(),
         }
     }
 

@@ -13,6 +13,7 @@ use crate::broker::context::Batch;
 use crate::broker::delivery::Occasion;
 use crate::broker::record::Reading;
 use crate::codec::packet::{PropertySet, ProtocolVersion, QoS, ReasonCode};
+use crate::history::LOST;
 use crate::history::{AFTERLIFE, Content, Found, History, Position, Record, Request, Start};
 use crate::machine::clock;
 use crate::message::ApplicationMessage;
@@ -20,8 +21,8 @@ use crate::router::MatchOptions;
 use crate::session::frames::Frames;
 use crate::topic::{SubscriptionFilter, Topic, TopicFilter};
 
-/// The most subscriptions to histories that a node reads at a time.
-pub const READERS_MAX: usize = 500;
+/// The number of readers from which a node refuses new subscriptions to histories. Sessions that have one are always served.
+const READERS_MAX: usize = 500;
 /// The most records of one turn. It takes about a tenth of a millisecond.
 const RECORDS_A_TURN: usize = 256;
 /// A position that has only passed unwanted records is stored after this time.
@@ -40,6 +41,8 @@ pub struct Reader {
     epoch: u64,
     /// Whether the client was told of a gap, and has got no record since.
     is_in_gap: bool,
+    /// Whether the client has got any record.
+    has_begun: bool,
     stored_at: Instant,
 }
 
@@ -68,9 +71,9 @@ impl Reader {
     }
 
     /// Returns its position, without the tracks that have ended by `now`.
-    pub fn position(&self, history: &History, now: u64) -> Option<Position> {
+    pub fn position(&self, max_age: u64, now: u64) -> Option<Position> {
         self.with_reading(|reading| {
-            reading.position.forget_through(now.saturating_sub(history.config.max_age_us() + 2 * AFTERLIFE));
+            reading.position.forget_through(now.saturating_sub(max_age + 2 * AFTERLIFE));
             reading.position.clone()
         })
     }
@@ -135,6 +138,7 @@ impl Histories {
                     subscription,
                     epoch,
                     is_in_gap: false,
+                    has_begun: false,
                     stored_at,
                 };
                 self.new_readers.lock().push(reader);
@@ -162,6 +166,7 @@ impl Histories {
         };
         // The history may have had another filter than the one that was checked, so each record is.
         let (options, mut turn) = (MatchOptions { restricted: true, ..options }, Turn::UsedUp);
+        let oldest = self.now().saturating_sub(self.max_age_us(&history.config));
         for count in 0..RECORDS_A_TURN {
             let mut state = client.lock();
             let has_room = state.session.is_idle();
@@ -181,6 +186,13 @@ impl Histories {
             };
             let (is_new, began) =
                 (reading.awaits_last || reading.position.wants(track, stamp), reading.began);
+            // Records that have ended early are a hole, unless the client has asked for the first or the last that there are.
+            let is_hole =
+                stamp > oldest && (reader.has_begun || !matches!(reading.start, Start::At(0) | Start::Last));
+            let is_missed = |ended: u64| {
+                is_hole
+                    || began < if ended == LOST { stamp.saturating_add(self.now() - oldest) } else { ended }
+            };
             reading.position.add(track, after, stamp);
             match &content {
                 Content::Record(body) if is_new && let Some(record) = Record::read(body) => {
@@ -198,11 +210,11 @@ impl Histories {
                         properties: &properties,
                         ..ApplicationMessage::plain(record.topic, record.payload, QoS::AtLeastOnce)
                     };
-                    reader.is_in_gap = false;
+                    (reader.is_in_gap, reader.has_begun) = (false, true);
                     history.counts.read.fetch_add(1, Relaxed);
                     self.send(&client, state, &options, &message, &mut batch);
                 }
-                Content::Gap(ended) if is_new && *ended > began && !reader.is_in_gap => {
+                Content::Gap(ended) if is_new && is_missed(*ended) && !reader.is_in_gap => {
                     reader.is_in_gap = true;
                     self.tell_of_gap(&client, state, history, (options, stamp), &mut batch);
                 }

@@ -1,17 +1,19 @@
-//! Ends the records that are too old, too many, or in the way of messages that are owed.
+//! Ends the records that are too old or too many, and marks those that are lost.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
-use std::sync::atomic::Ordering::Relaxed;
+use std::time::{Duration, Instant};
 
 use super::Histories;
 use crate::backlog::{Exit, LossReason, Publishes, Receiver};
+use crate::backlog::{KeptBy, Retention};
 use crate::history::{AFTERLIFE, Part};
+use crate::history::{HistoryConfig, LOST, Page};
+use crate::machine::clock;
 use crate::thin::{ThinCollect, ThinSort};
-use crate::topic::SubscriptionFilter;
 
 /// The most pages that end at a time. Other periodic work waits meanwhile.
-const PAGES_A_TURN: usize = 2000;
+pub(super) const PAGES_A_TURN: usize = 2000;
 
 /// The records of a history on this node.
 #[derive(Clone, Copy, Debug, Default)]
@@ -23,16 +25,76 @@ pub struct HistorySize {
 }
 
 /// A part, as of one moment.
-struct SizedPart {
-    key: Arc<SubscriptionFilter>,
-    bytes: usize,
+pub(super) struct SizedPart {
+    pub key: Arc<Part>,
+    pub bytes: usize,
     /// The stamp with which its oldest page ends; `None` if it has only a tombstone.
-    oldest: Option<u64>,
+    pub oldest: Option<u64>,
     /// The stamps between which it has records.
     stamps: (u64, u64),
 }
 
+/// The reasons to keep records for longer than their configuration says.
+#[derive(Default)]
+pub(super) struct Reprieves {
+    /// Since when this process has had records of each history that is not declared.
+    undeclared: BTreeMap<Arc<str>, Instant>,
+    /// A downtime that a wrong clock may have made up, and when it begins to count.
+    downtime: Option<(Duration, Instant)>,
+}
+
 impl Histories {
+    /// Returns the limits that apply to a history now. No step of the time counts towards its age.
+    fn retention(&self, history: &HistoryConfig) -> Retention {
+        let (blocks, now) = (&self.context.blocks, clock::now());
+        let limits = blocks.former_limits.relax((KeptBy::History, &history.name), history.retention(), now);
+        let skipped_ms =
+            blocks.clock.steps().skipped_within(limits.max_age.as_millis() as u64, clock::cluster_ms());
+        let downtime =
+            self.reprieves.lock().downtime.filter(|(_, from)| now < *from).map_or(Duration::ZERO, |it| it.0);
+        Retention {
+            max_age: (limits.max_age + Duration::from_millis(skipped_ms) + downtime)
+                .min(Retention::ALL.max_age),
+            ..limits
+        }
+    }
+
+    /// Returns by how many microseconds the stamp of a record may be behind the time.
+    pub fn max_age_us(&self, history: &HistoryConfig) -> u64 {
+        self.retention(history).max_age.as_micros() as u64
+    }
+
+    /// Lets a downtime count only after an hour, in which a wrong clock can be corrected.
+    pub fn note_unconfirmed_downtime(&self, downtime: Duration) {
+        self.reprieves.lock().downtime = Some((downtime, clock::now() + Retention::UNDO_WITHIN));
+    }
+
+    /// Ends all records that a history has on this node. Returns their number. It may take a while.
+    pub fn purge(&self, history: &str) -> u64 {
+        let (now, mut records) = (self.now(), 0);
+        for SizedPart { key, mut oldest, stamps, .. } in
+            self.parts().into_iter().filter(|it| &*it.key.history == history)
+        {
+            records += self.context.with_groups(|it| it.count_records(&key, |_| true));
+            if oldest.is_none() {
+                self.context.with_groups(|it| it.end_tombstone(&key));
+            }
+            while oldest.is_some_and(|last| last <= stamps.1) {
+                oldest = self.end_oldest_page(&key, now).1;
+            }
+        }
+        self.context.activity.note();
+        records
+    }
+
+    /// Gives each history a gap up to now, because a node has lost records of unknown times.
+    pub(in crate::broker) fn mark_gap(&self) {
+        for history in self.router.histories().iter() {
+            let (part, now) = (Part::begin(&history.config.name, 0, 0), self.now());
+            self.context.with_groups(|it| it.import_page(&part, Page::tombstone(LOST), now));
+        }
+    }
+
     /// Ends the records beyond `max_age` and `max_bytes`. Called periodically, once the configuration is known.
     pub(in crate::broker) fn end_old_records(&self) {
         let (mut parts, now, mut turn) = (self.parts(), self.now(), 0..PAGES_A_TURN);
@@ -44,21 +106,26 @@ impl Histories {
         parts.thin_sort_by_key(|part| part.oldest);
         // The records that a node has taken over must not displace its own, or a restart would halve a history.
         let mut bytes: BTreeMap<(&str, u64), usize> = BTreeMap::new();
-        let named = || parts.iter().filter_map(|sized| Some((sized, Part::of(&sized.key)?)));
+        let named = || parts.iter().map(|sized| (sized, &sized.key));
         named().for_each(|(sized, part)| {
-            *bytes.entry((part.history, part.recorder)).or_default() += sized.bytes
+            *bytes.entry((&part.history, part.recorder)).or_default() += sized.bytes
+        });
+        let mut undeclared = std::mem::take(&mut self.reprieves.lock().undeclared);
+        undeclared.retain(|name, _| {
+            self.router.history(name).is_none() && parts.iter().any(|it| it.key.history == *name)
         });
         for (sized, part) in named() {
-            let history = self.router.history(part.history);
-            let (max_age, max_bytes) = match &history {
-                Some(history) => {
-                    (history.config.max_age_us(), history.config.max_bytes.unwrap_or(usize::MAX))
-                }
-                // It may be declared again, with any `max_age`.
-                None if sized.stamps.1.saturating_add(AFTERLIFE) < now => (0, 0),
-                None => continue,
-            };
-            let (mut oldest, bytes) = (sized.oldest, bytes.entry((part.history, part.recorder)).or_default());
+            let mut undeclared_for =
+                || clock::since(*undeclared.entry(part.history.clone()).or_insert_with(clock::now));
+            let (max_age, max_bytes) =
+                match self.router.history(&part.history).map(|it| self.retention(&it.config)) {
+                    Some(limits) => (limits.max_age.as_micros() as u64, limits.max_bytes),
+                    // It may be declared again, with any `max_age`.
+                    None if undeclared_for() < Duration::from_micros(AFTERLIFE) => continue,
+                    None => (0, 0),
+                };
+            let (mut oldest, bytes) =
+                (sized.oldest, bytes.entry((&part.history, part.recorder)).or_default());
             while oldest.is_some_and(|last| last.saturating_add(max_age) < now || *bytes > max_bytes)
                 && turn.next().is_some()
             {
@@ -71,31 +138,7 @@ impl Histories {
                 self.context.with_groups(|it| it.end_tombstone(&sized.key));
             }
         }
-    }
-
-    /// Ends the oldest records of all histories, until about this many bytes are free. Returns the bytes.
-    pub(in crate::broker) fn give_way(&self, bytes: usize) -> usize {
-        let (mut parts, now, mut freed) = (self.parts(), self.now(), 0);
-        for _ in 0..PAGES_A_TURN {
-            let oldest = parts.iter_mut().filter(|part| part.oldest.is_some()).min_by_key(|part| part.oldest);
-            let Some(part) = oldest.filter(|_| freed < bytes) else { break };
-            let (of_page, oldest) = self.end_oldest_page(&part.key, now);
-            (part.oldest, freed) = (oldest, freed + of_page);
-            let history = Part::of(&part.key).and_then(|part| self.router.history(part.history));
-            if let Some(history) = history.filter(|it| it.counts.cut_at.swap(now, Relaxed) == 0) {
-                tracing::warn!(
-                    history = history.config.name,
-                    "records end before their max_age, because the node's budget is nearly used up: raise backlog_disk or backlog_memory, or set max_bytes"
-                );
-            }
-        }
-        freed
-    }
-
-    /// Notes whether records fill the memory while they wait for the disk. No publisher waits for those with QoS 0, so they
-    /// are dropped meanwhile.
-    pub(in crate::broker) fn note_flood(&self, is_flooded: bool) {
-        self.is_flooded.store(is_flooded, Relaxed);
+        self.reprieves.lock().undeclared = undeclared;
     }
 
     /// Returns the sizes of the histories that have records on this node, by name.
@@ -104,15 +147,14 @@ impl Histories {
         for SizedPart { key, bytes, stamps: (from, to), .. } in
             self.parts().into_iter().filter(|it| it.oldest.is_some())
         {
-            let Some(part) = Part::of(&key) else { continue };
-            let size = sizes.entry(part.history.to_owned()).or_default();
+            let size = sizes.entry(key.history.to_string()).or_default();
             size.bytes += bytes;
             size.stamps = Some(size.stamps.map_or((from, to), |all| (all.0.min(from), all.1.max(to))));
         }
         sizes
     }
 
-    fn parts(&self) -> Vec<SizedPart> {
+    pub(super) fn parts(&self) -> Vec<SizedPart> {
         self.context.with_groups(|backlogs| {
             backlogs.close_pages();
             let sized = backlogs.parts().filter_map(|(key, backlog)| {
@@ -125,7 +167,7 @@ impl Histories {
     }
 
     /// Returns the bytes that this frees, and the stamp with which the next page ends.
-    fn end_oldest_page(&self, key: &Arc<SubscriptionFilter>, ended: u64) -> (usize, Option<u64>) {
+    pub(super) fn end_oldest_page(&self, key: &Arc<Part>, ended: u64) -> (usize, Option<u64>) {
         self.context
             .with_groups(|it| (it.end_oldest_page(key, ended), it.oldest_page(key).map(|page| page.last)))
     }
@@ -138,11 +180,15 @@ impl Histories {
             return;
         }
         self.context.with_groups(|backlogs| {
-            for (key, backlog) in backlogs.parts() {
-                let blocks = backlog.runs().flat_map(|run| run.blocks()).map(|block| block.name());
-                let pages = blocks.filter(|name| lost.contains(name) && !announced.contains(name)).count();
-                let (exit, pages) = (Exit::Loss(LossReason::Damage), || Publishes::unnamed(pages as u64));
-                self.context.blocks.note_exit(exit, Receiver::Group(key), pages);
+            let is_new =
+                |block: Option<u64>| block.is_some_and(|it| lost.contains(&it) && !announced.contains(&it));
+            for (part, _) in backlogs.parts() {
+                let records = || Publishes::unnamed(backlogs.count_records(part, is_new));
+                self.context.blocks.note_exit(
+                    Exit::Loss(LossReason::Damage),
+                    Receiver::History(&part.history),
+                    records,
+                );
             }
         });
     }

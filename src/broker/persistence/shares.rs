@@ -12,7 +12,8 @@ use super::entries::{for_each_raw, read_both, read_number, write};
 use crate::backlog::Run;
 use crate::broker::context::BrokerContext;
 use crate::cluster::host::{GroupEntry, SharedMessage};
-use crate::cluster::shared::{ShareChange, StoredGroup, WaitingShares};
+use crate::cluster::shared::BacklogKey;
+use crate::cluster::shared::{BacklogChange, NamedBacklogs, StoredGroup};
 use crate::cluster::{Cluster, origin_of};
 use crate::machine::clock::Clocks;
 use crate::message::Message;
@@ -140,13 +141,13 @@ impl StoredGroups {
     pub fn install(
         self,
         cluster: &Cluster,
-        add: fn(&mut WaitingShares, &Arc<SubscriptionFilter>, StoredGroup),
+        add: fn(&mut NamedBacklogs, &BacklogKey, StoredGroup),
         now: Instant,
     ) {
         for (share, group) in self.0 {
             let share = Arc::new(share);
             cluster.shared.with_backlogs(|waiting| {
-                add(waiting, &share, group);
+                add(waiting, &BacklogKey::from_stored(share.clone()), group);
                 waiting.await_member(&share, now + cluster.context.forget_after());
             });
         }
@@ -179,14 +180,16 @@ impl Storage {
         changes: &mut Changes,
         clocks: Clocks,
     ) {
-        let save = |change: ShareChange<'_>| {
+        let save = |change: BacklogChange<'_>| {
             self.unsaved.begin(1);
             match change {
-                ShareChange::Message(number, None) => changes.remove(SHARES, &number.to_be_bytes()),
-                ShareChange::Message(number, Some(kept)) => {
+                BacklogChange::Message(number, None) => changes.remove(SHARES, &number.to_be_bytes()),
+                BacklogChange::Message(number, Some(kept)) => {
                     self.put_share((number, kept, None), changes, clocks)
                 }
-                ShareChange::Runs(share, runs) => self.put_runs(changes, (SHARED_RUNS, &write(share)), runs),
+                BacklogChange::Runs(share, runs) => {
+                    self.put_runs(changes, (SHARED_RUNS, &write(share)), runs)
+                }
             }
         };
         cluster.shared.with_backlogs(|waiting| {
@@ -230,7 +233,7 @@ impl Storage {
             groups.add_run(key, self.read_run(value)?)
         })?;
         *self.unsaved.restored_jobs.lock() = std::mem::take(&mut groups.1);
-        groups.install(cluster, WaitingShares::restore, clocks.now);
+        groups.install(cluster, NamedBacklogs::restore, clocks.now);
         Ok(())
     }
 }

@@ -14,7 +14,7 @@ use super::{Queues, WantedRuns};
 use crate::backlog::Entry;
 use crate::broker::client::Subscriber;
 use crate::cluster::host::GroupEntry;
-use crate::cluster::shared::WaitingShares;
+use crate::cluster::shared::NamedBacklogs;
 use crate::cluster::wire::forward::Share;
 use crate::cluster::{Cluster, Peer};
 use crate::message::{JobFailure, LeaseId, Message, ShareOutcome, TokenOrigin};
@@ -76,7 +76,7 @@ impl Queues {
         &self,
         Queue { share, group, ledger, .. }: &mut Queue,
         candidates: &'a [Candidate],
-        jobs: &mut WaitingShares,
+        jobs: &mut NamedBacklogs,
         cluster: &Cluster,
         now: Instant,
     ) -> Vec<Loan<'a>> {

@@ -7,12 +7,12 @@ use super::lending::TURN;
 use super::table::Queue;
 use crate::backlog::{Backlog, Exit, LossReason, Receiver};
 use crate::cluster::host::GroupEntry;
-use crate::cluster::shared::WaitingShares;
+use crate::cluster::shared::NamedBacklogs;
 use crate::machine::clock::Clocks;
 
 impl Queues {
     /// Drops the oldest jobs and dead letters beyond the limits. Returns `false` if that takes a further turn.
-    pub(super) fn limit(&self, queue: &mut Queue, jobs: &mut WaitingShares, now: Instant) -> bool {
+    pub(super) fn limit(&self, queue: &mut Queue, jobs: &mut NamedBacklogs, now: Instant) -> bool {
         let (blocks, max_age) = (&self.context.blocks, Duration::from_secs(queue.limits.max_age_secs));
         let max_bytes =
             queue.limits.max_bytes.unwrap_or(blocks.budget().disk.unwrap_or(blocks.budget().memory) / 2);

@@ -12,7 +12,7 @@ use super::{Queues, WantedRuns};
 use crate::backlog::{BacklogSize, EndReason, Exit, Receiver};
 use crate::cluster::Cluster;
 use crate::cluster::host::GroupEntry;
-use crate::cluster::shared::WaitingShares;
+use crate::cluster::shared::NamedBacklogs;
 use crate::machine::clock::{self, Clocks};
 use crate::message::Message;
 use crate::thin::ThinSort;
@@ -148,7 +148,7 @@ impl Queues {
         })
     }
 
-    fn empty(&self, share: &Arc<SubscriptionFilter>, jobs: &mut WaitingShares) -> usize {
+    fn empty(&self, share: &Arc<SubscriptionFilter>, jobs: &mut NamedBacklogs) -> usize {
         jobs.change(share, |backlog| {
             let count = backlog.len();
             self.context
@@ -182,7 +182,7 @@ impl Queues {
     pub(super) fn move_retried_letters(
         &self,
         queue: &Queue,
-        jobs: &mut WaitingShares,
+        jobs: &mut NamedBacklogs,
         wanted: &mut WantedRuns,
         now: Instant,
     ) {
@@ -198,7 +198,7 @@ impl Queues {
         }
     }
 
-    fn move_loaded_letters(&self, queue: &Queue, jobs: &mut WaitingShares, now: Instant) {
+    fn move_loaded_letters(&self, queue: &Queue, jobs: &mut NamedBacklogs, now: Instant) {
         let mut letters = Vec::new();
         jobs.lend(&queue.dead, |letter| {
             let goes = letter.place < queue.retries_before && letters.len() < TURN;
@@ -234,6 +234,6 @@ impl Queues {
     }
 }
 
-fn paused<'a>(queue: &'a Queue, jobs: &'a WaitingShares) -> impl Iterator<Item = &'a GroupEntry> {
+fn paused<'a>(queue: &'a Queue, jobs: &'a NamedBacklogs) -> impl Iterator<Item = &'a GroupEntry> {
     queue.ledger.paused().filter_map(|job| jobs.lent(&queue.share, job.place))
 }

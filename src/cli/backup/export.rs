@@ -12,11 +12,12 @@ use super::file::{BackupCoverage, Entries, Writer};
 use super::sessions::SessionSaver;
 use super::source::{Source, cluster};
 use crate::admin::next_page;
+use crate::admin::view::HistoriesView;
 use crate::admin::view::{BackupList, BackupPage, ClusterView, MemberState, StatsView};
 use crate::cli::client::{AskedNode, AskedNodes, parse};
 use crate::cli::failure::Failure;
 use crate::cli::remote::ask::{print, tell};
-use crate::history::Part;
+use crate::cluster::shared::BacklogKey;
 use crate::machine::clock;
 
 /// Arguments of `rumormq export`.
@@ -61,6 +62,7 @@ impl Export {
             };
             tell(&format!("rumormq: {why}: {note}"));
         }
+        self.name_records_left_out();
         let content = format!(
             "has {sessions} sessions of {} nodes, {retained} retained messages, and {access} users and bans",
             sources.len()
@@ -70,6 +72,18 @@ impl Export {
             return Ok(());
         }
         print(&format!("{} {content}", self.file.display()))
+    }
+
+    fn name_records_left_out(&self) {
+        // A node before 0.1.2 has no histories, and does not know the path.
+        let listed = (!self.histories)
+            .then(|| parse::<HistoriesView>(&self.target.ask("/api/v1/histories", &[]).ok()?).ok());
+        for history in listed.flatten().iter().flat_map(|it| &it.histories).filter(|it| it.bytes > 0) {
+            tell(&format!(
+                "rumormq: the backup leaves out the records of the history {}: --histories saves them",
+                history.name
+            ));
+        }
     }
 
     fn is_piped(&self) -> bool {
@@ -103,7 +117,7 @@ impl Export {
             sessions.save_moved(&self.target, || Ok(self.sources(&cluster(&self.target)?)))?;
         }
         for source in sources.iter().filter(|_| self.histories) {
-            let mut cursor = Some(next_page(&format!("\0{}\0{}", 0, Part::first_key())));
+            let mut cursor = Some(next_page(&format!("\0{}\0{}", 0, BacklogKey::before_records())));
             while cursor.is_some() {
                 let mut page = source.page(BackupList::Sessions, cursor)?;
                 cursor = page.next.take();

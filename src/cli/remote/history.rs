@@ -7,6 +7,7 @@ use clap::Args;
 
 use super::ask::{print, tell};
 use crate::admin::MAX_LIMIT;
+use crate::admin::view::{GapView, PurgedHistoryView};
 use crate::admin::view::{HistoriesView, Missing, RecordView, RecordsPage};
 use crate::cli::client::{ApiClient, parse, percent_encoded};
 use crate::cli::failure::Failure;
@@ -35,17 +36,24 @@ pub(in crate::cli) struct History {
     /// Print CSV for a spreadsheet
     #[arg(long, conflicts_with = "json", requires = "name")]
     csv: bool,
+    /// Delete all records of this history, on all nodes
+    #[arg(long, value_name = "NAME", conflicts_with = "name")]
+    purge: Option<String>,
     #[command(flatten)]
     client: ApiClient,
 }
 
 impl History {
     pub(in crate::cli) fn execute(self) -> Result<(), Failure> {
+        if let Some(name) = &self.purge {
+            return self.purge(name);
+        }
         let Some(name) = &self.name else { return self.list() };
         let path = format!("{HISTORIES}/{}/messages", percent_encoded(name));
-        let (mut cursor, mut missing, mut is_first) = (None, BTreeMap::new(), true);
+        let (mut cursor, mut missing, mut gaps, mut is_first) = (None, BTreeMap::new(), Vec::new(), true);
         loop {
             let page = self.page(&path, cursor)?;
+            gaps.extend(page.gaps);
             missing.extend(page.missing.into_iter().map(|it| (it.node, it.reason)));
             match self.write(&page.messages, std::mem::take(&mut is_first)) {
                 // The reader has seen enough, as with `head`.
@@ -60,7 +68,36 @@ impl History {
         for (node, reason) in missing {
             tell(&format!("rumormq: the messages that {node} has recorded may be missing: {reason}"));
         }
-        Ok(())
+        let is_any_lost = gaps.iter().any(|gap| gap.lost);
+        for GapView { after_us, until_us, lost } in GapView::joined(gaps) {
+            let cause = if lost {
+                "are lost"
+            } else {
+                "were deleted early: by max_bytes, for lack of room, or by a purge"
+            };
+            tell(&format!(
+                "rumormq: gap: records between {} and {} {cause}",
+                utc_exactly(after_us),
+                utc_exactly(until_us)
+            ));
+        }
+        if is_any_lost {
+            Err(Failure::Answer("the output is incomplete, because records are lost".to_owned()))
+        } else {
+            Ok(())
+        }
+    }
+
+    fn purge(&self, name: &str) -> Result<(), Failure> {
+        let body = self.client.target.delete(&format!("{HISTORIES}/{}", percent_encoded(name)), &[])?;
+        let PurgedHistoryView { count, missing } = parse(&body)?;
+        print(&if self.client.json { body } else { format!("{count} records are deleted") })?;
+        super::lists::name_missing(&missing);
+        if missing.is_empty() {
+            Ok(())
+        } else {
+            Err(Failure::Answer("these nodes keep their records: purge again when they are back".to_owned()))
+        }
     }
 
     fn page(&self, path: &str, cursor: Option<String>) -> Result<RecordsPage, Failure> {

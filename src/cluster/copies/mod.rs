@@ -208,6 +208,7 @@ impl Copies {
                     .tell(from, &CustodyMessage::Routes(has_all.then(|| self.sets.last_change(ROUTES))));
             }
             CustodyMessage::Routes(routes) => self.streams.handle_routes(from, routes),
+            CustodyMessage::RoomForRecords(bytes) => self.handle_room_for_records(from, bytes),
             CustodyMessage::Reserved => {}
             CustodyMessage::Accounted(found, disk) => {
                 lost_sessions::announce_skipped(&self.context, &self.sets, from, &found, &disk);

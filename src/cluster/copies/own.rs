@@ -7,6 +7,7 @@ use tokio::sync::watch;
 
 use super::Copies;
 use crate::cluster::handover::{DrainTarget, preferred_node};
+use crate::cluster::link::QUIET_PROTOCOL;
 use crate::cluster::mesh::Delay;
 use crate::cluster::wire::custody::{CopyMessage, CustodyMessage, Piece};
 use crate::cluster::wire::{COPIED, FORMER_KEEPER, KEEPER, WILLS_KEEPER};
@@ -35,6 +36,8 @@ pub(super) struct OwnCopy {
     /// The last keeper that did not answer, and when that was last noticed.
     silent: Option<(ReplicaId, Instant)>,
     reviewed_at: Option<Instant>,
+    /// The bytes of records that the keeper has just said that it can hold.
+    room_for_records: Option<usize>,
     /// Whether the node leaves. Its keeper may then be in another site.
     is_leaving: bool,
     /// The part of the state that the keeper gets.
@@ -174,6 +177,25 @@ impl Copies {
     /// Returns whether the keeper has still to fetch a block of the copy.
     pub fn keeper_lacks_blocks(&self) -> bool {
         self.own.lock().lacks_blocks
+    }
+
+    /// Tells a node whose keeper this one is how many bytes of its records fit here.
+    pub fn tell_room_for_records(&self, to: &ReplicaId, bytes: usize) {
+        if self.context.protocol_of(to) >= Some(QUIET_PROTOCOL) {
+            self.context.tell(to, &CustodyMessage::RoomForRecords(bytes as u64));
+        }
+    }
+
+    pub(super) fn handle_room_for_records(&self, from: &ReplicaId, bytes: u64) {
+        let mut own = self.own.lock();
+        if own.keeper.as_ref() == Some(from) {
+            own.room_for_records = bytes.try_into().ok();
+        }
+    }
+
+    /// Takes the bytes of records that the keeper can hold, if it has said since the last call that there are more.
+    pub fn take_room_for_records(&self) -> Option<usize> {
+        self.own.lock().room_for_records.take()
     }
 
     pub(super) fn handle_ack(&self, series: u64, pieces: u64, lacks_blocks: bool) {

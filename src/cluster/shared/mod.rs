@@ -5,11 +5,11 @@
 //! The broker chooses the members; this folder knows only nodes.
 
 mod leases;
+mod named_backlogs;
 mod shares;
 #[cfg(test)]
 mod tests;
 mod unacknowledged_shares;
-mod waiting_shares;
 
+pub use named_backlogs::{AppendedJob, BacklogChange, BacklogKey, NamedBacklogs, StoredGroup, StoredPage};
 pub use shares::{KeptShare, SharedCopies};
-pub use waiting_shares::{AppendedJob, ShareChange, StoredGroup, StoredPage, WaitingShares};

@@ -10,8 +10,8 @@ use parking_lot::Mutex;
 use rumormq_gossip::ReplicaId;
 use tokio::sync::Notify;
 
+use super::named_backlogs::{AppendedJob, NamedBacklogs};
 use super::unacknowledged_shares::{GroupLoad, UnacknowledgedShares};
-use super::waiting_shares::{AppendedJob, WaitingShares};
 use crate::backlog::{Exit, LossReason, Publishes, Receiver, UNLIMITED};
 use crate::cluster::context::ClusterContext;
 use crate::cluster::host::SharedMessage;
@@ -36,7 +36,7 @@ pub struct SharedCopies {
 
 struct Table {
     held: UnacknowledgedShares,
-    waiting: WaitingShares,
+    waiting: NamedBacklogs,
     /// The groups with a backlog whose members may have room now.
     due: BTreeSet<Arc<SubscriptionFilter>>,
 }
@@ -58,7 +58,7 @@ pub struct KeptShare {
 
 impl SharedCopies {
     pub(crate) fn new(context: Arc<ClusterContext>, sets: Arc<Sets>) -> SharedCopies {
-        let waiting = WaitingShares::new(context.blocks().clone(), context.config.replica.incarnation.0);
+        let waiting = NamedBacklogs::new(context.blocks().clone(), context.config.replica.incarnation.0);
         let table =
             Mutex::new(Table { held: UnacknowledgedShares::default(), waiting, due: BTreeSet::new() });
         SharedCopies { context, sets, table, held_bytes: 0.into(), waiting: 0.into(), wake: Notify::new() }
@@ -97,7 +97,7 @@ impl SharedCopies {
     }
 
     /// Drops the oldest messages beyond the operator's limit, and returns their number.
-    fn keep_limit(&self, held: &mut UnacknowledgedShares, waiting: &mut WaitingShares) -> u64 {
+    fn keep_limit(&self, held: &mut UnacknowledgedShares, waiting: &mut NamedBacklogs) -> u64 {
         let mut dropped = 0;
         while self.is_limited() && held.bytes() + waiting.bytes() > self.context.config.max_shared_bytes {
             if held.drop_oldest() {
@@ -168,7 +168,7 @@ impl SharedCopies {
     }
 
     /// Calls `work` with the backlogs of the groups.
-    pub fn with_backlogs<T>(&self, work: impl FnOnce(&mut WaitingShares) -> T) -> T {
+    pub fn with_backlogs<T>(&self, work: impl FnOnce(&mut NamedBacklogs) -> T) -> T {
         self.change(|table| work(&mut table.waiting))
     }
 

@@ -79,7 +79,7 @@ fn a_message_without_a_copy_is_lost_unless_a_member_acknowledges_it() {
 /// Backlogs with short runs, and their disk.
 struct Stored {
     blocks: Arc<Blocks>,
-    waiting: WaitingShares,
+    waiting: NamedBacklogs,
     messages: BTreeMap<u64, GroupEntry>,
     runs: BTreeMap<u64, Run>,
 }
@@ -88,7 +88,7 @@ impl Stored {
     fn with(count: u32) -> Stored {
         let blocks = Arc::new(Blocks::default());
         blocks.set_budget(Budget { memory: 1 << 20, ..Budget::default() });
-        let mut waiting = WaitingShares::new(blocks.clone(), 0);
+        let mut waiting = NamedBacklogs::new(blocks.clone(), 0);
         waiting.begin_saving();
         (0..count).for_each(|number| _ = waiting.insert(kept(number)));
         Stored { blocks, waiting, messages: BTreeMap::new(), runs: BTreeMap::new() }
@@ -97,11 +97,11 @@ impl Stored {
     /// Writes a batch, and returns the messages on disk.
     fn save(&mut self) -> StoredGroup {
         self.waiting.save(|change| match change {
-            ShareChange::Message(number, Some(kept)) => {
+            BacklogChange::Message(number, Some(kept)) => {
                 drop(self.messages.insert(number, kept.entry.clone()))
             }
-            ShareChange::Message(number, None) => drop(self.messages.remove(&number)),
-            ShareChange::Runs(_, changes) => {
+            BacklogChange::Message(number, None) => drop(self.messages.remove(&number)),
+            BacklogChange::Runs(_, changes) => {
                 changes.removed.iter().for_each(|run| drop(self.runs.remove(&run.first())));
                 self.runs.extend(changes.added.into_iter().map(|run| (run.first(), run)));
             }
@@ -113,7 +113,7 @@ impl Stored {
 
     fn restart(&mut self) {
         let stored = self.save();
-        self.waiting = WaitingShares::new(self.blocks.clone(), 0);
+        self.waiting = NamedBacklogs::new(self.blocks.clone(), 0);
         self.waiting.restore(&share(), stored);
     }
 

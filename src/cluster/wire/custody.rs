@@ -90,6 +90,8 @@ pub enum CustodyMessage {
     LastStarts(Vec<ReplicaId>),
     /// The sender has this block, and is forwarding its messages to the receiver first. Protocol 7 does not have this.
     BlockLater(u64),
+    /// The keeper can hold only these bytes of the receiver's records. Protocol 7 does not have this.
+    RoomForRecords(u64),
 }
 
 /// The reason why a node asks all others what they hold.

@@ -1,17 +1,20 @@
 //! Reads [histories](crate::history) from all nodes, for subscribers and for the HTTP API.
 
+mod last_values;
 mod pull;
 mod subscribers;
 mod views;
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::sync::atomic::AtomicUsize;
+use std::time::Instant;
 
 use rumormq_gossip::NodeName;
 use serde::{Deserialize, Serialize};
 use tokio::sync::Semaphore;
 
-use crate::broker::{Broker, READERS_MAX};
+use crate::broker::Broker;
 use crate::cluster::Cluster;
 use crate::cluster::requests::{Format, Request, RequestClass};
 use crate::custody::Phase;
@@ -31,7 +34,8 @@ pub(super) struct HistoryReading {
     cluster: Arc<Cluster>,
     rounds: Semaphore,
     requests: Semaphore,
-    subscribers: Semaphore,
+    /// The nodes that have announced their stop or are starting, each with the time at which a reader first saw that.
+    restarting: parking_lot::Mutex<BTreeMap<String, Instant>>,
     last_kib: Semaphore,
     /// The number of [`pull::Pull`]s.
     pulls: AtomicUsize,
@@ -64,7 +68,7 @@ impl HistoryReading {
             cluster,
             rounds: Semaphore::new(ROUNDS_MAX),
             requests: Semaphore::new(REQUESTS_MAX),
-            subscribers: Semaphore::new(READERS_MAX),
+            restarting: Default::default(),
             last_kib: Semaphore::new(LAST_KIB_MAX),
             pulls: AtomicUsize::new(0),
         })

@@ -18,6 +18,8 @@ const ANSWER_BYTES: (usize, usize) = (8 << 10, 512 << 10);
 const BUFFER_BYTES: usize = 32 << 20;
 /// A reader goes on without a node that is alive, and has not answered for this long. It asks again after the same time.
 const WAIT_MAX: Duration = Duration::from_secs(4);
+/// A replay waits this long for a node that has announced its stop.
+const RESTART_MAX: Duration = Duration::from_secs(30);
 /// The shortest pause between two rounds that find little, and the longest one.
 const PAUSE: (Duration, Duration) = (Duration::from_millis(5), Duration::from_millis(100));
 /// The questions that the readers of a node ask in the longest pause. With more readers or nodes, that grows.
@@ -36,6 +38,8 @@ pub(super) struct Pull {
     nodes: usize,
     /// The pause before the next round.
     pause: Duration,
+    /// Whether it waits for nodes that restart. That ends when it has caught up.
+    pub is_replay: bool,
 }
 
 struct Failure {
@@ -48,6 +52,8 @@ struct Failure {
 enum NoRecords {
     Unanswered(Unanswered),
     Starting,
+    /// It has still to get a block from another node.
+    Fetching,
 }
 
 impl Pull {
@@ -59,7 +65,8 @@ impl Pull {
         (keep, through): (Keep, u64),
     ) -> Pull {
         reading.pulls.fetch_add(1, Relaxed);
-        let (name, max_age, position) = (history.name.clone(), history.max_age_us(), Position::default());
+        let (name, max_age, position) =
+            (history.name.clone(), reading.broker.histories.max_age_us(history), Position::default());
         let query = Query {
             history: name,
             filter,
@@ -71,17 +78,36 @@ impl Pull {
             rest: None,
         };
         let (merge, failing, missing) = Default::default();
-        Pull { reading: reading.clone(), query, merge, failing, missing, nodes: 1, pause: Duration::ZERO }
+        Pull {
+            reading: reading.clone(),
+            query,
+            merge,
+            failing,
+            missing,
+            nodes: 1,
+            pause: Duration::ZERO,
+            is_replay: false,
+        }
     }
 
     /// Follows a change of the history's `max_age`.
     pub fn follow(&mut self, history: &HistoryConfig) {
-        self.query.max_age = history.max_age_us();
+        self.query.max_age = self.reading.broker.histories.max_age_us(history);
     }
 
     /// Returns the nodes that were left out.
     pub fn missing(&self) -> impl Iterator<Item = Missing> {
         self.missing.iter().map(|(node, reason)| Missing { node: node.clone(), reason: reason.clone() })
+    }
+
+    /// Returns whether all nodes have answered their last question in full.
+    pub fn is_complete(&self) -> bool {
+        self.failing.is_empty()
+    }
+
+    /// Lets the next round begin at once.
+    pub fn hurry(&mut self) {
+        self.pause = Duration::ZERO;
     }
 
     /// Asks the nodes whose answers are used up for records beyond a position. It pauses first if the last round found little.
@@ -105,17 +131,20 @@ impl Pull {
         let (own, others) = tokio::join!(own, others);
         let members = members.into_inner();
         self.merge.retain(|node| node == me || members.iter().any(|member| member == node));
+        self.failing.retain(|node, _| *node == me || members.contains(node));
         self.nodes = members.len() + 1;
         let (mut is_late, mut has_more, mut has_found) = (false, false, false);
         for (node, answer) in own.map(|own| (me, own)).into_iter().chain(others) {
             match self.complete(&node, answer).await {
+                Ok(answer)
+                    if answer.is_partial
+                        && self.handle_failure(node.clone(), &NoRecords::Fetching, began) => {}
                 Ok(answer) => {
-                    if answer.is_partial {
-                        self.missing
-                            .insert(node.clone(), "it is still fetching some of its records".to_owned());
-                    }
+                    reading.restarting.lock().remove(&node);
                     (has_more, has_found) = (has_more || answer.has_more(), has_found || !answer.is_empty());
-                    self.failing.remove(&node);
+                    if !answer.is_partial {
+                        self.failing.remove(&node);
+                    }
                     self.merge.handle_answer(&node, answer);
                 }
                 Err(reason) => {
@@ -124,6 +153,7 @@ impl Pull {
                 }
             }
         }
+        self.is_replay &= has_more || !self.failing.is_empty();
         let questions = reading.pulls.load(Relaxed).max(1) * self.nodes;
         // A thin line does not carry a large answer in time.
         let bytes = if is_late { self.query.bytes / 4 } else { self.query.bytes << u8::from(has_more) };
@@ -153,15 +183,25 @@ impl Pull {
         Ok(answer)
     }
 
-    fn handle_failure(&mut self, node: String, reason: &NoRecords, asked: Instant) {
+    /// Returns whether the node is waited for.
+    fn handle_failure(&mut self, node: String, reason: &NoRecords, asked: Instant) -> bool {
+        let mut restarting = self.reading.restarting.lock();
+        if matches!(reason, NoRecords::Unanswered(Unanswered::Stopped) | NoRecords::Starting) {
+            restarting.entry(node.clone()).or_insert(asked);
+        }
+        let is_back_soon =
+            self.is_replay && restarting.get(&node).is_some_and(|since| asked < *since + RESTART_MAX);
+        drop(restarting);
         let is_away = matches!(
             reason,
             NoRecords::Unanswered(Unanswered::Dead | Unanswered::Stopped | Unanswered::NoWay)
         );
         let failure = self.failing.entry(node.clone()).or_insert(Failure { since: asked, again: asked });
-        if !is_away && clock::since(failure.since) < WAIT_MAX {
-            return self.merge.wait_for(&node);
+        if is_back_soon || !is_away && clock::since(failure.since) < WAIT_MAX {
+            self.merge.wait_for(&node);
+            return true;
         }
+        self.is_replay &= !matches!(reason, NoRecords::Unanswered(Unanswered::Dead | Unanswered::Stopped));
         // Each further question to a node that is silent would hold the reader up again.
         if matches!(reason, NoRecords::Unanswered(Unanswered::Late)) {
             failure.again = clock::now() + WAIT_MAX;
@@ -169,9 +209,11 @@ impl Pull {
         self.merge.leave_out(&node);
         let reason = match reason {
             NoRecords::Unanswered(reason) => reason.to_string(),
+            NoRecords::Fetching => "it is still fetching some of its records".to_owned(),
             NoRecords::Starting => "it is starting".to_owned(),
         };
         self.missing.insert(node, reason);
+        false
     }
 }
 

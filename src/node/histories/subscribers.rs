@@ -1,25 +1,23 @@
 //! The tasks that read histories for subscribers.
 
-use std::collections::HashMap;
 use std::sync::Arc;
 use std::sync::atomic::Ordering::Relaxed;
 use std::time::Duration;
 
-use bytes::Bytes;
 use tokio::sync::{Semaphore, SemaphorePermit};
 use tokio::task::JoinSet;
 use tokio::time::{sleep, timeout};
 
 use super::HistoryReading;
+use super::last_values::{LAST_MAX, LastSearch, NewestStamps};
 use super::pull::Pull;
 use crate::broker::{Reader, Turn};
-use crate::history::{Content, Found, History, HistoryCounts, Keep, Position, Record};
+use crate::history::Start;
+use crate::history::{Found, History, HistoryCounts, Keep, Position};
 use crate::machine::spawn_in;
 
 /// The time after which a reader that waits looks whether it has ended.
 const LOOK_EVERY: Duration = Duration::from_millis(500);
-/// The most kibibytes of the newest records of all topics, for one subscription, and what each record adds to its own bytes.
-const LAST_MAX: (usize, usize) = (128 << 10, 100);
 
 /// Counts a reader of a history while it exists.
 struct Counted(Arc<HistoryCounts>);
@@ -38,83 +36,46 @@ impl HistoryReading {
 
     /// Returns when the reader has ended.
     async fn read(self: Arc<Self>, mut reader: Reader) -> Option<()> {
-        // Only a session that has its subscription already can exceed the limit.
-        if self.subscribers.available_permits() == 0 {
-            tracing::warn!(
-                client = reader.client_id(),
-                "a reader of a history waits, because this node has too many: make room by moving readers to other nodes"
-            );
-        }
-        let _subscriber = permits(&self.subscribers, 1, &reader).await?;
         let history = self.history_of(&reader).await?;
         history.counts.readers.fetch_add(1, Relaxed);
         let _counted = Counted(history.counts.clone());
-        if let Some(began) = reader.with_reading(|reading| reading.awaits_last.then_some(reading.began))? {
-            self.read_last(&mut reader, &history, began).await?;
-        }
-        let mut pull = Pull::new(&self, &history.config, reader.filter.clone(), (Keep::All, u64::MAX));
-        let mut found: Vec<Found> = Vec::new();
+        let (start, began, awaits_last) = reader.with_reading(|it| (it.start, it.began, it.awaits_last))?;
+        let begin = |wanted, is_replay| {
+            let mut pull = Pull::new(&self, &history.config, reader.filter.clone(), wanted);
+            pull.is_replay = is_replay;
+            pull
+        };
+        // An earlier connection may have got records after the subscription.
+        let through = began.max(self.broker.histories.now());
+        let mut last = awaits_last.then(|| LastSearch {
+            pull: begin((Keep::LastOfEachTopic, through), true),
+            position: Position::default(),
+        });
+        let mut pull = begin((Keep::All, u64::MAX), !matches!(start, Start::Ago(0) | Start::Last));
+        let (mut found, mut newest) = (Vec::<Found>::new(), NewestStamps::default());
         loop {
             let history = self.history_of(&reader).await?;
+            if let Some(search) = &mut last {
+                let mut room = permits(&self.last_kib, LAST_MAX.0, &reader).await?;
+                let (mut records, bytes) = search.next(&reader).await?;
+                drop(room.split(LAST_MAX.0 - bytes.div_ceil(1 << 10)));
+                records.iter_mut().for_each(|it| newest.drop_outdated(it));
+                let mut records = records.into_iter();
+                self.deliver(&mut reader, &history, || records.next()).await?;
+                if last.take_if(|it| it.pull.is_complete()).is_some() {
+                    self.broker.histories.end_last(&reader);
+                }
+            }
             pull.follow(&history.config);
             // The next records are fetched while these are delivered.
-            let mut position = reader.position(&history, self.broker.histories.now())?;
+            let mut position = reader
+                .position(self.broker.histories.max_age_us(&history.config), self.broker.histories.now())?;
             found.iter().for_each(|it| position.add(it.track, it.after, it.stamp));
+            found.iter_mut().filter(|_| start == Start::Last).for_each(|it| newest.drop_outdated(it));
             let mut records = std::mem::take(&mut found).into_iter();
             tokio::join!(biased; pull.fetch(position), self.deliver(&mut reader, &history, || records.next())).1?;
             found.extend(std::iter::from_fn(|| pull.merge.take()));
         }
-    }
-
-    /// Gives a reader the newest record of each topic as of the stamp `began`, the oldest first.
-    async fn read_last(self: &Arc<Self>, reader: &mut Reader, history: &History, began: u64) -> Option<()> {
-        let mut room = permits(&self.last_kib, LAST_MAX.0, reader).await?;
-        let mut pull =
-            Pull::new(self, &history.config, reader.filter.clone(), (Keep::LastOfEachTopic, began));
-        let (mut position, mut newest) = (Position::default(), HashMap::<Vec<u8>, (u64, Bytes)>::new());
-        let (mut bytes, mut gap) = (0, None);
-        loop {
-            reader.with_reading(|_| ())?;
-            pull.fetch(position.clone()).await;
-            while let Some(Found { track, after, stamp, content }) = pull.merge.take() {
-                position.add(track, after, stamp);
-                let Content::Record(body) = content else { continue };
-                let (topic, _) = Record::split(&body).unwrap_or_default();
-                let size = |body: &[u8]| body.len() + topic.len() + LAST_MAX.1;
-                if newest.get(topic).is_none_or(|(known, _)| *known < stamp) {
-                    bytes -= newest.remove(topic).map_or(0, |(_, body)| size(&body));
-                    if bytes + size(&body) > LAST_MAX.0 << 10 {
-                        gap = Some(Found {
-                            track: 0,
-                            after: began,
-                            stamp: began,
-                            content: Content::Gap(u64::MAX),
-                        });
-                        continue;
-                    }
-                    bytes += size(&body);
-                    newest.insert(topic.to_vec(), (stamp, Bytes::copy_from_slice(&body)));
-                }
-            }
-            if pull.merge.is_exhausted() {
-                break;
-            }
-        }
-        if gap.is_some() {
-            let (client, mib) = (reader.client_id(), LAST_MAX.0 >> 10);
-            tracing::warn!(
-                client,
-                "the newest records of a reader's topics have more than {mib} MiB, so some are left out: it needs a narrower filter"
-            );
-        }
-        drop(room.split(LAST_MAX.0 - bytes.div_ceil(1 << 10)));
-        let mut records: Vec<_> = newest.into_values().collect();
-        records.sort();
-        let found = |(stamp, body)| Found { track: 0, after: stamp, stamp, content: Content::Record(body) };
-        let mut records = gap.into_iter().chain(records.into_iter().map(found));
-        self.deliver(reader, history, || records.next()).await?;
-        self.broker.histories.end_last(reader);
-        Some(())
     }
 
     /// Gives a reader all that `next` has.

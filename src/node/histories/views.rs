@@ -10,9 +10,11 @@ use base64::engine::general_purpose::STANDARD;
 
 use super::HistoryReading;
 use super::pull::Pull;
+use crate::admin::view::GapView;
 use crate::admin::view::{RecordView, RecordedHistoryView, RecordsPage};
 use crate::admin::{RecordsRefused, RecordsSearch, next_page};
 use crate::broker::Broker;
+use crate::history::LOST;
 use crate::history::{Content, Found, HistoryConfig, Keep, LEAD_MAX, Position, Record, SECOND};
 use crate::machine::clock;
 use crate::thin::ThinCollect;
@@ -33,7 +35,7 @@ pub(in crate::node) fn of_node(broker: &Broker) -> Vec<RecordedHistoryView> {
     let view = |name: &String| {
         let (size, history) = (sizes.get(name).copied().unwrap_or_default(), broker.router.history(name));
         let (config, counts) = (history.as_ref().map(|it| &it.config), history.as_ref().map(|it| &it.counts));
-        let ended = config.map_or(0, |it| now.saturating_sub(it.max_age_us()));
+        let ended = config.map_or(0, |it| now.saturating_sub(broker.histories.max_age_us(it)));
         RecordedHistoryView {
             name: name.clone(),
             filter: config.map(|it| it.filter.to_string()).unwrap_or_default(),
@@ -77,7 +79,7 @@ impl HistoryReading {
         let _request = self.requests.try_acquire().map_err(|_| RecordsRefused::Busy)?;
         // Without an end, the pages of a busy history would never end.
         let now = self.broker.histories.now();
-        let floor = search.floor.max(now.saturating_sub(history.config.max_age_us()));
+        let floor = search.floor.max(now.saturating_sub(self.broker.histories.max_age_us(&history.config)));
         let stamps = (floor, search.through.min(now + LEAD_MAX));
         match search.last {
             None => Ok(self.page(&history.config, &search, stamps).await),
@@ -96,10 +98,11 @@ impl HistoryReading {
     ) -> RecordsPage {
         let mut pull = Pull::new(self, history, search.filter.clone(), (Keep::All, through));
         let (mut position, mut messages, mut bytes) = (Position::above(floor), Vec::<RecordView>::new(), 0);
-        let began = clock::now();
+        let (began, mut gaps) = (clock::now(), Vec::new());
         let reached = 'rounds: loop {
             pull.fetch(position.clone()).await;
             while let Some(found) = pull.merge.take() {
+                gaps.extend(gap_in(&found, &position, history));
                 let Some(record) = view_of(found, &mut position, search.payload_max) else { continue };
                 // Records of two nodes may have the same stamp, and the next page begins above one.
                 let is_full = messages.len() >= search.limit || bytes >= BYTES_MAX.0;
@@ -118,7 +121,7 @@ impl HistoryReading {
             }
         };
         let next = reached.map(|reached| next_page(&format!("{reached}-{through}")));
-        RecordsPage { messages, next, missing: pull.missing().collect() }
+        RecordsPage { messages, next, gaps: GapView::joined(gaps), missing: pull.missing().collect() }
     }
 
     /// Reads ever longer times before the end, until they have enough records.
@@ -130,7 +133,7 @@ impl HistoryReading {
         count: usize,
     ) -> Result<RecordsPage, RecordsRefused> {
         let (mut newest, mut missing, mut span) = (VecDeque::new(), BTreeMap::new(), SECOND / 8);
-        let (end, mut bytes) = (through.min(self.broker.histories.now()), 0);
+        let (end, mut bytes, mut gaps) = (through.min(self.broker.histories.now()), 0, Vec::new());
         while newest.len() < count && through > floor {
             let (from, wanted) = (end.saturating_sub(span).max(floor), count - newest.len());
             let mut pull = Pull::new(self, history, search.filter.clone(), (Keep::Last(wanted), through));
@@ -138,6 +141,7 @@ impl HistoryReading {
             loop {
                 pull.fetch(position.clone()).await;
                 while let Some(found) = pull.merge.take() {
+                    gaps.extend(gap_in(&found, &position, history));
                     let Some(record) = view_of(found, &mut position, search.payload_max) else { continue };
                     bytes += record.payload.len();
                     older.push_back(record);
@@ -157,8 +161,31 @@ impl HistoryReading {
             older.append(&mut newest);
             (newest, through, span) = (older, from, span.saturating_mul(8));
         }
-        Ok(RecordsPage { messages: newest.into(), next: None, missing: missing.into_values().collect() })
+        gaps.retain(|gap| {
+            newest.len() < count || newest.front().is_some_and(|first| first.at_us < gap.until_us)
+        });
+        Ok(RecordsPage {
+            gaps: GapView::joined(gaps),
+            messages: newest.into(),
+            next: None,
+            missing: missing.into_values().collect(),
+        })
     }
+}
+
+/// Returns the gap that a span is, unless its records have reached their age, or have come from another node.
+fn gap_in(
+    Found { track, after, stamp, content }: &Found,
+    position: &Position,
+    history: &HistoryConfig,
+) -> Option<GapView> {
+    let Content::Gap(ended) = *content else { return None };
+    let is_early = ended == LOST || Duration::from_micros(ended.saturating_sub(*stamp)) < history.max_age;
+    (is_early && position.wants(*track, *stamp)).then_some(GapView {
+        after_us: *after,
+        until_us: *stamp,
+        lost: ended == LOST,
+    })
 }
 
 /// Adds a span to a position. Returns its record, if that is new.

@@ -26,9 +26,11 @@ use self::overview::Reports;
 use super::configuration::{BridgePlacement, Configuration};
 use super::histories::{self, HistoryReading};
 use super::joining::{Cookies, Inviter, Rotation};
+use super::requests::PurgeHistory;
 use super::requests::{GetEdges, GetHistories, NodeRequest, split};
 use super::stats::Stats;
 use crate::access::explanation::{Attempt, Explanation, RuleSource};
+use crate::admin::view::PurgedHistoryView;
 use crate::admin::view::{
     ClientsPage, ConfigView, ConsumerView, DecisionView, DeniedPublishView, DiagnosisView, EdgeRequest,
     EdgesView, HistoriesView, InvitationRequest, InvitationView, MeshView, MessageView, Missing,
@@ -280,6 +282,16 @@ impl Inspection for Inspector {
             let (nodes, missing) = self.ask_all(GetHistories).await;
             HistoriesView {
                 histories: histories::sum(nodes.into_iter().flat_map(|(_, parts)| parts)),
+                missing,
+            }
+        })
+    }
+
+    fn purge_history(self: Arc<Self>, name: String) -> Later<PurgedHistoryView> {
+        Box::pin(async move {
+            let (nodes, missing) = self.ask_all(PurgeHistory { name }).await;
+            PurgedHistoryView {
+                count: nodes.iter().map(|(_, count)| *count).fold(0, u64::saturating_add),
                 missing,
             }
         })

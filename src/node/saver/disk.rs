@@ -11,10 +11,6 @@ use crate::machine::{BlockingTask, spawn_blocking};
 use crate::node::blocking::blocking;
 use crate::store::{Changes, StateFile, StoreError};
 
-/// Publishes are refused while less than this is free, and less than a quarter of what the state can have. So what was
-/// acknowledged until then still fits.
-const FREE_MIN: u64 = 64 << 20;
-
 /// The state file, with the changes that are not written yet.
 pub(super) struct DiskWriter {
     state: Arc<StateFile>,
@@ -25,6 +21,8 @@ pub(super) struct DiskWriter {
     syncing: Option<BlockingTask<Done>>,
     /// Whether the volume was nearly full after the last job.
     is_short: bool,
+    /// Whether the operator has set no budget.
+    follows_volume: bool,
 }
 
 /// The result of a job.
@@ -36,9 +34,23 @@ pub(super) struct Done {
 }
 
 impl DiskWriter {
-    pub fn new(state: Arc<StateFile>, broker: Arc<Broker>, errors: IntCounter) -> DiskWriter {
+    pub fn new(
+        state: Arc<StateFile>,
+        broker: Arc<Broker>,
+        errors: IntCounter,
+        follows_volume: bool,
+    ) -> DiskWriter {
         let changes = Changes::default();
-        DiskWriter { state, broker, errors, changes, writing: None, syncing: None, is_short: false }
+        DiskWriter {
+            state,
+            broker,
+            errors,
+            changes,
+            writing: None,
+            syncing: None,
+            is_short: false,
+            follows_volume,
+        }
     }
 
     /// Adds changes to those of the next write.
@@ -76,8 +88,13 @@ impl DiskWriter {
     /// Reports the result of a job, and returns whether it has succeeded. `has_worked` says whether the disk had until
     /// then. After a failure the node keeps serving.
     pub fn handle_done(&mut self, Done { job, result, free }: Done, has_worked: bool) -> bool {
+        let blocks = &self.broker.context.blocks;
+        let volume = free.and_then(|free| blocks.volume(Some(free)));
+        if let Some(volume) = volume.filter(|_| self.follows_volume) {
+            blocks.raise_disk_budget(usize::try_from(volume.capacity() / 2).unwrap_or(usize::MAX));
+        }
         let is_short =
-            free.is_some_and(|free| free < FREE_MIN.min(free.saturating_add(self.state.size()) / 4));
+            volume.is_some_and(|it| it.is_short(blocks.usage().disk, self.broker.histories.yielding_bytes()));
         self.broker.storage.note_short_of_space(is_short);
         let was_short = std::mem::replace(&mut self.is_short, is_short);
         if was_short && !is_short {

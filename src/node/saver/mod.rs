@@ -40,6 +40,8 @@ pub(super) struct Directory {
     pub errors: IntCounter,
     /// The downtime by which nothing in it ages.
     pub skipped: Duration,
+    /// The budget for the disk in the last run.
+    pub last_budget: Option<u64>,
 }
 
 /// The task that collects changes.
@@ -143,12 +145,12 @@ async fn load(
     broker: Arc<Broker>,
     configuration: Arc<Configuration>,
 ) -> Result<DiskWriter, StoreError> {
-    let Directory { dir, fsync, errors, skipped } = directory;
+    let Directory { dir, fsync, errors, skipped, last_budget } = directory;
     let sync = if fsync == Fsync::Never { Sync::No } else { Sync::Yes };
     let to = broker.clone();
     let state = blocking(move || {
         let state = Arc::new(StateFile::open(dir, sync)?);
-        to.context.blocks.set_budget(with_disk(budget, &state));
+        to.context.blocks.set_budget(with_disk(budget, &state, last_budget));
         let restored = clock::held_back(skipped, || to.restore(&state, || configuration.update(None)))?;
         for damage in state.damage() {
             tracing::error!(%damage, "the data directory is damaged, and the node goes on without what was hit: check the disk");
@@ -171,5 +173,5 @@ async fn load(
         );
         Ok::<_, StoreError>(state)
     });
-    Ok(DiskWriter::new(state.await?, broker, errors))
+    Ok(DiskWriter::new(state.await?, broker, errors, budget.disk.is_none()))
 }

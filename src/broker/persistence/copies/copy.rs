@@ -67,7 +67,9 @@ pub fn key_in(table: Table, key: &[u8]) -> Key {
 /// Returns whether the run with this key has records of a history.
 pub fn is_of_history(key: &[u8]) -> bool {
     let backlog = key.strip_prefix(&[const { place_of(SHARED_RUNS) }]);
-    backlog.and_then(|it| postcard::from_bytes::<&str>(it).ok()).is_some_and(crate::history::is_reserved)
+    backlog
+        .and_then(|it| postcard::from_bytes::<&str>(it).ok())
+        .is_some_and(crate::cluster::shared::BacklogKey::is_of_records)
 }
 
 impl CopiedState {
@@ -153,6 +155,13 @@ impl CopiedState {
     /// Returns the keys and the runs of a table whose keys begin with `prefix`. See [`CopiedRuns::link`].
     pub fn runs(&self, table: Table, prefix: &[u8]) -> impl Iterator<Item = (&[u8], Run)> + use<'_> {
         self.values(table, prefix).filter_map(|(key, run)| Some((key, self.runs.link(run)?)))
+    }
+
+    /// Returns the [costs](CopiedRuns::cost) of the accepted runs that have records.
+    pub fn cost_of_records(&self) -> usize {
+        let table = place_of(SHARED_RUNS);
+        let runs = self.values.from(&[table]).take_while(|run| run.key[0] == table);
+        runs.filter(|run| is_of_history(run.key)).filter_map(|run| self.runs.cost(run.key, run.value)).sum()
     }
 
     /// Returns the keys of the accepted runs in order, each with its [cost](CopiedRuns::cost).

@@ -28,6 +28,16 @@ pub struct DeclinedBacklog {
     pub messages: u64,
 }
 
+/// The bytes of the records in one copy.
+pub struct CopiedRecords {
+    /// The node that has made the copy.
+    pub of: ReplicaId,
+    /// The bytes that this node has.
+    pub here: usize,
+    /// The bytes with those that it has declined.
+    pub all: usize,
+}
+
 impl Storage {
     /// Frees about this many bytes: declines the oldest blocks of the largest backlogs in copies. Only blocks of a node that
     /// `answers` are declined, because others may be nowhere else. Returns the bytes that this frees.
@@ -49,12 +59,19 @@ impl Storage {
         if bytes == 0 { 0 } else { self.decline(bytes, 0, answers, is_of_history) }
     }
 
-    /// Returns the bytes that the records of histories take in copies.
-    pub(in crate::broker) fn bytes_of_copied_records(&self) -> usize {
+    /// Returns the bytes that the records of histories take in each copy.
+    pub(in crate::broker) fn copied_records(&self) -> Vec<CopiedRecords> {
         let of_copy = |copy: &mut CopiedState| {
-            copy.costs_of_runs().filter(|it| is_of_history(&it.0)).map(|it| it.1).sum::<usize>()
+            let here = copy.cost_of_records();
+            let declined: usize = copy
+                .runs
+                .declined()
+                .filter(|(key, _)| is_of_history(key))
+                .map(|(_, run)| run.block_bytes())
+                .sum();
+            CopiedRecords { of: copy.head.of.clone(), here, all: here + declined }
         };
-        self.copies.lock().all_mut().map(of_copy).sum()
+        self.copies.lock().all_mut().map(of_copy).collect()
     }
 
     /// Declines runs whose keys `may_go` accepts, as long as these have more than `reserve` bytes.

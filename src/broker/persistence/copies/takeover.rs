@@ -22,7 +22,7 @@ use crate::broker::persistence::wills::{SavedWill, WILLS};
 use crate::broker::persistence::{DELAYED, Storage};
 use crate::broker::record::PendingWill;
 use crate::cluster::forward::StreamName;
-use crate::cluster::shared::WaitingShares;
+use crate::cluster::shared::NamedBacklogs;
 use crate::cluster::stream::Forwards;
 use crate::cluster::wire::custody::PublishedWill;
 use crate::custody::{CopyId, CopyStage};
@@ -87,7 +87,7 @@ impl Storage {
         }
         if let Some(cluster) = self.context.cluster() {
             shares.drop_jobs_of(&cluster.context.live_origins());
-            shares.install(cluster, WaitingShares::adopt, clocks.now);
+            shares.install(cluster, NamedBacklogs::adopt, clocks.now);
         }
         let mut kept = self.copies.lock();
         for child in kept.children(id) {

@@ -4,34 +4,19 @@
 //! A page has the stamp of its last record as its key. Each batch stores the records since the batch before as a small
 //! page. Small pages are joined and sealed when they fill a block, so a run has one page however slowly they came.
 
-use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use super::WaitingShares;
+use super::NamedBacklogs;
 use crate::backlog::{Backlog, Run};
-use crate::cluster::host::{GroupEntry, SharedMessage};
-use crate::history::{HistoryConfig, LEAD_MAX, Page, PageWriter, Part};
+use crate::cluster::host::GroupEntry;
+use crate::history::ClosedPage;
+use crate::history::{HistoryConfig, Page, Part};
 use crate::machine::clock;
+use crate::message::PublishId;
 use crate::message::{ApplicationMessage, Message};
-use crate::topic::SubscriptionFilter;
 
 /// The most small pages of a part. A start reads them.
 const SMALL_PAGES_MAX: usize = 1024;
-
-/// The tracks of this process.
-#[derive(Debug, Default)]
-pub(super) struct Tracks {
-    by_history: BTreeMap<String, Track>,
-    last_stamp: u64,
-}
-
-#[derive(Debug)]
-struct Track {
-    key: Arc<SubscriptionFilter>,
-    open: PageWriter,
-    /// The bytes of a full page.
-    page_bytes: usize,
-}
 
 /// A page of a backlog.
 #[derive(Debug)]
@@ -43,14 +28,7 @@ pub struct StoredPage {
     place: u64,
 }
 
-impl Tracks {
-    /// Returns the number of pages that are in no backlog yet.
-    pub fn open(&self) -> usize {
-        self.by_history.values().filter(|track| track.open.bytes() > 0).count()
-    }
-}
-
-impl WaitingShares {
+impl NamedBacklogs {
     /// Records a publish at the time `now`, on the node whose name has the checksum `recorder`. The next batch stores it.
     pub fn record(
         &mut self,
@@ -59,42 +37,18 @@ impl WaitingShares {
         client: &str,
         message: &ApplicationMessage<'_>,
     ) {
-        // The clock was set back. Records with stamps of the future would never end.
-        if now.saturating_add(2 * LEAD_MAX) < self.tracks.last_stamp {
-            self.close_pages();
-            self.tracks = Tracks::default();
-        }
-        let stamp = now.max(self.tracks.last_stamp + 1);
-        self.tracks.last_stamp = stamp;
-        let track = match self.tracks.by_history.get_mut(&history.name) {
-            Some(track) => track,
-            None => {
-                let (track, born) = (getrandom::u64().unwrap_or(stamp), stamp - 1);
-                let key =
-                    Part { history: &history.name, recorder: recorder(), track, born, copy: 0 }.key().into();
-                let track = Track { key, open: PageWriter::new(born), page_bytes: 0 };
-                self.tracks.by_history.entry(history.name.clone()).or_insert(track)
-            }
-        };
-        if track.open.bytes() == 0 {
-            track.page_bytes =
-                self.blocks.budget().run_bytes().min(history.max_bytes.unwrap_or(usize::MAX) / 8);
-        }
-        track.open.push(stamp, client, message);
-        if track.open.bytes() >= track.page_bytes {
+        if self.tracks.record((history, self.blocks.budget().run_bytes()), (recorder, now), client, message) {
             self.close_pages();
         }
     }
 
     /// Puts all new records into their backlogs.
     pub fn close_pages(&mut self) {
-        let close = |track: &mut Track| Some((track.open.take()?, track.key.clone(), track.page_bytes));
-        let closed: Vec<_> = self.tracks.by_history.values_mut().filter_map(close).collect();
-        for ((page, last), key, page_bytes) in closed {
+        for ClosedPage { part: key, page, last, page_bytes } in self.tracks.close() {
             self.insert_page(&key, page, last, 0);
             let is_full =
                 |it: &Backlog<_>| it.loose_bytes() >= page_bytes || it.loose().len() >= SMALL_PAGES_MAX;
-            if self.backlog(&key).is_some_and(is_full) {
+            if self.pages(&key).is_some_and(is_full) {
                 self.join_pages(&key);
             }
         }
@@ -102,17 +56,17 @@ impl WaitingShares {
 
     /// Joins and seals the small pages of the parts that get no further ones.
     pub fn join_pages_of_ended_tracks(&mut self) {
-        let is_open = |key: &Arc<_>| self.tracks.by_history.values().any(|track| track.key == *key);
         let has_small_pages =
             |it: &Backlog<GroupEntry>| it.loose().back().is_some_and(|last| is_small(it, last));
-        let ended = self.parts().filter(|(key, backlog)| has_small_pages(backlog) && !is_open(key));
+        let ended =
+            self.parts().filter(|(key, backlog)| has_small_pages(backlog) && !self.tracks.writes(key));
         let keys: Vec<_> = ended.map(|(key, _)| key.clone()).collect();
         keys.iter().for_each(|key| self.join_pages(key));
     }
 
     /// A joined page has the place of its last small one. A keeper that has taken that over has had all of them.
-    fn join_pages(&mut self, key: &Arc<SubscriptionFilter>) {
-        let (small, has_tombstone) = self.change(key, |backlog| {
+    fn join_pages(&mut self, key: &Arc<Part>) {
+        let (small, has_tombstone) = self.change_at(&key.into(), |backlog| {
             let sealed_through = backlog.runs().next_back().map_or(0, Run::last);
             let small =
                 backlog.take_if(|entry| entry.place > sealed_through && page_of(entry).ended().is_none());
@@ -124,48 +78,55 @@ impl WaitingShares {
             backlog.insert_loose(joined.collect());
             (small, tombstone_of(backlog).is_some())
         });
-        self.seal(key, usize::from(has_tombstone));
+        self.seal_at(&key.into(), usize::from(has_tombstone));
         if let Some(unsaved) = &mut self.unsaved {
             unsaved.replaced.extend(small);
         }
     }
 
     /// Appends a page that a backup has of a part, unless this node has it, or has had it.
-    pub fn import_page(&mut self, part: Part<'_>, page: Page, last: u64) {
-        let is_of_track = |key: &SubscriptionFilter| Part::of(key).is_some_and(|it| it.track == part.track);
-        let later = self.parts().filter(|(key, _)| is_of_track(key));
+    pub fn import_page(&mut self, part: &Part, page: Page, last: u64) {
+        let later = self.parts().filter(|(key, _)| key.track == part.track);
         let is_here = later
             .filter_map(|(key, _)| self.page_after(key, last.saturating_sub(1)))
             .any(|it| it.last == last || it.content.is_ok_and(|page| page.ended().is_some()));
         // Each part of the backup has a backlog of its own, so its pages are in order.
-        let key = Arc::new(Part { copy: !part.copy, ..part }.key());
+        let key = Arc::new(Part { copy: !part.copy, ..part.clone() });
         if !is_here && self.page_after(&key, last).is_none() {
             self.insert_page(&key, page, last, 0);
         }
     }
 
-    fn insert_page(&mut self, key: &Arc<SubscriptionFilter>, page: Page, last: u64, place: u64) {
-        self.insert(SharedMessage {
-            share: key.clone(),
-            entry: GroupEntry::new(message_of(page), last, place),
-        });
+    fn insert_page(&mut self, key: &Arc<Part>, page: Page, last: u64, place: u64) {
+        self.insert_at(&key.into(), GroupEntry::new(message_of(page), last, place));
     }
 
-    /// Returns the key under which this node has the pages that it takes over. So the pages of each backlog are in order.
-    pub(super) fn key_for_adopted(&self, key: &SubscriptionFilter) -> Option<Arc<SubscriptionFilter>> {
-        Some(Part { copy: self.last_place + 1, ..Part::of(key)? }.key().into())
+    fn pages(&self, part: &Part) -> Option<&Backlog<GroupEntry>> {
+        self.parts.get(part).map(|it| &it.backlog).filter(|it| !it.is_empty())
+    }
+
+    /// Returns the number of a part's records in the blocks that `counts` accepts. `None` stands for those in memory.
+    pub fn count_records(&self, part: &Part, counts: impl Fn(Option<u64>) -> bool) -> u64 {
+        let Some(pages) = self.pages(part) else { return 0 };
+        let runs = pages.runs().filter(|run| run.blocks().iter().any(|it| counts(Some(it.name()))));
+        // Release 0.1.2 has not counted the records of a page.
+        let sealed = runs
+            .flat_map(Run::stubs)
+            .filter(|it| counts(Some(it.block_name())))
+            .map(|it| it.publish.map_or(1, |it| it.number));
+        sealed
+            .chain(pages.loose().iter().filter(|_| counts(None)).map(|it| page_of(it).records() as u64))
+            .sum()
     }
 
     /// Returns the backlogs of all histories that are not empty.
-    pub fn parts(&self) -> impl Iterator<Item = (&Arc<SubscriptionFilter>, &Backlog<GroupEntry>)> {
-        let from_first = self.groups.range::<SubscriptionFilter, _>(Part::first_key()..);
-        let parts = from_first.take_while(|(key, _)| Part::is_key(key));
-        parts.map(|(key, group)| (key, &group.backlog)).filter(|(_, backlog)| !backlog.is_empty())
+    pub fn parts(&self) -> impl Iterator<Item = (&Arc<Part>, &Backlog<GroupEntry>)> {
+        self.parts.iter().map(|(key, group)| (key, &group.backlog)).filter(|(_, backlog)| !backlog.is_empty())
     }
 
     /// Returns the first page of a part that ends above this stamp.
-    pub fn page_after(&self, key: &SubscriptionFilter, stamp: u64) -> Option<StoredPage> {
-        let backlog = self.backlog(key)?;
+    pub fn page_after(&self, key: &Part, stamp: u64) -> Option<StoredPage> {
+        let backlog = self.pages(key)?;
         let loose = backlog.loose().get(backlog.loose().partition_point(|entry| entry.key <= stamp));
         let loose = loose.map(|it| StoredPage { last: it.key, content: Ok(page_of(it)), place: it.place });
         let sealed = backlog.first_run(|run| last_of(run.last_how()) > stamp).and_then(|run| {
@@ -178,24 +139,24 @@ impl WaitingShares {
     }
 
     /// Returns the stamps between which a part has records: that of its tombstone or of its birth, and its last one.
-    pub fn stamps_of(&self, key: &SubscriptionFilter) -> Option<(u64, u64)> {
-        let backlog = self.backlog(key)?;
+    pub fn stamps_of(&self, key: &Part) -> Option<(u64, u64)> {
+        let backlog = self.pages(key)?;
         let sealed = backlog.runs().next_back().map(|run| last_of(run.last_how()));
         let last = sealed.max(backlog.loose().back().map(|entry| entry.key))?;
-        Some((tombstone_of(backlog).or(Part::of(key).map(|part| part.born))?, last))
+        Some((tombstone_of(backlog).unwrap_or(key.born), last))
     }
 
     /// Returns the oldest page of a part, other than its tombstone.
-    pub fn oldest_page(&self, key: &SubscriptionFilter) -> Option<StoredPage> {
-        self.page_after(key, tombstone_of(self.backlog(key)?).unwrap_or_default())
+    pub fn oldest_page(&self, key: &Part) -> Option<StoredPage> {
+        self.page_after(key, tombstone_of(self.pages(key)?).unwrap_or_default())
     }
 
     /// Ends that page at the time `now`. Returns the bytes that this frees, which are at least 1 if there was one.
-    pub fn end_oldest_page(&mut self, key: &Arc<SubscriptionFilter>, now: u64) -> usize {
+    pub fn end_oldest_page(&mut self, key: &Arc<Part>, now: u64) -> usize {
         let Some(StoredPage { last, place, .. }) = self.oldest_page(key) else { return 0 };
-        let bytes = |shares: &WaitingShares| shares.backlog(key).map_or(0, Backlog::bytes);
+        let bytes = |shares: &NamedBacklogs| shares.pages(key).map_or(0, Backlog::bytes);
         let (before, mut ended) = (bytes(self), Vec::new());
-        self.change(key, |backlog| backlog.remove_through(place, |entry| ended.push(entry)));
+        self.change_at(&key.into(), |backlog| backlog.remove_through(place, |entry| ended.push(entry)));
         self.insert_page(key, Page::tombstone(now), last, place);
         if let Some(unsaved) = &mut self.unsaved {
             unsaved.replaced.extend(ended);
@@ -204,15 +165,19 @@ impl WaitingShares {
     }
 
     /// Removes a part that has nothing but its tombstone.
-    pub fn end_tombstone(&mut self, key: &Arc<SubscriptionFilter>) {
+    pub fn end_tombstone(&mut self, key: &Arc<Part>) {
         if self.oldest_page(key).is_none() {
-            self.change(key, |backlog| backlog.remove_through(u64::MAX - 1, drop));
+            self.change_at(&key.into(), |backlog| backlog.remove_through(u64::MAX - 1, drop));
         }
     }
 }
 
+/// The number in the name of the message is that of the records. A run has it, so it is known when the block is lost.
 fn message_of(page: Page) -> Arc<Message> {
-    Arc::new(Message::of_row(page.0, clock::now()))
+    let name = PublishId { origin: 0, number: page.records() as u64 };
+    let mut message = Message::of_row(page.0, clock::now());
+    message.publish = Some(name);
+    Arc::new(message)
 }
 
 fn page_of(entry: &GroupEntry) -> Page {

@@ -1,8 +1,8 @@
-//! The backlogs of shared subscriptions: messages that wait until a member can be reached and has room. They are stored
-//! on the disk and on the keeper, so that they outlive the node. The backlogs of sinks and the records of histories are
-//! here, too, under filters that are not shared.
+//! The backlogs that belong to a name, and not to a session or a node: those of shared subscriptions, queues, sinks and
+//! histories. They are stored on the disk and on the keeper, so that they outlive the node.
 
 mod jobs;
+mod key;
 mod pages;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -14,28 +14,30 @@ use crate::backlog::{
     Backlog, Blocks, Exit, Item, LossReason, Publishes, Receiver, Run, RunChanges, SavedRuns, interleave,
 };
 use crate::cluster::host::{DiskPlace, GroupEntry, SharedMessage};
-use crate::history::Part;
+use crate::history::{Part, Tracks};
 use crate::machine::clock::Clocks;
 use crate::message::{OnDisk, StoredJob, Unneeded};
 use crate::topic::SubscriptionFilter;
 pub use jobs::AppendedJob;
+pub use key::BacklogKey;
 pub use pages::StoredPage;
 
 /// A group takes this many places at a time. Its numbers have few gaps then, which keeps its runs small.
 const PLACES: u64 = 1 << 16;
 
-/// The backlogs of all shared subscriptions.
+/// All of a node's backlogs that have a [`BacklogKey`].
 #[derive(Debug)]
-pub struct WaitingShares {
+pub struct NamedBacklogs {
     blocks: Arc<Blocks>,
     groups: BTreeMap<Arc<SubscriptionFilter>, Group>,
+    parts: BTreeMap<Arc<Part>, Group>,
     /// No message has a higher place.
     last_place: u64,
     /// The number and the bytes of the messages in all backlogs.
     size: (usize, usize),
     /// `None` if the node stores nothing.
     unsaved: Option<Unsaved>,
-    tracks: pages::Tracks,
+    tracks: Tracks,
 }
 
 #[derive(Debug, Default)]
@@ -55,14 +57,14 @@ struct Group {
 #[derive(Debug, Default)]
 struct Unsaved {
     /// Messages to write, by their numbers on disk. They may be on their way to another node by now.
-    added: BTreeMap<u64, SharedMessage>,
+    added: BTreeMap<u64, (BacklogKey, GroupEntry)>,
     /// The numbers of messages that need not be on disk any more.
     unneeded: Unneeded,
     /// The last number that was given, and the last that may have been written.
     last: u64,
     last_written: u64,
     /// The groups whose runs have changed.
-    groups: BTreeSet<Arc<SubscriptionFilter>>,
+    groups: BTreeSet<BacklogKey>,
     /// The queues with new jobs that have no number on disk yet, each with the place of the first.
     fresh: BTreeMap<Arc<SubscriptionFilter>, u64>,
     /// Whether any of these jobs has no publisher that waits for it.
@@ -73,8 +75,8 @@ struct Unsaved {
     resends_runs: bool,
 }
 
-/// A change of the stored backlogs.
-pub enum ShareChange<'a> {
+/// A change of the stored backlogs. Keys have their [stored form](BacklogKey::stored).
+pub enum BacklogChange<'a> {
     /// The message with this number is written, or removed.
     Message(u64, Option<&'a SharedMessage>),
     /// The runs of a shared subscription change.
@@ -90,14 +92,15 @@ pub struct StoredGroup {
     pub runs: Vec<Run>,
 }
 
-impl WaitingShares {
+impl NamedBacklogs {
     /// Creates the backlogs of a node that has started at this time, in milliseconds since 1970. Places begin with it, so
     /// that two starts do not give the same one.
-    pub fn new(blocks: Arc<Blocks>, started_ms: u64) -> WaitingShares {
+    pub fn new(blocks: Arc<Blocks>, started_ms: u64) -> NamedBacklogs {
         let last_place = started_ms.min(1 << 42) << 20;
-        WaitingShares {
+        NamedBacklogs {
             blocks,
             groups: BTreeMap::new(),
+            parts: BTreeMap::new(),
             last_place,
             size: (0, 0),
             unsaved: None,
@@ -125,18 +128,15 @@ impl WaitingShares {
         self.all_backlogs().filter(|(_, backlog)| !backlog.is_empty())
     }
 
-    /// Like [`WaitingShares::backlogs`], with empty ones, whose jobs may all be lent.
+    /// Like [`NamedBacklogs::backlogs`], with empty ones, whose jobs may all be lent.
     pub fn all_backlogs(&self) -> impl Iterator<Item = (&Arc<SubscriptionFilter>, &Backlog<GroupEntry>)> {
-        self.groups
-            .iter()
-            .filter(|(share, _)| !Part::is_key(share))
-            .map(|(share, group)| (share, &group.backlog))
+        self.groups.iter().map(|(share, group)| (share, &group.backlog))
     }
 
     /// Gives a message the last place in its group, unless it has one.
     pub fn place(&mut self, kept: &mut SharedMessage) {
         if kept.entry.place == 0 {
-            kept.entry.place = self.next_place(&kept.share);
+            kept.entry.place = self.next_place(&(&kept.share).into());
         }
     }
 
@@ -147,14 +147,21 @@ impl WaitingShares {
         group.returned_through = group.returned_through.max(kept.entry.place);
     }
 
-    fn next_place(&mut self, share: &Arc<SubscriptionFilter>) -> u64 {
-        let places = &mut self.groups.entry(share.clone()).or_default().free_places;
-        places.next().unwrap_or_else(|| {
+    fn next_place(&mut self, key: &BacklogKey) -> u64 {
+        self.group(key).free_places.next().unwrap_or_else(|| {
             let first = self.last_place + 1;
             self.last_place += PLACES;
-            *places = first + 1..self.last_place + 1;
+            self.group(key).free_places = first + 1..first + PLACES;
             first
         })
+    }
+
+    fn group(&mut self, key: &BacklogKey) -> &mut Group {
+        group_in((&mut self.groups, &mut self.parts), key)
+    }
+
+    fn keys(&self) -> Vec<BacklogKey> {
+        self.groups.keys().map(Into::into).chain(self.parts.keys().map(Into::into)).collect()
     }
 
     /// Changes the backlog of a group, and keeps the sums and the node's budget right.
@@ -163,16 +170,16 @@ impl WaitingShares {
         share: &Arc<SubscriptionFilter>,
         change: impl FnOnce(&mut Backlog<GroupEntry>) -> T,
     ) -> T {
-        self.change_group(share, |group| change(&mut group.backlog))
+        self.change_at(&share.into(), change)
     }
 
-    fn change_group<T>(
-        &mut self,
-        share: &Arc<SubscriptionFilter>,
-        change: impl FnOnce(&mut Group) -> T,
-    ) -> T {
-        let group = self.groups.entry(share.clone()).or_default();
-        let is_owed = !Part::is_key(share);
+    fn change_at<T>(&mut self, key: &BacklogKey, change: impl FnOnce(&mut Backlog<GroupEntry>) -> T) -> T {
+        self.change_group(key, |group| change(&mut group.backlog))
+    }
+
+    fn change_group<T>(&mut self, key: &BacklogKey, change: impl FnOnce(&mut Group) -> T) -> T {
+        let group = group_in((&mut self.groups, &mut self.parts), key);
+        let is_owed = matches!(key, BacklogKey::Owed(_));
         let size = |backlog: &Backlog<_>| if is_owed { (backlog.len(), backlog.bytes()) } else { (0, 0) };
         let before = size(&group.backlog);
         let result = change(group);
@@ -181,7 +188,7 @@ impl WaitingShares {
         self.size = (self.size.0 - before.0 + after.0, self.size.1 - before.1 + after.1);
         backlog.charge(&self.blocks);
         if let Some(unsaved) = self.unsaved.as_mut().filter(|_| saved.is_behind(backlog)) {
-            unsaved.groups.insert(share.clone());
+            unsaved.groups.insert(key.clone());
         }
         result
     }
@@ -189,31 +196,36 @@ impl WaitingShares {
     /// Stores a message that is on its way to another node. After a restart it is in its group's backlog.
     pub fn store(&mut self, SharedMessage { share, entry }: &mut SharedMessage) {
         if let Some(unsaved) = self.unsaved.as_mut().filter(|_| entry.on_disk.is_none()) {
-            unsaved.add(share, entry);
+            unsaved.add((&*share).into(), entry);
         }
     }
 
     /// Returns an entry for a message that a member has. The caller writes it with the present batch.
     pub fn reserve(&mut self, share: &Arc<SubscriptionFilter>) -> StoredJob {
-        let place = self.next_place(share);
+        let place = self.next_place(&share.into());
         let unsaved = self.unsaved.get_or_insert_default();
         StoredJob { place, on_disk: unsaved.restore(unsaved.last + 1) }
     }
 
     /// Adds a message at its place. Returns whether a run was sealed.
-    pub fn insert(&mut self, mut kept: SharedMessage) -> bool {
-        self.place(&mut kept);
-        let SharedMessage { share, mut entry } = kept;
+    pub fn insert(&mut self, SharedMessage { share, entry }: SharedMessage) -> bool {
+        self.insert_at(&BacklogKey::Owed(share), entry)
+    }
+
+    fn insert_at(&mut self, key: &BacklogKey, mut entry: GroupEntry) -> bool {
+        if entry.place == 0 {
+            entry.place = self.next_place(key);
+        }
         if let Some(unsaved) = self.unsaved.as_mut().filter(|_| entry.on_disk.is_none()) {
-            unsaved.add(&share, &mut entry);
+            unsaved.add(key.clone(), &mut entry);
         }
         let (run_bytes, window) = (self.blocks.budget().run_bytes(), self.window_bytes());
-        let is_long = self.change(&share, |backlog| {
+        let is_long = self.change_at(key, |backlog| {
             backlog.insert_loose(vec![entry]);
             backlog.has_run_to_seal(window, run_bytes)
         });
         if is_long {
-            self.seal(&share, window);
+            self.seal_at(key, window);
         }
         is_long
     }
@@ -225,8 +237,12 @@ impl WaitingShares {
 
     /// Seals a backlog but for its first `window` bytes.
     pub fn seal(&mut self, share: &Arc<SubscriptionFilter>, window: usize) {
+        self.seal_at(&share.into(), window);
+    }
+
+    fn seal_at(&mut self, key: &BacklogKey, window: usize) {
         let blocks = self.blocks.clone();
-        let sealed = self.change(share, |backlog| backlog.seal((0, window), &blocks, true, Clocks::read()));
+        let sealed = self.change_at(key, |backlog| backlog.seal((0, window), &blocks, true, Clocks::read()));
         if let Some(unsaved) = &mut self.unsaved {
             unsaved.replaced.extend(sealed);
         }
@@ -260,10 +276,10 @@ impl WaitingShares {
     ) {
         let range_from = |place: u64| places.get(places.partition_point(|range| *range.end() < place));
         let is_taken = |place: u64| range_from(place).is_some_and(|range| range.contains(&place));
-        let shares: Vec<_> =
-            self.groups.keys().filter(|it| !places.is_empty() && !stays(it)).cloned().collect();
-        for share in shares {
-            self.change_group(&share, |Group { backlog, lent, .. }| {
+        let goes =
+            |key: &BacklogKey| !places.is_empty() && !matches!(key, BacklogKey::Owed(share) if stays(share));
+        for key in self.keys().into_iter().filter(goes) {
+            self.change_group(&key, |Group { backlog, lent, .. }| {
                 lent.retain(|place, _| !is_taken(*place));
                 // Mostly it is all of the backlog, and its runs need not be read.
                 let oldest = backlog.first_number().filter(|first| is_taken(*first)).and_then(range_from);
@@ -276,7 +292,7 @@ impl WaitingShares {
         }
     }
 
-    /// Returns the exit of the messages that [`WaitingShares::drop_oldest`] drops next.
+    /// Returns the exit of the messages that [`NamedBacklogs::drop_oldest`] drops next.
     pub fn loss_of_oldest(&self, share: &SubscriptionFilter, reason: LossReason) -> Exit {
         let has_returned =
             |it: &Group| it.backlog.first_number().is_some_and(|first| first <= it.returned_through);
@@ -302,7 +318,7 @@ impl WaitingShares {
             self.backlog(share).and_then(|it| it.run_from(run.first())).is_some_and(|it| it.is(run));
         if is_needed {
             if let Some(unsaved) = &mut self.unsaved {
-                entries.iter_mut().for_each(|entry| unsaved.add(share, entry));
+                entries.iter_mut().for_each(|entry| unsaved.add(share.into(), entry));
             }
             self.change(share, |backlog| {
                 backlog.retain_stubs(|it| it.is(run), |_| false);
@@ -321,7 +337,7 @@ impl WaitingShares {
     pub fn note_no_member(&mut self, share: &Arc<SubscriptionFilter>, ends_at: Instant, now: Instant) {
         if self.groups.get_mut(share).is_some_and(|group| *group.ends_at.get_or_insert(ends_at) <= now) {
             let [returned, lost] =
-                self.change_group(share, |Group { backlog, returned_through: last, .. }| {
+                self.change_group(&share.into(), |Group { backlog, returned_through: last, .. }| {
                     let all = [0..=*last, *last + 1..=u64::MAX].map(|places| backlog.publishes(places));
                     backlog.remove_through(u64::MAX - 1, drop);
                     all
@@ -343,36 +359,37 @@ impl WaitingShares {
 
     /// Forgets the groups that have nothing here, and for which `is_in_use` returns `false`.
     pub fn forget_idle(&mut self, is_in_use: impl Fn(&SubscriptionFilter) -> bool) {
-        self.groups.retain(|share, it| {
-            !it.backlog.is_empty()
-                || !it.lent.is_empty()
-                || it.saved.iter().next().is_some()
-                || is_in_use(share)
-        });
+        let has_any =
+            |it: &Group| !it.backlog.is_empty() || !it.lent.is_empty() || it.saved.iter().next().is_some();
+        self.groups.retain(|share, it| has_any(it) || is_in_use(share));
+        self.parts.retain(|_, it| has_any(it));
     }
 
-    /// Appends the messages that another node has had for a group.
-    pub fn adopt(&mut self, share: &Arc<SubscriptionFilter>, stored: StoredGroup) {
-        let key = self.key_for_adopted(share);
-        let share = key.as_ref().unwrap_or(share);
+    /// Appends the messages that another node has had in a backlog.
+    pub fn adopt(&mut self, key: &BacklogKey, stored: StoredGroup) {
+        let key = &match key {
+            BacklogKey::Owed(_) => key.clone(),
+            // They get a backlog of their own, so that the pages of each one are in order.
+            BacklogKey::Records(part) => {
+                BacklogKey::Records(Arc::new(Part { copy: self.last_place + 1, ..Part::clone(part) }))
+            }
+        };
         let mut items =
             interleave(stored.loose.into_values().map(|(_, entry)| entry), stored.runs).peekable();
         while let Some(item) = items.next() {
             match item {
-                Item::Loose(entry) => {
-                    _ = self.insert(SharedMessage::new(entry.message, share.clone(), entry.key))
-                }
+                Item::Loose(entry) => _ = self.insert_at(key, GroupEntry::new(entry.message, entry.key, 0)),
                 Item::Stub(first) => {
                     let mut stubs = first.with_following(&mut items);
-                    stubs.iter_mut().for_each(|stub| stub.number = self.next_place(share));
-                    self.change(share, |backlog| backlog.push_stubs(stubs));
+                    stubs.iter_mut().for_each(|stub| stub.number = self.next_place(key));
+                    self.change_at(key, |backlog| backlog.push_stubs(stubs));
                 }
             }
         }
     }
 
     /// Restores a group's messages from before a restart. Call this before any message gets a place.
-    pub fn restore(&mut self, share: &Arc<SubscriptionFilter>, StoredGroup { loose, runs }: StoredGroup) {
+    pub fn restore(&mut self, key: &BacklogKey, StoredGroup { loose, runs }: StoredGroup) {
         let last = loose.keys().copied().chain(runs.iter().map(Run::last)).max();
         self.last_place = self.last_place.max(last.unwrap_or_default());
         let unsaved = self.unsaved.get_or_insert_default();
@@ -381,8 +398,8 @@ impl WaitingShares {
             ..entry
         });
         let entries = entries.collect();
-        self.groups.entry(share.clone()).or_default().saved = SavedRuns::of(&runs);
-        self.change(share, |backlog| {
+        self.group(key).saved = SavedRuns::of(&runs);
+        self.change_at(key, |backlog| {
             runs.into_iter().for_each(|run| backlog.insert_run(run));
             backlog.insert_loose(entries);
         });
@@ -400,63 +417,77 @@ impl WaitingShares {
 
     /// Notes that all messages are to be written again, also those of the copies `held` that are stored.
     pub fn begin_resend<'a>(&mut self, held: impl Iterator<Item = &'a mut SharedMessage>) {
-        let unsaved = self.unsaved.get_or_insert_default();
-        held.filter(|it| it.entry.on_disk.is_some()).for_each(|it| unsaved.add(&it.share, &mut it.entry));
-        for (share, group) in &mut self.groups {
-            group
-                .backlog
-                .loose_mut(0)
-                .chain(group.lent.values_mut())
-                .for_each(|entry| unsaved.add(share, entry));
+        let (keys, unsaved) = (self.keys(), self.unsaved.get_or_insert_default());
+        held.filter(|it| it.entry.on_disk.is_some())
+            .for_each(|it| unsaved.add((&it.share).into(), &mut it.entry));
+        for key in keys {
+            let Group { backlog, lent, .. } = group_in((&mut self.groups, &mut self.parts), &key);
+            backlog.loose_mut(0).chain(lent.values_mut()).for_each(|entry| unsaved.add(key.clone(), entry));
+            unsaved.groups.insert(key);
         }
-        unsaved.groups.extend(self.groups.keys().cloned());
         unsaved.resends_runs = true;
     }
 
-    /// Returns about how many changes [`WaitingShares::save`] would report.
+    /// Returns about how many changes [`NamedBacklogs::save`] would report.
     pub fn unsaved(&self) -> usize {
         self.unsaved.as_ref().map_or(0, |it| {
-            it.unneeded.lock().len() + it.added.len() + it.groups.len() + it.fresh.len() + self.tracks.open()
+            it.unneeded.lock().len()
+                + it.added.len()
+                + it.groups.len()
+                + it.fresh.len()
+                + self.tracks.open_pages()
         })
     }
 
     /// Reports the changes since the last call.
-    pub fn save(&mut self, mut save: impl FnMut(ShareChange<'_>)) {
+    pub fn save(&mut self, mut save: impl FnMut(BacklogChange<'_>)) {
         self.close_pages();
         let Some(unsaved) = &mut self.unsaved else { return };
         unsaved.replaced = Vec::new();
         for number in std::mem::take(&mut *unsaved.unneeded.lock()) {
             unsaved.added.remove(&number);
             if number <= unsaved.last_written {
-                save(ShareChange::Message(number, None));
+                save(BacklogChange::Message(number, None));
             }
         }
         unsaved.last_written = unsaved.last;
-        for (number, kept) in std::mem::take(&mut unsaved.added) {
-            save(ShareChange::Message(number, Some(&kept)));
+        for (number, (key, entry)) in std::mem::take(&mut unsaved.added) {
+            save(BacklogChange::Message(number, Some(&SharedMessage { share: key.stored(), entry })));
         }
         let resends_runs = std::mem::take(&mut unsaved.resends_runs);
-        for share in std::mem::take(&mut unsaved.groups) {
-            let Some(Group { backlog, saved, .. }) = self.groups.get_mut(&share) else { continue };
+        for key in std::mem::take(&mut unsaved.groups) {
+            let Group { backlog, saved, .. } = group_in((&mut self.groups, &mut self.parts), &key);
             let mut changes = saved.update(backlog);
             if resends_runs {
                 changes.added = saved.iter().cloned().collect();
             }
-            save(ShareChange::Runs(&share, changes));
+            save(BacklogChange::Runs(&key.stored(), changes));
         }
+    }
+}
+
+type Groups<K> = BTreeMap<Arc<K>, Group>;
+
+fn group_in<'a>(
+    (groups, parts): (&'a mut Groups<SubscriptionFilter>, &'a mut Groups<Part>),
+    key: &BacklogKey,
+) -> &'a mut Group {
+    match key {
+        BacklogKey::Owed(share) => groups.entry(share.clone()).or_default(),
+        BacklogKey::Records(part) => parts.entry(part.clone()).or_default(),
     }
 }
 
 impl Unsaved {
     /// Notes that a message is to be written, and gives it a number on disk unless it has one.
-    fn add(&mut self, share: &Arc<SubscriptionFilter>, entry: &mut GroupEntry) {
+    fn add(&mut self, key: BacklogKey, entry: &mut GroupEntry) {
         let number = entry.on_disk.as_ref().and_then(|place| place.0.number()).unwrap_or_else(|| {
             self.last += 1;
             entry.on_disk = Some(Arc::new(DiskPlace(self.place_with(self.last))));
             self.last
         });
         let entry = GroupEntry::new(entry.message.clone(), entry.key, entry.place);
-        self.added.insert(number, SharedMessage { share: share.clone(), entry });
+        self.added.insert(number, (key, entry));
     }
 
     /// Returns the place of a message that is written.

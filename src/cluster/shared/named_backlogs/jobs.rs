@@ -2,12 +2,12 @@
 
 use std::sync::Arc;
 
-use super::{Group, WaitingShares};
+use super::{Group, NamedBacklogs};
 use crate::cluster::host::GroupEntry;
 use crate::message::Message;
 use crate::topic::SubscriptionFilter;
 
-/// The result of [`WaitingShares::append_job`].
+/// The result of [`NamedBacklogs::append_job`].
 #[derive(Clone, Copy, Debug)]
 pub struct AppendedJob {
     /// The place of the job.
@@ -18,7 +18,7 @@ pub struct AppendedJob {
     pub is_far_back: bool,
 }
 
-impl WaitingShares {
+impl NamedBacklogs {
     /// Appends a job. The next batch stores it, unless it is done by then. With `is_awaited`, its publisher still
     /// answers for it, and batches may leave it out.
     pub fn append_job(
@@ -28,7 +28,7 @@ impl WaitingShares {
         key: u64,
         is_awaited: bool,
     ) -> AppendedJob {
-        let place = self.next_place(share);
+        let place = self.next_place(&share.into());
         if let Some(unsaved) = &mut self.unsaved {
             unsaved.fresh.entry(share.clone()).or_insert(place);
             unsaved.has_unawaited |= !is_awaited;
@@ -46,7 +46,7 @@ impl WaitingShares {
 
     /// Lends the oldest jobs, as long as they are in memory and `takes` accepts them.
     pub fn lend(&mut self, share: &Arc<SubscriptionFilter>, mut takes: impl FnMut(&GroupEntry) -> bool) {
-        self.change_group(share, |Group { backlog, lent, .. }| {
+        self.change_group(&share.into(), |Group { backlog, lent, .. }| {
             while backlog.loaded_from(0).next().is_some_and(&mut takes) {
                 lent.extend(backlog.pop().map(|entry| (entry.place, entry)));
             }
@@ -78,7 +78,7 @@ impl WaitingShares {
     /// Puts lent jobs back at their places.
     pub fn take_back(&mut self, share: &Arc<SubscriptionFilter>, mut places: Vec<u64>) {
         places.sort_unstable();
-        self.change_group(share, |Group { backlog, lent, .. }| {
+        self.change_group(&share.into(), |Group { backlog, lent, .. }| {
             backlog.insert_loose(places.iter().filter_map(|place| lent.remove(place)).collect());
         });
     }
@@ -88,7 +88,7 @@ impl WaitingShares {
         let Some(entry) = self.groups.get_mut(share).and_then(|it| it.lent.get_mut(&place)) else { return };
         let former = std::mem::replace(&mut entry.message, Arc::new(message));
         if let Some(unsaved) = &mut self.unsaved {
-            unsaved.add(share, entry);
+            unsaved.add(share.into(), entry);
             unsaved.replaced.push(GroupEntry::new(former, entry.key, place));
         }
     }
@@ -118,7 +118,9 @@ impl WaitingShares {
             let Some(Group { backlog, lent, .. }) = self.groups.get_mut(&share) else { continue };
             let lent = lent.range_mut(from..).map(|(_, entry)| entry);
             let fresh = lent.chain(backlog.loose_mut(backlog.index_of(from)));
-            fresh.filter(|entry| entry.on_disk.is_none()).for_each(|entry| unsaved.add(&share, entry));
+            fresh
+                .filter(|entry| entry.on_disk.is_none())
+                .for_each(|entry| unsaved.add((&share).into(), entry));
         }
     }
 }

@@ -1,0 +1,78 @@
+//! The limits by which histories and queues delete data. A tighter limit applies an hour late, so that the change can be undone.
+
+use std::collections::BTreeMap;
+use std::fmt;
+use std::time::{Duration, Instant};
+
+use parking_lot::RwLock;
+
+/// A table of the configuration that keeps data.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum KeptBy {
+    /// A `[[history]]`.
+    History,
+    /// A `[[queue]]`.
+    Queue,
+}
+
+/// The limits of such a table.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Retention {
+    /// The age at which data is deleted.
+    pub max_age: Duration,
+    /// The most bytes on one node.
+    pub max_bytes: usize,
+}
+
+/// The limits that were replaced in the last hour, by the names of their tables. No other lock is taken under its own.
+#[derive(Debug, Default)]
+pub struct FormerLimits(RwLock<BTreeMap<String, Vec<FormerLimit>>>);
+
+#[derive(Debug)]
+struct FormerLimit {
+    table: KeptBy,
+    retention: Retention,
+    until: Instant,
+}
+
+impl Retention {
+    /// The time for which a deletion waits.
+    pub const UNDO_WITHIN: Duration = Duration::from_secs(3600);
+    /// The limits that delete nothing.
+    pub const ALL: Retention =
+        Retention { max_age: Duration::from_secs(36_500 * 24 * 3600), max_bytes: usize::MAX };
+
+    /// Returns the limits that keep what either of the two keeps.
+    pub fn or(self, other: Retention) -> Retention {
+        Retention { max_age: self.max_age.max(other.max_age), max_bytes: self.max_bytes.max(other.max_bytes) }
+    }
+}
+
+impl FormerLimits {
+    /// Notes limits that were replaced this long ago.
+    pub fn add(&self, (table, name): (KeptBy, &str), retention: Retention, ago: Duration, now: Instant) {
+        let mut all = self.0.write();
+        let until = now + Retention::UNDO_WITHIN.saturating_sub(ago);
+        all.entry(name.to_owned()).or_default().push(FormerLimit { table, retention, until });
+        all.retain(|_, limits| {
+            limits.retain(|it| now < it.until);
+            !limits.is_empty()
+        });
+    }
+
+    /// Returns the limits that apply to a table that is configured with these.
+    pub fn relax(&self, (table, name): (KeptBy, &str), present: Retention, now: Instant) -> Retention {
+        let all = self.0.read();
+        let former = all.get(name).into_iter().flatten().filter(|it| it.table == table && now < it.until);
+        former.map(|it| it.retention).fold(present, Retention::or)
+    }
+}
+
+impl fmt::Display for KeptBy {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(match self {
+            KeptBy::History => "the records of the history",
+            KeptBy::Queue => "the jobs of the queue",
+        })
+    }
+}

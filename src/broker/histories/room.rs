@@ -1,0 +1,163 @@
+//! Lets records give way to the messages that are owed, to replicas, and to other programs on the volume.
+//!
+//! For example, a node has room for 10 GB of records. Its own may take all of that, or half if replicas need the rest. It tells the
+//! node of a replica how much it can hold. That node then deletes two old records for each new one, until its records fit. So a
+//! keeper that is full for a moment costs no history.
+
+use std::collections::BTreeMap;
+use std::sync::atomic::AtomicUsize;
+use std::sync::atomic::Ordering::Relaxed;
+use std::time::{Duration, Instant};
+
+use parking_lot::Mutex;
+
+use super::Histories;
+use super::retention::{PAGES_A_TURN, SizedPart};
+use crate::backlog::Usage;
+
+/// The hundredths of a budget from which on records give way. That is before the log warns, or publishes are refused.
+const GIVE_WAY_AT: usize = 75;
+/// The time after which new records justify half as many deletions, and replicas are measured although there is room.
+const AGES_EVERY: Duration = Duration::from_secs(30);
+
+/// The bytes of the records on this node, as last measured.
+#[derive(Default)]
+pub(super) struct RecordRoom {
+    own: AtomicUsize,
+    copied: AtomicUsize,
+    /// The bytes that may be deleted for the keeper's sake.
+    deletable: AtomicUsize,
+    aged_at: Mutex<Option<Instant>>,
+}
+
+impl Histories {
+    /// Returns about the bytes of all records on this node, with those in replicas.
+    pub fn yielding_bytes(&self) -> usize {
+        self.room.own.load(Relaxed) + self.room.copied.load(Relaxed)
+    }
+
+    /// Returns the bytes of blocks from which on records give way.
+    pub(in crate::broker) fn room_for_blocks(&self) -> usize {
+        let blocks = &self.context.blocks;
+        let of_budget = blocks.budget().of_blocks(blocks.usage()).0 / 100 * GIVE_WAY_AT;
+        let volume = (self.yielding_bytes() > 0).then(|| blocks.volume(None)).flatten();
+        volume.map_or(of_budget, |it| it.room().min(of_budget))
+    }
+
+    /// Frees the bytes of the records that have no room. Returns them, or `None` if there is plenty of room.
+    pub(in crate::broker) fn make_room(&self, now: Instant) -> Option<usize> {
+        let (blocks, cluster, known) = (&self.context.blocks, self.context.cluster()?, &self.room);
+        let own: usize = self.parts().iter().map(|part| part.bytes).sum();
+        let has_aged = known.aged_at.lock().is_none_or(|at| now >= at + AGES_EVERY);
+        if has_aged {
+            *known.aged_at.lock() = Some(now);
+        }
+        let grown = own.saturating_sub(known.own.swap(own, Relaxed));
+        // The records that the node finds at its start are not new.
+        let grown = if self.router.histories().iter().any(|it| it.counts.recorded.load(Relaxed) > 0) {
+            grown
+        } else {
+            0
+        };
+        let deletable = ((known.deletable.load(Relaxed) >> u8::from(has_aged)) + 2 * grown).min(own);
+        let for_keeper =
+            cluster.copies.take_room_for_records().map_or(0, |room| own.saturating_sub(room)).min(deletable);
+        known.deletable.store(deletable - for_keeper, Relaxed);
+        let (limit, used) = (self.room_for_blocks(), || blocks.budget().of_blocks(blocks.usage()).1);
+        if !has_aged && for_keeper == 0 && used() <= limit / 10 * 8 {
+            return None;
+        }
+
+        blocks.unused();
+        let (used, copies) = (used(), self.storage.copied_records());
+        let (here, wanted): (usize, usize) =
+            (copies.iter().map(|it| it.here).sum(), copies.iter().map(|it| it.all).sum());
+        known.copied.store(wanted, Relaxed);
+        let room = limit.saturating_sub(used.saturating_sub(own + here));
+        // New records keep coming while a node follows this.
+        let share = fair_share(copies.iter().map(|it| it.all).collect(), room - own.min(room / 2)) / 10 * 9;
+        for copy in copies.iter().filter(|copy| copy.all > share) {
+            cluster.copies.tell_room_for_records(&copy.of, share);
+        }
+        let freed =
+            self.give_way(own.saturating_sub(room.saturating_sub(wanted).max(room / 2)).max(for_keeper));
+        let excess = used.saturating_sub(freed).saturating_sub(limit + limit / 20);
+        let declined = self.storage.decline_records(excess.min(here), |node| cluster.context.answers(node));
+        Some(freed + declined + self.give_way(excess.saturating_sub(declined)))
+    }
+
+    /// Notes whether records fill the memory on their way to the disk. No publisher waits for those with QoS 0, so they are
+    /// dropped meanwhile.
+    pub(in crate::broker) fn watch_flood(&self, usage: Usage) {
+        let budget = self.context.blocks.budget();
+        self.is_flooded.store(
+            budget.disk.is_some() && budget.excess(Usage { disk: 0, ..usage }, GIVE_WAY_AT) > 0,
+            Relaxed,
+        );
+    }
+
+    /// Ends records until about this many bytes are free, and returns the bytes. Records that only wait for their deletion go
+    /// first, and then the oldest of the largest history.
+    fn give_way(&self, bytes: usize) -> usize {
+        let (mut parts, now, mut freed) = (self.parts(), self.now(), 0);
+        let mut sizes = BTreeMap::<_, usize>::new();
+        parts.iter().for_each(|part| *sizes.entry(part.key.history.clone()).or_default() += part.bytes);
+        for _ in 0..PAGES_A_TURN {
+            let rank = |part: &&mut SizedPart| {
+                let is_over =
+                    self.router.history(&part.key.history).map(|it| it.config.retention()).is_none_or(|it| {
+                        part.oldest < Some(now.saturating_sub(it.max_age.as_micros() as u64))
+                            || part.bytes > it.max_bytes
+                    });
+                (is_over, sizes[&part.key.history], std::cmp::Reverse(part.oldest))
+            };
+            let Some(part) =
+                parts.iter_mut().filter(|part| freed < bytes && part.oldest.is_some()).max_by_key(rank)
+            else {
+                break;
+            };
+            let (of_page, oldest) = self.end_oldest_page(&part.key, now);
+            (part.oldest, part.bytes, freed) = (oldest, part.bytes.saturating_sub(of_page), freed + of_page);
+            sizes.entry(part.key.history.clone()).and_modify(|size| *size = size.saturating_sub(of_page));
+            if self
+                .router
+                .history(&part.key.history)
+                .is_some_and(|it| it.counts.cut_at.swap(now, Relaxed) == 0)
+            {
+                tracing::warn!(
+                    history = &*part.key.history,
+                    "records end before their max_age, because this node or its keeper is short of room: free disk space, raise backlog_disk or backlog_memory, or set max_bytes"
+                );
+            }
+        }
+        self.room.own.store(sizes.values().sum(), Relaxed);
+        self.context.activity.note_if(|| freed > 0);
+        freed
+    }
+}
+
+/// Returns the size to which the largest of these have to be cut, for all to fit into `room`.
+fn fair_share(mut sizes: Vec<usize>, mut room: usize) -> usize {
+    sizes.sort_unstable();
+    let mut left = sizes.len().max(1);
+    for size in sizes {
+        if left == 1 || size > room / left {
+            break;
+        }
+        (room, left) = (room - size, left - 1);
+    }
+    room / left
+}
+
+#[cfg(test)]
+mod tests {
+    use super::fair_share;
+
+    #[test]
+    fn small_replicas_leave_their_share_to_large_ones() {
+        assert_eq!(
+            [vec![], vec![5], vec![200, 10], vec![90, 10, 70]].map(|it| fair_share(it, 100)),
+            [100, 100, 90, 45]
+        );
+    }
+}

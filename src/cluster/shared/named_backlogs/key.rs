@@ -1,0 +1,88 @@
+//! The keys of the named backlogs, and their stored form.
+
+use std::sync::Arc;
+
+use crate::history::Part;
+use crate::topic::{SubscriptionFilter, TopicFilter};
+
+/// The beginning of the stored key of a [`Part`], which is `$history/NAME/RECORDER/TRACK/BORN/COPY`.
+const RECORDS: &str = "$history/";
+
+/// The key of a backlog. Disks, replicas and backups have it in the form of a filter.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum BacklogKey {
+    /// Messages that are owed to a shared subscription, a queue or a sink.
+    Owed(Arc<SubscriptionFilter>),
+    /// Pages of a history.
+    Records(Arc<Part>),
+}
+
+impl BacklogKey {
+    /// Reads the stored form.
+    pub fn from_stored(stored: Arc<SubscriptionFilter>) -> BacklogKey {
+        let part = || {
+            let mut levels =
+                stored.filter.as_str().strip_prefix(RECORDS).filter(|_| stored.share.is_none())?.split('/');
+            let history = levels.next()?.into();
+            let mut number = || u64::from_str_radix(levels.next()?, 16).ok();
+            Some(Arc::new(Part {
+                history,
+                recorder: number()?,
+                track: number()?,
+                born: number()?,
+                copy: number()?,
+            }))
+        };
+        part().map_or(BacklogKey::Owed(stored), BacklogKey::Records)
+    }
+
+    /// Returns the stored form.
+    pub fn stored(&self) -> Arc<SubscriptionFilter> {
+        let Part { history, recorder, track, born, copy } = match self {
+            BacklogKey::Owed(share) => return share.clone(),
+            BacklogKey::Records(part) => &**part,
+        };
+        let text = format!("{RECORDS}{history}/{recorder:x}/{track:x}/{born:x}/{copy:x}");
+        Arc::new(TopicFilter::parse(&text).map_or_else(|_| BacklogKey::before_records(), Into::into))
+    }
+
+    /// Returns the stored form that precedes those of all records.
+    pub fn before_records() -> SubscriptionFilter {
+        TopicFilter::parse(RECORDS).expect("it is a filter").into()
+    }
+
+    /// Returns whether the text of a stored form is among those of records.
+    pub fn is_of_records(stored: &str) -> bool {
+        stored.starts_with(RECORDS)
+    }
+}
+
+impl From<&Arc<SubscriptionFilter>> for BacklogKey {
+    fn from(share: &Arc<SubscriptionFilter>) -> BacklogKey {
+        BacklogKey::Owed(share.clone())
+    }
+}
+
+impl From<&Arc<Part>> for BacklogKey {
+    fn from(part: &Arc<Part>) -> BacklogKey {
+        BacklogKey::Records(part.clone())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn keys_keep_their_stored_form() {
+        for (text, has_records) in
+            [("$history/farm/1a/2b/3c/0", true), ("$share/g/$history/a/1/2/3/4", false)]
+        {
+            let key = BacklogKey::from_stored(SubscriptionFilter::parse(text).unwrap().into());
+            assert_eq!(
+                (&*key.stored().to_string(), matches!(key, BacklogKey::Records(_))),
+                (text, has_records)
+            );
+        }
+    }
+}

@@ -1,0 +1,89 @@
+//! Writes the publishes of one process into pages.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use super::{HistoryConfig, LEAD_MAX, Page, PageWriter, Part};
+use crate::message::ApplicationMessage;
+
+/// The tracks of this process, one for each history.
+#[derive(Debug, Default)]
+pub struct Tracks {
+    by_history: BTreeMap<String, Track>,
+    /// The last pages of tracks that have ended.
+    closed: Vec<ClosedPage>,
+    last_stamp: u64,
+}
+
+#[derive(Debug)]
+struct Track {
+    part: Arc<Part>,
+    open: PageWriter,
+    page_bytes: usize,
+}
+
+/// A page that takes no further record.
+#[derive(Debug)]
+pub struct ClosedPage {
+    /// The backlog to which it belongs.
+    pub part: Arc<Part>,
+    /// The page.
+    pub page: Page,
+    /// The stamp of its last record.
+    pub last: u64,
+    /// The bytes of a full page of its track.
+    pub page_bytes: usize,
+}
+
+impl Tracks {
+    /// Records a publish at the time `now`, on the node whose name has the checksum `recorder`. A page has about `block_bytes`
+    /// at most. Returns whether it is full.
+    pub fn record(
+        &mut self,
+        (history, block_bytes): (&HistoryConfig, usize),
+        (recorder, now): (impl FnOnce() -> u64, u64),
+        client: &str,
+        message: &ApplicationMessage<'_>,
+    ) -> bool {
+        // The time was set back. Records with stamps of the future would never end.
+        if now.saturating_add(2 * LEAD_MAX) < self.last_stamp {
+            *self = Tracks { closed: self.close(), ..Tracks::default() };
+        }
+        let stamp = now.max(self.last_stamp + 1);
+        self.last_stamp = stamp;
+        let track = match self.by_history.get_mut(&history.name) {
+            Some(track) => track,
+            None => {
+                let part = Arc::new(Part::begin(&history.name, recorder(), stamp - 1));
+                let track = Track { open: PageWriter::new(part.born), part, page_bytes: 0 };
+                self.by_history.entry(history.name.clone()).or_insert(track)
+            }
+        };
+        track.page_bytes = block_bytes.min(history.max_bytes.unwrap_or(usize::MAX) / 8);
+        track.open.push(stamp, client, message);
+        track.open.bytes() >= track.page_bytes
+    }
+
+    /// Takes all new records.
+    pub fn close(&mut self) -> Vec<ClosedPage> {
+        for Track { part, open, page_bytes } in self.by_history.values_mut() {
+            self.closed.extend(open.take().map(|(page, last)| ClosedPage {
+                part: part.clone(),
+                page,
+                last,
+                page_bytes: *page_bytes,
+            }));
+        }
+        std::mem::take(&mut self.closed)
+    }
+
+    /// Returns the number of pages that [`Tracks::close`] would return.
+    pub fn open_pages(&self) -> usize {
+        self.closed.len() + self.by_history.values().filter(|track| track.open.bytes() > 0).count()
+    }
+
+    /// Returns whether a part may get further pages.
+    pub fn writes(&self, part: &Part) -> bool {
+        self.by_history.get(&*part.history).is_some_and(|track| *track.part == *part)
+    }
+}
