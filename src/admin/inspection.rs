@@ -58,6 +58,9 @@ pub trait Inspection: Send + Sync + 'static {
     fn site(&self) -> String;
     /// Returns the reasons why this node would not run with a configuration that is applied in this site.
     fn check_config(&self, text: &str, site: &str) -> Vec<String>;
+    /// Returns the data that a configuration would delete, in words.
+    fn deletions(&self, text: &str) -> Vec<String>;
+
     /// Replaces the cluster's configuration at once. The result resolves when it is in force on this node.
     fn revise(self: Arc<Self>, draft: Revision) -> Later<()>;
     /// Returns the revisions that are kept, the latest first.

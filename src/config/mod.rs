@@ -44,7 +44,9 @@ use tracing::level_filters::LevelFilter;
 pub use advertise::advertised;
 pub use change::{Change, Counts};
 pub use client_listeners::ClientListener;
-pub(crate) use common::{CommonConfig, TEXT_MAX as COMMON_TEXT_MAX, TextChanges, merged, without_secrets};
+pub(crate) use common::{
+    CommonConfig, TEXT_MAX as COMMON_TEXT_MAX, TextChanges, joined, merged, without_secrets,
+};
 pub use common::{InvalidSecretSource, SecretSource};
 pub use default_file::default_file;
 pub use error::{ConfigError, ConfigErrors, Origin, Place};

@@ -88,8 +88,13 @@ pub(super) async fn replace(
         let former = former.unwrap_or_default();
         let (changes, difference) =
             (TextChanges::between(&former, &draft.text), difference(&former, &draft.text));
-        let applied =
-            AppliedView { revision: id, difference, removes: changes.removed.clone(), missing: Vec::new() };
+        let applied = AppliedView {
+            revision: id,
+            difference,
+            removes: changes.removed.clone(),
+            deletes: reviser.deletions(&draft.text),
+            missing: Vec::new(),
+        };
         if dry_run || former == draft.text && lost.is_empty() {
             requester.only_reads();
             return Ok((applied, None));

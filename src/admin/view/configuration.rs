@@ -129,6 +129,9 @@ pub struct AppliedView {
     /// The access rules, settings and tables that are no longer there.
     #[serde(default)]
     pub removes: Vec<String>,
+    /// The stored data that the change deletes, each with the time for which that waits.
+    #[serde(default)]
+    pub deletes: Vec<String>,
     /// The nodes that have not checked the text, or have not confirmed it. They get it as soon as they can be reached.
     pub missing: Vec<Missing>,
 }

@@ -1,7 +1,8 @@
 //! The revisions of the cluster's configuration in the replicated set.
 //!
 //! Each revision has a key of its own, and names those that it replaces. So two that were made in a split are both there
-//! afterwards: the later one is in force, and the other one is reported until a further one replaces both.
+//! afterwards, and the nodes join them. If both change one table, the later one wins, and the other one is reported until a further
+//! revision replaces it.
 //!
 //! A revision that is replaced moves from `config/ID` to `revision/ID`. Under that key it is never in force, not even for
 //! the moment in which a returning node has it and lacks its successor.
@@ -41,6 +42,9 @@ pub struct Revision {
     pub node: String,
     /// The identifiers of the revisions that this node had then.
     pub replaces: Vec<String>,
+    /// The identifiers of the revisions of which it has only the changes that no later one contests.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub overrides: Vec<String>,
     /// The text, in TOML.
     pub text: String,
 }
@@ -120,6 +124,13 @@ impl Permissions {
             .fold(clock::cluster_ms(), u64::max);
         let node = self.context.node_name().to_owned();
         let revision = Revision { at_ms, node, replaces: known.keys().cloned().collect(), ..draft };
+        self.write_revision(&revision);
+    }
+
+    /// Adds a revision on all nodes, in place of those that it replaces.
+    pub fn write_revision(&self, revision: &Revision) {
+        let mut known = self.replicated.revisions.all.lock().clone();
+        known.retain(|id, _| revision.replaces.contains(id));
         self.write_access(&format!("{REVISION}{}", revision.id()), Some(&revision));
         for (id, former) in known {
             self.write_access(&format!("{REPLACED}{id}"), Some(&former));

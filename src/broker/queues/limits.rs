@@ -6,6 +6,7 @@ use super::Queues;
 use super::lending::TURN;
 use super::table::Queue;
 use crate::backlog::{Backlog, Exit, LossReason, Receiver};
+use crate::backlog::{KeptBy, Retention};
 use crate::cluster::host::GroupEntry;
 use crate::cluster::shared::NamedBacklogs;
 use crate::machine::clock::Clocks;
@@ -13,9 +14,12 @@ use crate::machine::clock::Clocks;
 impl Queues {
     /// Drops the oldest jobs and dead letters beyond the limits. Returns `false` if that takes a further turn.
     pub(super) fn limit(&self, queue: &mut Queue, jobs: &mut NamedBacklogs, now: Instant) -> bool {
-        let (blocks, max_age) = (&self.context.blocks, Duration::from_secs(queue.limits.max_age_secs));
-        let max_bytes =
-            queue.limits.max_bytes.unwrap_or(blocks.budget().disk.unwrap_or(blocks.budget().memory) / 2);
+        let blocks = &self.context.blocks;
+        let Retention { max_age, max_bytes } = blocks.former_limits.relax(
+            (KeptBy::Queue, queue.name()),
+            queue.limits.retention(blocks.budget()),
+            now,
+        );
         let is_old = |job: &GroupEntry| {
             job.message.taken_at.is_some_and(|at| now.saturating_duration_since(at) > max_age)
         };

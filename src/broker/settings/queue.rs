@@ -4,6 +4,7 @@ use std::fmt;
 
 use serde::{Deserialize, Serialize};
 
+use crate::backlog::{Budget, Retention};
 use crate::topic::{TopicFilter, check_name};
 use crate::unit::{ByteSize, TimeSpan};
 
@@ -67,6 +68,16 @@ impl fmt::Debug for QueueTerms {
             text.field("limits", &self.limits);
         }
         text.finish()
+    }
+}
+
+impl QueueLimits {
+    /// Returns the limits by which jobs are deleted on a node with this budget.
+    pub fn retention(&self, budget: Budget) -> Retention {
+        Retention {
+            max_age: std::time::Duration::from_secs(self.max_age_secs),
+            max_bytes: self.max_bytes.unwrap_or(budget.disk.unwrap_or(budget.memory) / 2),
+        }
     }
 }
 

@@ -40,7 +40,7 @@ pub(super) struct ChangeFlags {
     /// Check the change on all nodes and print the difference, but change nothing
     #[arg(long)]
     dry_run: bool,
-    /// Do not ask for confirmation before access rules or tables are removed
+    /// Do not ask for confirmation before access rules or tables are removed, or data is deleted
     #[arg(long, short)]
     yes: bool,
     /// The author of the change, unless you are a named operator [default: your user name]
@@ -90,13 +90,16 @@ impl ChangeFlags {
             self.client.target.post_for(path, &body(by.clone(), dry_run, base)?, Duration::from_secs(20))
         };
         let mut answer = send(true, None)?;
-        let AppliedView { revision, removes, .. } = parse(&answer)?;
+        let AppliedView { revision, removes, deletes, .. } = parse(&answer)?;
         if !removes.is_empty() {
             tell(&printable(&format!("rumormq: this removes {}", removes.join(", "))));
         }
+        deletes.iter().for_each(|data| tell(&printable(&format!("rumormq: this deletes {data}"))));
         if !self.dry_run {
-            let asks =
-                !removes.is_empty() && !self.yes && io::stdin().is_terminal() && io::stderr().is_terminal();
+            let asks = removes.len() + deletes.len() > 0
+                && !self.yes
+                && io::stdin().is_terminal()
+                && io::stderr().is_terminal();
             if asks && !is_confirmed()? {
                 return Err(Failure::Answer(
                     "nothing has changed; `apply --merge` keeps what its file does not name".to_owned(),

@@ -62,19 +62,61 @@ fn parts(text: &str) -> BTreeMap<String, Value> {
     let mut parts = BTreeMap::new();
     for (section, value) in toml::from_str::<JsonTable>(text).unwrap_or_default() {
         match value {
-            Value::Array(tables) => parts.extend(tables.into_iter().map(|table| {
-                (format!("[[{section}]] {}", table["name"].as_str().unwrap_or_default()), table)
-            })),
+            Value::Array(tables) => parts.extend(
+                tables.into_iter().map(|table| (table_name(&section, table["name"].as_str()), table)),
+            ),
             Value::Object(settings) => {
-                parts.extend(settings.into_iter().map(|(key, value)| match (&*section, &*key) {
-                    ("access", "acl") => (ACCESS_RULES.to_owned(), value),
-                    _ => (format!("[{section}] {key}"), value),
-                }))
+                parts.extend(settings.into_iter().map(|(key, value)| (setting_name(&section, &key), value)))
             }
             value => _ = parts.insert(section, value),
         }
     }
     parts
+}
+
+fn setting_name(section: &str, key: &str) -> String {
+    if (section, key) == ("access", "acl") { ACCESS_RULES.to_owned() } else { format!("[{section}] {key}") }
+}
+
+fn table_name(list: &str, name: Option<&str>) -> String {
+    format!("[[{list}]] {}", name.unwrap_or_default())
+}
+
+/// Joins two texts that were made from `base`. Where both change a setting or a table, `later` wins. Returns the text, and whether it
+/// has all changes of both.
+pub fn joined(base: &str, earlier: &str, later: &str) -> Option<(String, bool)> {
+    let [former, theirs, ours] = [base, earlier, later].map(parts);
+    let changed = former
+        .keys()
+        .chain(theirs.keys())
+        .filter(|name| ![former.get(*name), ours.get(*name)].contains(&theirs.get(*name)));
+    let (taken, contested): (Vec<_>, Vec<_>) = changed.partition(|name| former.get(*name) == ours.get(*name));
+    let kept = with_parts(later, &|name| !taken.contains(&&name) || theirs.contains_key(&name))?;
+    let text = if taken.is_empty() {
+        later.to_owned()
+    } else {
+        merged(&kept, &with_parts(earlier, &|name| taken.contains(&&name))?).ok()?
+    };
+    Some((text, contested.is_empty()))
+}
+
+/// Returns a text with only the settings and tables whose names `stays` accepts.
+fn with_parts(text: &str, stays: &dyn Fn(String) -> bool) -> Option<String> {
+    let mut whole = text.parse::<DocumentMut>().ok()?;
+    whole.retain(|section, part| {
+        if let Ok(mut tables) = part.clone().into_array_of_tables() {
+            tables.retain(|table| stays(table_name(section, table.get("name").and_then(Item::as_str))));
+            *part = tables.into();
+            return true;
+        }
+        let Some(settings) = part.as_table_like_mut() else { return stays(section.to_owned()) };
+        let gone = Vec::from_iter(
+            settings.iter().map(|(key, _)| key.to_owned()).filter(|key| !stays(setting_name(section, key))),
+        );
+        gone.iter().for_each(|key| _ = settings.remove(key));
+        !settings.is_empty()
+    });
+    Some(whole.to_string())
 }
 
 /// Describes the lines that only the first of two sets of access rules has. A line counts with its `user`, `client` or `role`.
@@ -229,6 +271,22 @@ mod tests {
 
     const TEXT: &str = "# The plant.\n[access]\nacl = '''\nuser a\ntopic a\nuser b\ntopic a\n'''\n\n# Readings.\n[[sink]]\nname = 'one'\nhttp = 'http://h/'\n\
         [sink.headers]\na = '1'\n\n[limits]\nmax_bans = 5 # few\n\n[[sink]]\nname = 'two'\nhttp = 'http://h/2'\n";
+
+    #[test]
+    fn changes_to_different_parts_are_joined_and_the_later_one_wins_the_rest() {
+        let text = |queues: &[&str], size| {
+            format!(
+                "[limits]\nmax_packet_size = {size}\n{}",
+                String::from_iter(queues.iter().map(|it| format!("[[queue]]\nname = '{it}'\n")))
+            )
+        };
+        for (later_size, size, has_all) in [(1, 2, true), (2, 2, true), (3, 3, false)] {
+            let found =
+                joined(&text(&["a", "b"], 1), &text(&["b", "c"], 2), &text(&["a", "b", "d"], later_size))
+                    .unwrap();
+            assert_eq!((parts(&found.0), found.1), (parts(&text(&["b", "c", "d"], size)), has_all));
+        }
+    }
 
     #[test]
     fn a_merge_changes_only_what_its_fragment_names() {

@@ -3,6 +3,8 @@
 //! A revision that this node cannot use wholly is in force as far as it can be, and the rest is reported as a fault.
 
 mod bridges;
+mod deletions;
+mod joining;
 mod reload;
 mod secret_policy;
 
@@ -168,6 +170,9 @@ impl Configuration {
     /// Puts the latest revision into force, with a new configuration of the node if there is one. It may take a while.
     pub fn update(&self, own: Option<Config>) {
         let mut services = self.authentication.lock();
+        while let Some(joined) = self.next_to_join() {
+            self.broker.permissions.write_revision(&joined);
+        }
         let (former, revision) = (self.in_force(), self.broker.permissions.revisions().into_iter().next());
         if own.is_none() && revision == former.revision {
             return;
@@ -176,6 +181,7 @@ impl Configuration {
         let next = Arc::new(InForce::of(own.unwrap_or_else(|| former.own.clone()), revision));
         next.log();
         let config = &next.config;
+        self.postpone_deletions(config);
         self.sinks.get().inspect(|sinks| sinks.replace(&config.rule, &config.sink));
         self.broker.queues.declare(&config.queue);
         self.broker.histories.declare(&config.history);
@@ -205,9 +211,17 @@ impl Configuration {
         }
     }
 
+    fn next_to_join(&self) -> Option<Revision> {
+        let (permissions, _) = (&self.broker.permissions, self.sinks.get()?);
+        let kept = permissions.kept_revisions();
+        joining::next(&permissions.revisions(), &kept)
+            .filter(|joined| kept.iter().all(|it| it.id() != joined.id()))
+    }
+
     /// Like [`Configuration::update`], on a thread that may block.
     pub async fn catch_up(self: &Arc<Self>) {
-        if self.broker.permissions.revisions().first() != self.in_force().revision.as_ref() {
+        let current = self.broker.permissions.revisions();
+        if current.len() > 1 || current.first() != self.in_force().revision.as_ref() {
             let configuration = self.clone();
             // If the task panics, the next change tries again.
             let _ = spawn_blocking(move || configuration.update(None)).await;
@@ -225,7 +239,7 @@ impl Configuration {
                 tracing::warn!(
                     revision = revision.id(),
                     by = ?revision.by,
-                    "the cluster's configuration was changed twice at once, and this earlier change does not count: look at it with `rumormq get --revision`, and apply one file again"
+                    "the cluster's configuration was changed twice at once, and this earlier change does not count where the two conflict: look at it with `rumormq get --revision`, and apply one file again"
                 );
             }
             reported = lost;

@@ -232,6 +232,10 @@ impl Inspection for Inspector {
         faults
     }
 
+    fn deletions(&self, text: &str) -> Vec<String> {
+        self.node.configuration.deletions(text)
+    }
+
     fn revisions(&self) -> Vec<Arc<Revision>> {
         self.node.broker.permissions.kept_revisions()
     }

@@ -1,0 +1,107 @@
+//! Finds the data that a change of the configuration deletes, names it, and has the deletion wait.
+
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+use super::{COMMON, Configuration};
+use crate::backlog::{KeptBy, Retention};
+use crate::config::{CommonConfig, Config};
+use crate::machine::clock;
+use crate::unit::Unit;
+
+type Limits = BTreeMap<(KeptBy, String), Retention>;
+
+impl Configuration {
+    /// Returns the data that this text of the cluster's configuration would delete, in words.
+    pub fn deletions(&self, text: &str) -> Vec<String> {
+        let (former, next) = (&self.in_force().config, &self.with_text(text));
+        let (mut all, limits) = (Vec::new(), self.limits_of(next));
+        for (key @ (table, name), present) in &self.present_limits() {
+            let Some(next) = limits.get(key) else {
+                let is_removed =
+                    *table == KeptBy::History && former.history.iter().any(|it| it.name == *name);
+                all.extend(is_removed.then(|| format!("{table} {name}, in 7 days")));
+                continue;
+            };
+            if next.max_age < present.max_age {
+                all.push(format!(
+                    "{table} {name} that are older than {}, in an hour",
+                    Unit::Millis.show(next.max_age.as_millis() as u64)
+                ));
+            }
+            if next.max_bytes < present.max_bytes {
+                all.push(format!(
+                    "{table} {name} beyond {} on each node, in an hour",
+                    Unit::Bytes.show(next.max_bytes as u64)
+                ));
+            }
+        }
+        for grant in former.grant.iter().filter(|grant| !next.grant.contains(grant)) {
+            all.push(format!(
+                "any messages for edges that the grant {} no longer allows, at once",
+                grant.name
+            ));
+        }
+        let (one, other) = (&former.limits.session, &next.limits.session);
+        if other.max_queued_messages < one.max_queued_messages
+            || other.max_queued_bytes < one.max_queued_bytes
+        {
+            all.push(
+                "the messages of sessions beyond max_queued_messages or max_queued_bytes, as new ones come"
+                    .to_owned(),
+            );
+        }
+        all
+    }
+
+    /// Lets the present limits apply for another hour, where `next` has other ones.
+    pub(super) fn postpone_deletions(&self, next: &Config) {
+        let (next, former) = (self.limits_of(next), &self.broker.context.blocks.former_limits);
+        let keep = |limits: Limits, ago| {
+            let tightened =
+                limits.iter().filter(|(key, it)| next.get(key).is_some_and(|next| next.or(**it) != *next));
+            tightened.for_each(|((table, name), it)| former.add((*table, name), *it, ago, clock::now()));
+        };
+        // Before the sinks start, the node is still reading its disk, and has had no limits.
+        self.sinks.get().inspect(|_| keep(self.present_limits(), Duration::ZERO));
+        if self.in_force().revision.is_none() {
+            let kept = self.broker.permissions.kept_revisions();
+            let ages =
+                kept.iter().map(|it| Duration::from_millis(clock::cluster_ms().saturating_sub(it.at_ms)));
+            let before = kept.iter().skip(1).map(|it| &*it.text).chain([""]);
+            for (ago, text) in ages.take_while(|ago| *ago < Retention::UNDO_WITHIN).zip(before) {
+                keep(self.limits_of(&self.with_text(text)), ago);
+            }
+        }
+    }
+
+    fn with_text(&self, text: &str) -> Config {
+        CommonConfig::parse(COMMON, text).0.over(&self.in_force().own)
+    }
+
+    /// Returns the limits in force, with those of the tables that are no longer declared and still have data.
+    fn present_limits(&self) -> Limits {
+        let (broker, budget) = (&self.broker, self.broker.context.blocks.budget());
+        let histories =
+            broker.histories.sizes().into_keys().map(|name| ((KeptBy::History, name), Retention::ALL));
+        let queues = broker
+            .permissions
+            .queues()
+            .into_iter()
+            .map(|(name, (it, _))| ((KeptBy::Queue, name), it.limits.retention(budget)));
+        histories.chain(queues).chain(self.limits_of(&self.in_force().config)).collect()
+    }
+
+    fn limits_of(&self, config: &Config) -> Limits {
+        let budget = self.broker.context.blocks.budget();
+        let histories = config.history.iter().map(|it| ((KeptBy::History, it.name.clone()), it.retention()));
+        histories
+            .chain(
+                config
+                    .queue
+                    .iter()
+                    .map(|it| ((KeptBy::Queue, it.name.clone()), it.terms.limits.retention(budget))),
+            )
+            .collect()
+    }
+}
