@@ -4,8 +4,6 @@ use rustix::process::{Resource, Rlimit, getrlimit, setrlimit};
 
 use crate::broker::Limits;
 
-/// Files that a node needs in addition to its clients: listeners, links, HTTP and data.
-const OTHERS: u64 = 600;
 /// The most files that macOS grants, although it names no limit.
 const UNLIMITED: u64 = 10_240;
 /// Most files for which room is made in advance. Each takes 8 bytes in the kernel.
@@ -27,15 +25,14 @@ pub(super) fn raise() -> u64 {
 
 /// Logs a warning if this number of files does not suffice for `max_connections`.
 pub(super) fn warn_if_too_few(files: u64, max_connections: usize) {
-    let needed = u64::try_from(max_connections).unwrap_or(u64::MAX).saturating_add(OTHERS);
+    let most = crate::machine::files_for_clients();
     let is_asked_for = max_connections != Limits::default().max_connections;
-    if is_asked_for && files < needed {
+    if is_asked_for && most < max_connections {
         tracing::warn!(
             files,
             max_connections,
             "the system lets this process open too few files for so many clients: raise the limit (ulimit -Hn, LimitNOFILE= of systemd), \
-             or lower max_connections to {}",
-            files.saturating_sub(OTHERS)
+             or lower max_connections to {most}"
         );
     }
 }

@@ -101,3 +101,13 @@ pub fn boot_id() -> Option<String> {
         None => Some(std::fs::read_to_string("/proc/sys/kernel/random/boot_id").ok()?.trim().to_owned()),
     }
 }
+
+/// Returns the number of sockets that clients may have. The other files of the process stay free for the store, the links and the API.
+pub fn files_for_clients() -> usize {
+    let limit = simulated()
+        .is_none()
+        .then(|| rustix::process::getrlimit(rustix::process::Resource::Nofile).current)
+        .flatten();
+    let files = limit.and_then(|it| usize::try_from(it).ok()).unwrap_or(usize::MAX);
+    files - (files / 4).min(1024)
+}

@@ -40,6 +40,8 @@ pub struct Admission {
     broker: Arc<Broker>,
     /// The number of permits in use.
     in_use: Arc<AtomicUsize>,
+    /// The most permits for which the process has files.
+    files: usize,
     /// The connections that were accepted in the last second.
     accepted: Mutex<TokenBucket>,
     addresses: Arc<ConnectionsByAddress>,
@@ -103,12 +105,14 @@ impl Drop for UsedPermit {
 impl Admission {
     /// Creates the admission of clients to a broker, within its limits. `proxies` may connect on behalf of clients.
     pub fn new(broker: Arc<Broker>, proxies: TrustedProxies) -> Arc<Admission> {
+        let files = crate::machine::files_for_clients();
         Arc::new(Admission {
+            files,
             broker,
             in_use: Arc::default(),
             accepted: Mutex::new(TokenBucket::new(clock::now())),
             addresses: Arc::default(),
-            refusals: Arc::new(Semaphore::new(REFUSALS_MAX)),
+            refusals: Arc::new(Semaphore::new(REFUSALS_MAX.min(files / 16))),
             closes: Semaphore::new(CLOSES_A_TURN),
             handshakes: Handshakes::new(HANDSHAKES_MAX),
             proxies,
@@ -127,7 +131,7 @@ impl Admission {
     pub(super) fn enter(&self, port: &Port) -> Option<ConnectionPermit> {
         let used = UsedPermit([self.in_use.clone(), port.in_use.clone()]);
         let [on_node, on_listener] = used.0.each_ref().map(|in_use| in_use.fetch_add(1, Ordering::Relaxed));
-        let has_room = on_node < self.broker.context.limits().max_connections
+        let has_room = on_node < self.broker.context.limits().max_connections.min(self.files)
             && on_listener < self.broker.context.limits_on(Some(&port.listener)).max_connections;
         let exceeded = self.broker.intake.exceeded_limit();
         let is_open = has_room && exceeded.is_none();
@@ -146,7 +150,7 @@ impl Admission {
         }
         match exceeded {
             Some(limit) => self.broker.context.metrics.limits_reached.with_label_values(&[limit]).inc(),
-            None => self.report_full(&port.listener),
+            None => self.report_full(&port.listener, on_node >= self.files),
         }
         let refusal = self.refusals.clone().try_acquire_owned().ok()?;
         Some(ConnectionPermit { _permit: Some(Box::new(refusal)), ..permit })
@@ -161,9 +165,16 @@ impl Admission {
     }
 
     /// Counts a connection for which there is no room, and logs one in each second.
-    fn report_full(&self, listener: &str) {
+    fn report_full(&self, listener: &str, lacks_files: bool) {
         self.broker.context.metrics.connects.with_label_values(&["full"]).inc();
         let Some(unreported) = self.reports.lock().admit(clock::now()) else { return };
+        if lacks_files {
+            return tracing::warn!(
+                listener,
+                others_since_last = unreported,
+                "client refused: the node needs its remaining files; raise the limit of open files (ulimit -Hn, LimitNOFILE= of systemd)"
+            );
+        }
         tracing::warn!(
             listener,
             others_since_last = unreported,
