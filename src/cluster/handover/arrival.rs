@@ -23,7 +23,7 @@ pub struct Arrival {
     discards: bool,
     /// Whether no further holder is expected.
     asked_all: bool,
-    /// Whether a holder has fallen silent, and whether the session was asked for again after that.
+    /// Whether a holder has fallen silent or withdrawn its offer, and whether the session was asked for again after that.
     retry: (bool, bool),
     /// The holders that are left, in the order of their claims.
     holders: Vec<Holder>,
@@ -135,7 +135,8 @@ impl Arrival {
                 State::Taking | State::Subscribing | State::TakingSnapshot | State::Installing,
                 ArrivalOutcome::Failed(failed),
             ) => {
-                self.retry.0 |= failed == Failed::Silent;
+                // A keeper withdraws its offer when the session's node is back, which then has the session.
+                self.retry.0 |= failed == Failed::Silent || (failed == Failed::Gone && self.asked_all);
                 (State::Declining, ArrivalStep::Decline(failed))
             }
             (State::Declining, _) => self.take_next(),

@@ -110,6 +110,14 @@ fn a_session_that_its_former_owner_lacks_is_expected_from_all() {
     assert_eq!(arrives(true, [Answered(false)]), Step::Finish(vec![]), "a new session needs no old one");
 }
 
+#[test]
+fn a_session_is_asked_for_again_if_the_last_offer_is_withdrawn() {
+    use arrival::{ArrivalOutcome::*, ArrivalStep as Step};
+    let withdrawn = [Answered(false), Done, Listed(vec![holder("a@h", 3)]), Failed(self::Failed::Gone), Done];
+    assert_eq!(arrives(false, withdrawn.clone()), Step::Ask);
+    assert_eq!(arrives(false, [withdrawn.clone(), withdrawn].concat()), Step::Finish(vec![]), "only once");
+}
+
 /// A session that moves from one node to another, over links that lose messages.
 #[derive(Default)]
 struct World {
