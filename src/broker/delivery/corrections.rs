@@ -120,9 +120,11 @@ impl Deliverer {
         // The message is looked up and sent under the client's lock, so a newer one follows it.
         let found = self.retained.find(topic, batch.now);
         let stamp = found.as_ref().map_or(correction.stamp, |found| found.entry.stamp());
+        // A session on its way here has no claim yet. Its former node may still deliver the publish.
+        let is_arriving = state.attachment.is_none() && client.last_claim() == Stamp::default();
         let is_elsewhere = record.expiry > Duration::ZERO
             && !record.identity.is_node()
-            && (state.connected(client) > stamp || state.session.positions().is_some());
+            && (is_arriving || state.connected(client) > stamp || state.session.positions().is_some());
         let is_own = || {
             let withheld = self.corrections.withheld.lock().peek(&Choice::key_of(topic.as_str())).copied();
             is_elsewhere || withheld == Some((stamp, Choice::key_of(client.id())))

@@ -271,6 +271,10 @@ fn note_unsent(
         Delivered::PassedOver if let Some(publish) = frames.publish() => {
             note_passed(state, client.id(), context, publish, frames.application().topic, batch);
         }
+        // A correction may still bring it.
+        Delivered::Dropped(DropReason::QueueFull) if frames.application().retain => {
+            note_exit(Exit::PossibleLoss(LossReason::Limit))
+        }
         Delivered::Dropped(DropReason::QueueFull) => {
             note_exit(state.record.loss(LossReason::Limit, context.phase()))
         }
