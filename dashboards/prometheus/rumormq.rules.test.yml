@@ -417,3 +417,18 @@ tests:
         exp_samples:
           - {labels: '{alertname="RumorMQNodeUnreachable", node="n2@h"}', value: 1}
       - {eval_time: 150s, expr: ALERTS, exp_samples: []}
+
+  - name: a clock stays wrong, and another one is corrected
+    interval: 30s
+    input_series:
+      - {series: 'rumormq_clock_offset_seconds{cluster="c", node="n1"}', values: "-300x10"}
+      - {series: 'rumormq_clock_offset_seconds{cluster="c", node="n2"}', values: "300x2 0x8"}
+    alert_rule_test:
+      - eval_time: 3m
+        alertname: RumorMQClockWrong
+        exp_alerts:
+          - exp_labels: {severity: warning, cluster: c, node: n1}
+            exp_annotations:
+              summary: "The clock of n1 differs from the cluster's time"
+              description: Certificates and JWTs may be refused. Check NTP on all machines.
+              runbook: "docs/guides/troubleshooting.md#a-clock-is-wrong"

@@ -78,6 +78,16 @@ groups:
           description: The network carries less than the nodes send. `rumormq status` shows what the bytes are spent on.
           runbook: "docs/guides/troubleshooting.md#the-network-is-the-bottleneck"
 
+      - alert: RumorMQClockWrong
+        expr: abs(rumormq_clock_offset_seconds) > 10
+        for: 2m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The clock of {{ $labels.node }} differs from the cluster's time"
+          description: Certificates and JWTs may be refused. Check NTP on all machines.
+          runbook: "docs/guides/troubleshooting.md#a-clock-is-wrong"
+
       - alert: RumorMQSiteAway
         expr: max by (cluster, site) (rumormq_site_backlog_oldest_seconds and rumormq_site_up == 0)
         for: 5m

@@ -5,6 +5,7 @@ use std::time::Duration;
 
 use super::refusal::ApiError;
 use super::view::PurgedHistoryView;
+use super::view::{BackupPage, RestoredView};
 use super::view::{
     ClientsPage, ConfigView, DecisionView, DiagnosisView, EdgeRequest, EdgesView, InvitationRequest,
     InvitationView, MeshView, MessageView, NewInvitationView, OverviewView, PurgedQueueView, QueueActedView,
@@ -94,6 +95,9 @@ pub trait Inspection: Send + Sync + 'static {
     fn denied_publishes(&self, filters: &[String]) -> Vec<DeniedPublishView>;
     /// Returns how many of these clients have a session here that began at this moment.
     fn count_sessions(&self, beginnings: &[(String, Option<u64>)]) -> usize;
+    /// Like [`NodeView::restore`], but does not wait until the page is stored. So it may be called on the thread that runs the node.
+    fn import(&self, page: &BackupPage) -> Result<RestoredView, String>;
+
     /// Returns the edges of the cluster.
     fn edges(self: Arc<Self>) -> Later<EdgesView>;
     /// Adds an edge on all nodes, and returns its token.

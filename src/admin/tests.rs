@@ -783,6 +783,7 @@ async fn answers_match_the_openapi_description() {
                 "login",
                 "password",
                 "audit",
+                "histories/{id}",
                 "revisions",
                 "revisions/{id}",
                 "rollback",

@@ -31,7 +31,9 @@ mod top_topics;
 mod trace;
 mod users;
 
-pub use backlogs::{BacklogView, BacklogsView, BudgetView, ClearedLossesView, ReceiverKind, SeenLossesView};
+pub use backlogs::{
+    BacklogView, BacklogsView, BudgetView, ClearedLossesView, LossView, ReceiverKind, SeenLossesView,
+};
 pub use backup::{
     AccessBackup, BackupList, BackupPage, BackupRequest, Encoded, ImportedView, RestoredView, RetainedBackup,
     SessionBackup,

@@ -55,6 +55,8 @@ pub enum Receiver<'a> {
     Group(&'a SubscriptionFilter),
     /// The readers of the history with this name.
     History(&'a str),
+    /// The backlog of another node, with the text by which that node has named it.
+    Announced(&'a str),
     /// The subscribers on the node with this name.
     Node(&'a str),
     /// The other broker of the bridge with this name.
@@ -126,6 +128,7 @@ impl Receiver<'_> {
             Receiver::Group(share) if share.share.is_some() => "group",
             Receiver::Group(_) => "sink",
             Receiver::History(_) => "history",
+            Receiver::Announced(_) => "backlog",
             Receiver::Node(_) => "node",
             Receiver::Bridge(_) => "bridge",
             Receiver::Unknown => "unknown",
@@ -136,7 +139,7 @@ impl Receiver<'_> {
 impl fmt::Display for Receiver<'_> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Receiver::Client(name) | Receiver::Node(name) => f.write_str(name),
+            Receiver::Client(name) | Receiver::Node(name) | Receiver::Announced(name) => f.write_str(name),
             Receiver::Group(share) => share.fmt(f),
             Receiver::History(name) => write!(f, "history {name}"),
             Receiver::Bridge(name) => write!(f, "bridge {name}"),
@@ -159,11 +162,11 @@ mod tests {
         blocks.note_exit(Exit::Receipt, client, || of(&[1]));
         blocks.note_exit(Exit::End(EndReason::Expired), client, || of(&[2]));
         blocks.note_exit(lost, Receiver::Node("n"), Publishes::default);
-        assert_eq!((blocks.losses.take_new().len(), blocks.losses.unseen().messages), (0, 0));
+        assert_eq!((blocks.losses.take_new().len(), blocks.losses.unshared().unseen.messages), (0, 0));
         blocks.note_exit(lost, client, || of(&[3, 4]));
         blocks.note_exit(lost, client, || of(&[5, 9]));
         let [loss] = &blocks.losses.take_new()[..] else { panic!("one receiver has one loss") };
         assert_eq!((loss.receiver.as_deref(), &*loss.publishes.to_string()), (Some("c"), "a:3-5 a:9"));
-        assert_eq!(blocks.losses.unseen().messages, 4);
+        assert_eq!(blocks.losses.unshared().unseen.messages, 4);
     }
 }

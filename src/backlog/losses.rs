@@ -10,6 +10,8 @@ use crate::machine::clock::Clocks;
 
 /// The most receivers that are named at a time. The losses of others are counted without a name.
 const NAMED_MAX: usize = 16;
+/// The most bytes of a receiver's name in a report.
+const NAME_LEN_MAX: usize = 128;
 
 /// The reason why acknowledged messages are lost.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -38,6 +40,10 @@ pub enum LossReason {
     OtherUser,
     /// The grant of their edge no longer has their topics, or its time is over.
     Grant,
+    /// Their node fell silent, and has not come back with its disk. It may have taken them behind a partition.
+    Isolated,
+    /// Their node had neither synced nor replicated them when it lost its power.
+    Power,
 }
 
 /// The messages that one receiver has lost for one reason.
@@ -65,6 +71,52 @@ pub struct UnseenLosses {
     pub possible: u64,
 }
 
+/// The losses of one start of a node. All nodes have the report until an operator clears it.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct LossReport {
+    /// The node that has made the report.
+    pub node: String,
+    /// The sums.
+    pub unseen: UnseenLosses,
+    /// The first receivers.
+    pub named: Vec<NamedLoss>,
+}
+
+/// The part of a report about one receiver and one reason.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct NamedLoss {
+    /// The [label](LossReason::label) of the reason.
+    pub reason: String,
+    /// The beginning of the receiver's name.
+    pub receiver: String,
+    /// The number of messages.
+    pub messages: u64,
+}
+
+impl LossReport {
+    /// The beginning of the keys of reports in the replicated set.
+    pub const PREFIX: &str = "loss/";
+
+    /// Adds further losses.
+    pub fn add(&mut self, other: LossReport) {
+        let (own, more) = (&mut self.unseen, other.unseen);
+        own.messages = own.messages.saturating_add(more.messages);
+        own.possible = own.possible.saturating_add(more.possible.min(more.messages));
+        own.last_ms = own.last_ms.max(more.last_ms);
+        for loss in other.named {
+            match self
+                .named
+                .iter_mut()
+                .find(|it| (&it.reason, &it.receiver) == (&loss.reason, &loss.receiver))
+            {
+                Some(known) => known.messages = known.messages.saturating_add(loss.messages),
+                None => self.named.push(loss),
+            }
+        }
+        self.named.truncate(NAMED_MAX);
+    }
+}
+
 fn zero_at_end<'de, D: Deserializer<'de>>(from: D) -> Result<u64, D::Error> {
     Ok(u64::deserialize(from).unwrap_or(0))
 }
@@ -76,13 +128,18 @@ pub struct Losses(Mutex<Ledger>);
 #[derive(Debug, Default)]
 struct Ledger {
     new: BTreeMap<((LossReason, bool), Option<String>), Publishes>,
-    unseen: UnseenLosses,
+    /// The losses that are not in the replicated set yet, and whether their sums have still to be stored.
+    unshared: LossReport,
     is_unsaved: bool,
+    /// The reports in the replicated set, by their keys.
+    shared: BTreeMap<String, LossReport>,
+    /// Whether a node was reported as lost with its replica.
+    has_lost_node: bool,
 }
 
 impl LossReason {
     /// All reasons.
-    pub const ALL: [LossReason; 12] = [
+    pub const ALL: [LossReason; 14] = [
         LossReason::Budget,
         LossReason::Limit,
         LossReason::Abandoned,
@@ -95,6 +152,8 @@ impl LossReason {
         LossReason::Unjoined,
         LossReason::OtherUser,
         LossReason::Grant,
+        LossReason::Isolated,
+        LossReason::Power,
     ];
 
     /// Returns the value of the `reason` label in metrics.
@@ -112,6 +171,8 @@ impl LossReason {
             LossReason::Unjoined => "unjoined",
             LossReason::OtherUser => "other_user",
             LossReason::Grant => "grant",
+            LossReason::Isolated => "isolated",
+            LossReason::Power => "power",
         }
     }
 
@@ -129,6 +190,10 @@ impl LossReason {
                 "check the disk with `rumormq check --data-dir`; if a node was lost, raise its keeper's backlog_disk"
             }
             LossReason::Bridge => "check [[bridge]], and the limits and permissions of both brokers",
+            LossReason::Isolated => {
+                "check whether clients could still publish to that node after it fell silent; if not, nothing is lost"
+            }
+            LossReason::Power => "set fsync to always, or give a node and its keeper separate power supplies",
             LossReason::NoMember => "give a member of the group a persistent session",
             LossReason::Downtime => "check the clock of this node (NTP), and start nodes again sooner",
             LossReason::Site => "check that no two sites have clients with the same identifier",
@@ -154,11 +219,18 @@ impl Losses {
         receiver: String,
         publishes: &Publishes,
     ) {
-        // The batch that stores the loss also stores that it is unseen.
-        let Ledger { new, unseen, is_unsaved } = &mut *self.0.lock();
-        unseen.messages = unseen.messages.saturating_add(publishes.count());
-        unseen.possible = unseen.possible.saturating_add(if is_certain { 0 } else { publishes.count() });
-        unseen.last_ms = Clocks::read().wall_ms;
+        let (Ledger { new, unshared, is_unsaved, .. }, messages) = (&mut *self.0.lock(), publishes.count());
+        let name = receiver[..receiver.floor_char_boundary(NAME_LEN_MAX)].to_owned();
+        unshared.add(LossReport {
+            unseen: UnseenLosses {
+                messages,
+                last_ms: Clocks::read().wall_ms,
+                possible: if is_certain { 0 } else { messages },
+            },
+            named: vec![NamedLoss { reason: reason.0.label().to_owned(), receiver: name, messages }],
+            ..LossReport::default()
+        });
+        // The batch that deletes the messages also stores their number.
         *is_unsaved = true;
         let named = (reason, Some(receiver));
         let key = if new.len() < NAMED_MAX || new.contains_key(&named) { named } else { (reason, None) };
@@ -172,30 +244,55 @@ impl Losses {
         std::mem::take(&mut self.0.lock().new).into_iter().map(loss).collect()
     }
 
-    /// Returns the losses that no operator has seen.
-    pub fn unseen(&self) -> UnseenLosses {
-        self.0.lock().unseen
+    /// Returns the losses that are not in the replicated set yet.
+    pub fn unshared(&self) -> LossReport {
+        self.0.lock().unshared.clone()
     }
 
-    /// Replaces the losses that no operator has seen.
-    pub fn set_unseen(&self, unseen: UnseenLosses) {
+    /// Takes these losses. The caller writes them to the replicated set, or an operator has seen them.
+    pub fn take_unshared(&self) -> LossReport {
         let mut ledger = self.0.lock();
-        (ledger.unseen, ledger.is_unsaved) = (unseen, true);
+        ledger.is_unsaved |= ledger.unshared.unseen.messages > 0;
+        std::mem::take(&mut ledger.unshared)
     }
 
-    /// Adds the unseen losses of a node that leaves. That node has announced them.
-    pub fn inherit(&self, other: UnseenLosses) {
-        let Ledger { unseen, is_unsaved, .. } = &mut *self.0.lock();
-        unseen.messages = unseen.messages.saturating_add(other.messages);
-        unseen.possible = unseen.possible.saturating_add(other.possible.min(other.messages));
-        unseen.last_ms = unseen.last_ms.max(other.last_ms);
-        *is_unsaved = true;
+    /// Adds losses that were announced by an earlier start, or by a node with protocol 7 that leaves.
+    pub fn inherit(&self, unseen: UnseenLosses) {
+        let mut ledger = self.0.lock();
+        ledger.unshared.add(LossReport { unseen, ..LossReport::default() });
+        ledger.is_unsaved = true;
     }
 
-    /// Returns the unseen losses if they have changed since the last call.
+    /// Notes the value of a key in the replicated set. An empty one removes the report.
+    pub fn show(&self, key: &[u8], value: &[u8]) {
+        let Some(key) = str::from_utf8(key).ok().filter(|key| key.starts_with(LossReport::PREFIX)) else {
+            return;
+        };
+        match serde_json::from_slice(value) {
+            Ok(report) => self.0.lock().shared.insert(key.to_owned(), report),
+            Err(_) => self.0.lock().shared.remove(key),
+        };
+    }
+
+    /// Returns the reports of all nodes, by their keys.
+    pub fn shared(&self) -> BTreeMap<String, LossReport> {
+        self.0.lock().shared.clone()
+    }
+
+    /// Notes that a node is lost with its replica.
+    pub fn note_lost_node(&self) {
+        self.0.lock().has_lost_node = true;
+    }
+
+    /// Returns whether that has happened since the last call.
+    pub fn take_lost_node(&self) -> bool {
+        std::mem::take(&mut self.0.lock().has_lost_node)
+    }
+
+    /// Returns the sums of the [unshared](Losses::unshared) losses if they have changed since the last call.
     pub fn take_unsaved(&self) -> Option<UnseenLosses> {
         let mut ledger = self.0.lock();
-        std::mem::take(&mut ledger.is_unsaved).then_some(ledger.unseen)
+        std::mem::take(&mut ledger.is_unsaved).then_some(ledger.unshared.unseen)
     }
 }
 

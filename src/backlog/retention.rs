@@ -6,6 +6,8 @@ use std::time::{Duration, Instant};
 
 use parking_lot::RwLock;
 
+use crate::history::HistoryConfig;
+
 /// A table of the configuration that keeps data.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum KeptBy {
@@ -39,8 +41,12 @@ impl Retention {
     /// The time for which a deletion waits.
     pub const UNDO_WITHIN: Duration = Duration::from_secs(3600);
     /// The limits that delete nothing.
-    pub const ALL: Retention =
-        Retention { max_age: Duration::from_secs(36_500 * 24 * 3600), max_bytes: usize::MAX };
+    pub const ALL: Retention = Retention { max_age: HistoryConfig::AGE_MAX, max_bytes: usize::MAX };
+
+    /// Returns the limits of a history.
+    pub fn of_history(history: &HistoryConfig) -> Retention {
+        Retention { max_age: history.max_age, max_bytes: history.max_bytes.unwrap_or(usize::MAX) }
+    }
 
     /// Returns the limits that keep what either of the two keeps.
     pub fn or(self, other: Retention) -> Retention {

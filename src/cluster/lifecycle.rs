@@ -55,6 +55,7 @@ impl Cluster {
     /// Takes over the retained messages, users and bans of nodes that have ended, at most until `deadline`, and gives
     /// them to the linked peers. No other node may have them.
     pub async fn hand_on_orphans(&self, deadline: Instant) {
+        self.sets.share_losses(clock::now());
         let has_orphans =
             || [RETAINED, ACCESS, LOCAL_RETAINED].iter().any(|set| self.sets.node().orphan_count(*set) > 0);
         self.sets.with_replication(clock::now(), |replication| replication.node.adopt_at_once());

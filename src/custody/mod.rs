@@ -60,7 +60,7 @@ pub use copy::{Accounted, CopyHead, CopyId, CopyStage, FoundState, KeptCopy, Out
 pub use floors::{Floors, Pin, PinId};
 pub use founding::{Founding, LateJoin, MemberAge};
 pub use keeper::{Duty, Keeper, KeeperStep, Sighting};
-pub use last_copy::{CopyEnd, CopyEvidence};
+pub use last_copy::{CopyEnd, CopyEvidence, DiskEnd, StartEnd, StartEvidence};
 pub use life::{Life, LifeStep, LifeTimes, Outlook, Phase};
 pub use parting::{Stopping, Takeover};
 pub use patience::Patience;

@@ -6,7 +6,6 @@ use std::time::Duration;
 
 use serde::Deserialize;
 
-use crate::backlog::Retention;
 use crate::topic::{TopicFilter, check_name};
 use crate::unit::{ByteSize, TimeSpan};
 
@@ -61,10 +60,8 @@ impl HistoryConfig {
     /// The most histories. Each publish to a new topic is compared with all of them.
     pub(crate) const MAX: usize = 100;
 
-    /// Returns its limits.
-    pub(crate) fn retention(&self) -> Retention {
-        Retention { max_age: self.max_age, max_bytes: self.max_bytes.unwrap_or(usize::MAX) }
-    }
+    /// The longest `max_age`.
+    pub(crate) const AGE_MAX: Duration = Duration::from_secs(36_500 * 24 * 3600);
 }
 
 impl TryFrom<Fields> for HistoryConfig {
@@ -78,7 +75,7 @@ impl TryFrom<Fields> for HistoryConfig {
             Ok(_) if filter.starts_with('$') => {
                 format!("filter {filter:?} begins with $: write a plain filter")
             }
-            Ok(_) if !(Duration::from_secs(1)..=Retention::ALL.max_age).contains(&max_age) => {
+            Ok(_) if !(Duration::from_secs(1)..=HistoryConfig::AGE_MAX).contains(&max_age) => {
                 "max_age is from 1s to 36500d".to_owned()
             }
             Ok(_) if max_bytes.is_some_and(|bytes| bytes < BYTES_MIN) => {

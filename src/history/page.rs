@@ -98,6 +98,19 @@ impl Page {
         }
     }
 
+    /// Returns the page with all its stamps earlier by so many microseconds.
+    pub fn earlier_by(&self, shift: u64) -> Page {
+        let mut bytes = self.0.to_vec();
+        let records = std::iter::successors(self.record_at(0), |(_, body)| self.record_at(body.end));
+        for (at, stamp) in records
+            .map(|(stamp, body)| (body.start - RECORD_HEAD, stamp))
+            .chain(self.number_at(0).map(|after| (0, after)))
+        {
+            bytes[at..at + 8].copy_from_slice(&stamp.saturating_sub(shift).to_le_bytes());
+        }
+        Page(bytes.into())
+    }
+
     /// Returns the stamp of the record before its first one.
     pub fn after(&self) -> u64 {
         self.number_at(0).unwrap_or_default()

@@ -6,6 +6,9 @@ use std::sync::Arc;
 use super::{HistoryConfig, LEAD_MAX, Page, PageWriter, Part};
 use crate::message::ApplicationMessage;
 
+/// The most interrupted tracks that are remembered.
+const INTERRUPTED_MAX: usize = 1000;
+
 /// The tracks of this process, one for each history.
 #[derive(Debug, Default)]
 pub struct Tracks {
@@ -13,6 +16,10 @@ pub struct Tracks {
     /// The last pages of tracks that have ended.
     closed: Vec<ClosedPage>,
     last_stamp: u64,
+    /// The microseconds by which the time had moved when the present tracks began.
+    moved: i64,
+    /// The tracks that have ended with a step of the time, each with that number.
+    interrupted: Vec<(Arc<Part>, i64)>,
 }
 
 #[derive(Debug)]
@@ -45,10 +52,6 @@ impl Tracks {
         client: &str,
         message: &ApplicationMessage<'_>,
     ) -> bool {
-        // The time was set back. Records with stamps of the future would never end.
-        if now.saturating_add(2 * LEAD_MAX) < self.last_stamp {
-            *self = Tracks { closed: self.close(), ..Tracks::default() };
-        }
         let stamp = now.max(self.last_stamp + 1);
         self.last_stamp = stamp;
         let track = match self.by_history.get_mut(&history.name) {
@@ -62,6 +65,28 @@ impl Tracks {
         track.page_bytes = block_bytes.min(history.max_bytes.unwrap_or(usize::MAX) / 8);
         track.open.push(stamp, client, message);
         track.open.bytes() >= track.page_bytes
+    }
+
+    /// Notes by how many microseconds the time has moved since the process began. A large step ends all tracks.
+    pub fn follow_time(&mut self, moved: i64) {
+        if moved.abs_diff(self.moved) > 2 * LEAD_MAX {
+            self.closed = self.close();
+            let ended = std::mem::take(&mut self.by_history).into_values();
+            self.interrupted.extend(ended.map(|track| (track.part, self.moved)));
+            self.interrupted.drain(..self.interrupted.len().saturating_sub(INTERRUPTED_MAX));
+            (self.last_stamp, self.moved) = (0, moved);
+        }
+    }
+
+    /// Takes a track that lies in the future since the time was set back, with the microseconds by which it is ahead. This process
+    /// has recorded nothing before `earliest`. If a track would begin before that, the step is the mistake.
+    pub fn take_misdated(&mut self, earliest: u64, now: u64) -> Option<(Arc<Part>, u64)> {
+        let ahead = |moved: i64| (moved - self.moved).max(0) as u64;
+        let is_misdated = |(part, moved): &(Arc<Part>, i64)| {
+            part.born > now && (earliest..=now).contains(&part.born.saturating_sub(ahead(*moved)))
+        };
+        let (part, moved) = self.interrupted.remove(self.interrupted.iter().position(is_misdated)?);
+        Some((part, ahead(moved)))
     }
 
     /// Takes all new records.

@@ -61,7 +61,12 @@ pub fn move_cluster_time(by_us: i64) {
 
 /// Returns by how many microseconds the wall clock is ahead of the cluster's time.
 pub fn wall_offset_us() -> i64 {
-    wall_steps_us() - with_steady(|it, _| it.moved_us.load(Ordering::Relaxed))
+    wall_steps_us() - moved_us()
+}
+
+/// Returns by how many microseconds the cluster's time was moved while this process has run.
+pub fn moved_us() -> i64 {
+    with_steady(|it, _| it.moved_us.load(Ordering::Relaxed))
 }
 
 /// Returns by how many microseconds the wall clock was set forward while this process has run.

@@ -104,10 +104,19 @@ pub fn boot_id() -> Option<String> {
 
 /// Returns the number of sockets that clients may have. The other files of the process stay free for the store, the links and the API.
 pub fn files_for_clients() -> usize {
+    let files = open_files_max();
+    files - (files / 4).min(2048)
+}
+
+/// Returns the number of sockets that strangers may have on a port for links or HTTP.
+pub fn files_for_port() -> usize {
+    (open_files_max() / 32).max(2)
+}
+
+fn open_files_max() -> usize {
     let limit = simulated()
         .is_none()
         .then(|| rustix::process::getrlimit(rustix::process::Resource::Nofile).current)
         .flatten();
-    let files = limit.and_then(|it| usize::try_from(it).ok()).unwrap_or(usize::MAX);
-    files - (files / 4).min(1024)
+    limit.and_then(|it| usize::try_from(it).ok()).unwrap_or(usize::MAX)
 }

@@ -3,8 +3,10 @@
 use std::cmp::Reverse;
 use std::sync::Arc;
 
+use crate::admin::view::LossView;
 use crate::admin::view::{BacklogView, BacklogsView, BudgetView, ReceiverKind};
 use crate::backlog::BacklogSize;
+use crate::backlog::LossReport;
 use crate::broker::Broker;
 use crate::broker::client::Client;
 use crate::cluster::Cluster;
@@ -63,7 +65,8 @@ pub(super) fn list(broker: &Broker, cluster: &Cluster, sinks: &Sinks, limit: usi
         }
     }
     keep_largest(&mut backlogs, limit);
-    let (usage, budget, unseen) = (blocks.usage(), blocks.budget(), blocks.losses.unseen());
+    let (usage, budget, LossReport { unseen, named, .. }) =
+        (blocks.usage(), blocks.budget(), cluster.sets.shown_losses());
     let view = |used: usize, budget: usize| BudgetView { used: used as u64, budget: budget as u64 };
     BacklogsView {
         node: cluster.context.name_of_node().to_string(),
@@ -71,6 +74,7 @@ pub(super) fn list(broker: &Broker, cluster: &Cluster, sinks: &Sinks, limit: usi
         disk: budget.disk.map(|disk| view(usage.disk, disk)),
         unseen_losses: unseen.messages,
         possible_losses: unseen.possible,
+        losses: named.into_iter().map(LossView::of).collect(),
         last_loss_ms: (unseen.messages > 0).then_some(unseen.last_ms),
         backlogs,
     }

@@ -132,10 +132,18 @@ pub(super) fn access(broker: &Broker, after: Option<String>) -> BackupPage {
     BackupPage { access: keys.into_iter().filter_map(back_up).collect(), next, ..BackupPage::default() }
 }
 
-/// Takes back a page. An error says what was taken back before it.
-pub(super) fn restore(broker: &Arc<Broker>, page: &BackupPage) -> Result<RestoredView, String> {
+/// Takes back a page. An error says what was taken back before it. With `is_awaited`, it blocks until the page is stored.
+pub(super) fn restore(
+    broker: &Arc<Broker>,
+    page: &BackupPage,
+    is_awaited: bool,
+) -> Result<RestoredView, String> {
     let mut restored = RestoredView::default();
-    restore_counting(broker, page, &mut restored).map_err(|error| {
+    let store = |()| match is_awaited && !broker.storage.await_stored(STORED_WITHIN) {
+        true => Err("the node cannot store the backup: check its disk, and import the backup again".into()),
+        false => Ok(()),
+    };
+    restore_counting(broker, page, &mut restored).and_then(store).map_err(|error| {
         let RestoredView { sessions, retained, access, .. } = restored;
         format!(
             "{error} (of this page, {sessions} sessions, {retained} retained messages, and {access} users and bans are back)"
@@ -173,9 +181,6 @@ fn restore_counting(
             Err(NotRestored::Exists) => restored.sessions_kept += 1,
             Err(error) => return Err(error.into()),
         }
-    }
-    if !broker.storage.await_stored(STORED_WITHIN) {
-        return Err("the node cannot store the backup: check its disk, and import the backup again".into());
     }
     Ok(())
 }

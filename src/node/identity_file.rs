@@ -11,6 +11,7 @@ use tokio::task::JoinHandle;
 
 use super::blocking::blocking;
 use crate::cluster::{Cluster, wakeups};
+use crate::config::{Config, Fsync};
 use crate::machine::clock;
 use crate::machine::spawn;
 use crate::store::LastRun;
@@ -136,10 +137,18 @@ impl IdentityWriter {
         written: StoredIdentity,
         cluster: Arc<Cluster>,
         errors: IntCounter,
-        is_founder: bool,
+        config: &Config,
     ) -> IdentityWriter {
         let (stop, stopping) = oneshot::channel();
-        let book = Book { dir, cluster, written, failing: false, errors, is_founder };
+        let book = Book {
+            dir,
+            cluster,
+            written,
+            failing: false,
+            errors,
+            is_founder: config.new_cluster,
+            unsynced_on: crate::machine::boot_id().filter(|_| config.fsync != Fsync::Always),
+        };
         IdentityWriter { stop, task: spawn(book.keep(stopping)) }
     }
 
@@ -172,6 +181,8 @@ struct Book {
     cluster: Arc<Cluster>,
     written: StoredIdentity,
     failing: bool,
+    /// See [`LastRun::unsynced_on`].
+    unsynced_on: Option<String>,
     /// Whether the node runs with `new_cluster`.
     is_founder: bool,
     errors: IntCounter,
@@ -182,22 +193,23 @@ impl Book {
     async fn keep(mut self, mut stopping: oneshot::Receiver<Last>) {
         loop {
             tokio::select! {
-                () = wakeups::sleep(CHECK_EVERY) => {}
-                () = self.cluster.transport.identity_changed() => {}
-                asked = &mut stopping => {
-                    if let Ok(last) = asked {
-                        let mut present = self.present();
-                        if last == Last::Incarnation {
-                            present.has_left = self.is_founder && !present.peers.is_empty();
-                            present.hints.clear();
-                            (present.peers, present.founded_ms, present.is_last) = (Vec::new(), None, false);
-                            (present.departed, present.last_starts) = (Vec::new(), Vec::new());
+                            () = wakeups::sleep(CHECK_EVERY) => {}
+                            () = self.cluster.transport.identity_changed() => {}
+                            asked = &mut stopping => {
+                                if let Ok(last) = asked {
+                                    let mut present = self.present();
+            present.last_run.is_running = false;
+                                    if last == Last::Incarnation {
+                                        present.has_left = self.is_founder && !present.peers.is_empty();
+                                        present.hints.clear();
+                                        (present.peers, present.founded_ms, present.is_last) = (Vec::new(), None, false);
+                                        (present.departed, present.last_starts) = (Vec::new(), Vec::new());
+                                    }
+                                    self.write(present).await;
+                                }
+                                return;
+                            }
                         }
-                        self.write(present).await;
-                    }
-                    return;
-                }
-            }
             let present = self.present();
             if present.incarnation != self.written.incarnation || has_news(&self.written, &present) {
                 self.write(present).await;
@@ -206,7 +218,8 @@ impl Book {
     }
 
     fn present(&self) -> StoredIdentity {
-        let me = self.cluster.context.me();
+        let (me, copies) = (self.cluster.context.me(), &self.cluster.copies);
+        let has_replica = copies.copy_of(&me).is_some() && !copies.is_keeper_far();
         StoredIdentity {
             node: me.name,
             incarnation: me.incarnation,
@@ -219,6 +232,10 @@ impl Book {
             last_run: LastRun {
                 time_ms: clock::cluster_ms(),
                 wall_offset_ms: clock::wall_offset_us() / 1_000_000 * 1000,
+                start: Some(me.incarnation),
+                is_running: true,
+                unsynced_on: self.unsynced_on.clone(),
+                has_replica,
                 disk_budget: self.cluster.context.blocks().budget().disk.map(|it| it as u64),
             },
             has_left: false,
@@ -251,12 +268,14 @@ fn has_news(written: &StoredIdentity, present: &StoredIdentity) -> bool {
     let places = |identity: &StoredIdentity| -> Vec<(NodeName, String)> {
         identity.peers.iter().map(|peer| (peer.name.clone(), peer.address.clone())).collect()
     };
+    let without_times =
+        |it: &StoredIdentity| LastRun { time_ms: 0, wall_offset_ms: 0, ..it.last_run.clone() };
     places(written) != places(present)
         || written.founded_ms != present.founded_ms
         || written.departed != present.departed
         || written.last_starts != present.last_starts
         || written.hints != present.hints
-        || written.last_run.disk_budget != present.last_run.disk_budget
+        || without_times(written) != without_times(present)
         || written.last_run.time_ms.abs_diff(present.last_run.time_ms) > REFRESH_MS
         || written.last_run.wall_offset_ms.abs_diff(present.last_run.wall_offset_ms) > 1000
 }

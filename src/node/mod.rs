@@ -390,7 +390,7 @@ impl Node {
                 start.identity,
                 cluster.clone(),
                 errors,
-                configuration.in_force().config.new_cluster,
+                &configuration.in_force().config,
             )
         });
         cluster.transport.ready(|| cluster.sets.arriving_lanes()).await?;
@@ -553,6 +553,9 @@ impl Node {
 
     /// Ends a node that has handed on what it has, and keeps its state.
     async fn end_as_member(mut self) {
+        if self.broker.delayed.len() == 0 {
+            self.broker.budgets.announce_if_empty();
+        }
         self.cluster.transport.stop_membership().await;
         // That has taken a moment, in which further sessions may have begun to move.
         self.finish_moves(self.step_deadline()).await;
@@ -618,7 +621,7 @@ impl Node {
         self.cluster.copies.hand_over().await;
         self.cluster.finish_work(self.step_deadline()).await;
         self.cluster.copies.await_fetches(None).await;
-        self.cluster.copies.hand_over_losses().await;
+        self.cluster.sets.share_losses(clock::now());
         self.cluster.leave(self.step_deadline()).await;
         if let Some(saver) = self.saver.take() {
             saver.leave().await;

@@ -201,7 +201,7 @@ impl NodeView for View {
     }
 
     fn restore(&self, page: &BackupPage) -> Result<RestoredView, String> {
-        backup::restore(&self.broker, page)
+        backup::restore(&self.broker, page, true)
     }
 
     fn retained(&self, query: &RetainedQuery) -> RetainedPage {
@@ -346,10 +346,7 @@ impl NodeView for View {
     }
 
     fn note_losses_seen(&self) -> u64 {
-        let losses = &self.broker.context.blocks.losses;
-        let seen = losses.unseen().messages;
-        losses.set_unseen(Default::default());
-        seen
+        self.cluster.sets.clear_losses(clock::now())
     }
 
     fn slow_subscribers(&self, query: &SlowQuery) -> SlowSubscribersPage {

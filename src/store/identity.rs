@@ -57,6 +57,14 @@ pub struct LastRun {
     pub wall_offset_ms: i64,
     /// Its budget for the disk, in bytes.
     pub disk_budget: Option<u64>,
+    /// Its incarnation.
+    pub start: Option<Incarnation>,
+    /// Whether it had not stopped yet.
+    pub is_running: bool,
+    /// The [boot](crate::machine::boot_id) of the machine, if it acknowledged messages before they were synced.
+    pub unsynced_on: Option<String>,
+    /// Whether clients waited for a complete replica.
+    pub has_replica: bool,
 }
 
 impl LastRun {

@@ -67,7 +67,7 @@ fn modules_use_only_modules_below_them() {
 /// The subsystems that consist of parts, each with the type that composes these and the modules that may name it.
 const COMPOSED: [(&str, &str, &[&str]); 2] = [
     ("broker", "Broker", &["host", "connection"]),
-    ("cluster", "Cluster", &["lifecycle", "tick", "connections"]),
+    ("cluster", "Cluster", &["lifecycle", "tick", "timekeeping", "connections"]),
 ];
 
 /// A file of a subsystem, without its tests and comments.

@@ -14,9 +14,9 @@ use crate::script::{Client, SOON, Script};
 use crate::world::{HostId, Millis};
 
 /// The time within which nodes have direct links again.
-const RELINKED: Millis = 15_000;
+pub const RELINKED: Millis = 15_000;
 
-fn v4(number: usize) -> IpAddr {
+pub fn v4(number: usize) -> IpAddr {
     [192, 0, 2, number as u8].into()
 }
 
@@ -25,7 +25,7 @@ fn v6(number: usize) -> IpAddr {
 }
 
 /// Gives a node the settings of one that was invited by the node at the first address.
-fn invited(config: &mut Config) {
+pub fn invited(config: &mut Config) {
     config.cluster.set_ip(Ipv6Addr::UNSPECIFIED.into());
     config.cookies = vec![Cookie::new(b"the cookie of a simulated cluster").expect("a cookie")];
     config.join = vec![SocketAddr::new(v4(1), config.cluster.port()).into()];

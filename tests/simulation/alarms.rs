@@ -45,13 +45,14 @@ fn forget_after_a_restart(script: &mut Script) {
 
 #[test]
 #[ignore = "slow"]
-fn forgetting_a_node_whose_sessions_go_on_is_no_loss() {
+fn forgetting_a_node_whose_sessions_go_on_loses_none_of_their_messages() {
     isolated(|seed| {
         let script = &mut Script::new(seed, 2, keeps_for_an_hour);
         forget_after_a_restart(script);
         let client = script.connect(2, lasting("d"));
         gets(script, &client, 0..100, SOON);
-        assert_eq!((lost(script, ""), status(script, 2, "config")), (0, vec![]));
+        assert_eq!((lost(script, ""), status(script, 2, "config")), (1, vec![]));
+        assert_eq!(lost(script, "isolated"), 1, "the node may have run on unheard");
         assert_eq!(script.nodes.metric(2, "backlog_bytes"), Some(0.0));
         restart(script, 2);
         script.nodes.world.skip(2 * HOUR);
@@ -93,7 +94,7 @@ fn messages_for_unknown_sessions_without_a_copy_are_possibly_lost() {
         restart(script, 2);
         assert_eq!(
             status(script, 2, "losses"),
-            ["Possibly lost on n2@127.0.1.2: 150 acknowledged messages."]
+            ["Possibly lost on n2@127.0.1.2: 151 acknowledged messages."]
         );
     });
 }
@@ -159,7 +160,7 @@ fn a_lost_session_is_reported_although_the_empty_start_has_ended_before_it_could
         script.separate(&[1], &[2], false);
         script.start(1);
         script.nodes.world.run(4 * SOON);
-        assert_eq!(lost(script, "session"), 1);
+        assert_eq!(lost(script, "session"), 2, "the node's start and the session");
     });
 }
 

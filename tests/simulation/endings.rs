@@ -82,7 +82,7 @@ fn a_session_that_is_lost_with_its_only_place_is_announced() {
                 script.nodes.world.disk(2).restore(Contents::new());
                 script.start(2);
             }
-            script.awaits("it is announced", 6 * SOON, |script| lost(script, "session") == 1 + 10);
+            script.awaits("it is announced", 6 * SOON, |script| lost(script, "session") == 2 + 10);
         }
     });
 }
@@ -349,7 +349,7 @@ fn a_lost_session_is_announced_although_its_client_has_begun_a_new_one() {
                 false => script.start(2),
             }
             script.nodes.world.run(4 * SOON);
-            assert_eq!(lost(script, "session"), 2);
+            assert_eq!(lost(script, "session"), 3, "the node's start and two sessions");
         }
     });
 }

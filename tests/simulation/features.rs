@@ -34,13 +34,17 @@ pub enum Feature {
     FlawedWorkers,
     /// A `[[history]]` records most publishes, and has a [reader](crate::device::Reader) of each kind.
     Histories,
+    /// The operator also makes [changes](crate::decisions) through the API.
+    Decisions,
+    /// The addresses of the nodes change.
+    Leases,
     /// The nodes are on the network with this name, and devices publish only as much as it can carry.
     Network(&'static str),
 }
 
 impl Feature {
     /// Each feature, with the share of the seeds that have it.
-    const SHARES: [(Feature, f64); 14] = [
+    const SHARES: [(Feature, f64); 16] = [
         (Feature::RareFaults, 0.7),
         (Feature::Sink, 0.25),
         (Feature::Delayed, 0.35),
@@ -54,8 +58,9 @@ impl Feature {
         (Feature::Edges, 0.3),
         (Feature::Mesh, 0.5),
         (Feature::FlawedWorkers, 0.3),
-        // It has a search of its own.
-        (Feature::Histories, 0.0),
+        (Feature::Histories, 0.3),
+        (Feature::Decisions, 0.5),
+        (Feature::Leases, 0.2),
     ];
 
     /// Returns the features of a seed.

@@ -16,7 +16,7 @@ use crate::operator::{Fault, Step};
 use crate::rules::lasting;
 use crate::scenario::{Room, Scenario};
 use crate::script::{Client, SOON, Script};
-use crate::search::{judge_steps, judged, run_fresh_seeds, run_seeds};
+use crate::search::{judge_steps, judged, run_seeds};
 use crate::world::{HostId, Millis};
 
 /// The subscription of all readers, and the topic on which they are told of a gap.
@@ -29,21 +29,21 @@ pub fn declare(config: &mut Config, keys: &str) {
     config.history.push(toml::from_str(&table).expect("a history"));
 }
 
-fn start_reader(script: &mut Script, node: HostId, id: &'static str) -> Client {
+pub fn start_reader(script: &mut Script, node: HostId, id: &'static str) -> Client {
     let reader = script.connect(node, lasting(id));
     script.subscribe(&reader, EARLIEST);
     reader
 }
 
 /// Connects the one publisher to a node, and publishes these numbers.
-fn publish(script: &mut Script, node: HostId, numbers: Range<usize>) {
+pub fn publish(script: &mut Script, node: HostId, numbers: Range<usize>) {
     let publisher = script.client(node, "publisher");
     numbers.for_each(|number| script.publish(&publisher, "farm/a", &number.to_string(), false));
 }
 
 /// Asserts that the next payloads of a reader are these numbers.
 #[track_caller]
-fn expect(script: &mut Script, reader: &Client, numbers: Range<usize>) {
+pub fn expect(script: &mut Script, reader: &Client, numbers: Range<usize>) {
     script.nodes.run_until(2 * SOON, |_| reader.messages() >= numbers.len());
     assert_eq!(script.payloads(reader), Vec::from_iter(numbers.map(|number| number.to_string())));
 }
@@ -226,13 +226,5 @@ fn judge_random(seed: u64, minutes: u64) {
 fn fixed_seeds_with_readers_have_no_finding() {
     if !run_if_isolated(|seed| judge_random(seed, 1)) {
         run_seeds(1..=3);
-    }
-}
-
-#[test]
-#[ignore = "long"]
-fn long_random_operators_with_readers() {
-    if !run_if_isolated(|seed| judge_random(seed, 10)) {
-        run_fresh_seeds();
     }
 }

@@ -48,6 +48,8 @@ pub struct History {
     pub last_values: BTreeMap<(DeviceId, String), String>,
     /// The nodes at the end, each with a member that it does not see alive, or a former one that it still misses.
     pub apart: Vec<(HostId, String)>,
+    /// The nodes at the end, each with a decision that is not in force there.
+    pub undone: Vec<(HostId, crate::decisions::Decision)>,
     /// The dead letters at the end.
     pub dead_letters: Vec<MessageId>,
     /// The `session_copies` of each node at the end.

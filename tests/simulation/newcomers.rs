@@ -331,7 +331,7 @@ fn another_site_announces_that_a_whole_site_has_come_back_with_old_disks() {
             script.separate(&[1, 3], &[2], false);
             script.await_converged(8 * SOON);
             script.nodes.world.run(2 * SOON);
-            assert_eq!(lost(script, "session"), if is_old { 1 + 3 } else { 0 });
+            assert_eq!(lost(script, "session"), if is_old { 2 + 3 } else { 0 });
         }
     });
 }

@@ -75,12 +75,36 @@ impl Nodes {
             layout.lay(&mut self.world.network(), node, self.members.keys().copied());
             config.join.truncate(layout.seeds);
         }
+        if self.features.contains(&Feature::Leases) {
+            if !self.world.network().leases.contains_key(&node) {
+                self.lease(node);
+            }
+            crate::addresses::invited(&mut config);
+            let leases = &self.world.network().leases;
+            let others = self.members.keys().filter(|other| **other != node);
+            config.join =
+                others.map(|other| std::net::SocketAddr::new(leases[other], CLUSTER_PORT).into()).collect();
+        }
         (self.configure)(&mut config);
         self.features.iter().for_each(|feature| feature.configure(&mut config, self.layout.is_some()));
         let process = Arc::new(Process::default());
         self.members.insert(node, process.clone());
         self.world.network().nodes.insert(node);
         self.world.start(node, run(config, process));
+    }
+
+    /// Gives a machine the lowest address that none has. Another machine may have had it before.
+    pub fn lease(&mut self, node: HostId) {
+        let leases = &mut self.world.network().leases;
+        let free = (1..).map(crate::addresses::v4).find(|address| leases.values().all(|it| it != address));
+        leases.insert(node, free.expect("an address"));
+    }
+
+    /// Returns the node that has the replica of this one.
+    pub fn keeper_of(&mut self, node: HostId) -> Option<HostId> {
+        let members = self.ask(node, |view| view.cluster().members)?;
+        let keeper = members.into_iter().rfind(|it| it.name == name_of(node).as_str())?.copy?;
+        self.members().into_iter().find(|it| name_of(*it).as_str() == keeper)
     }
 
     /// Starts the only node of an edge. It is no member.

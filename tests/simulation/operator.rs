@@ -8,9 +8,10 @@ use parking_lot::Mutex;
 use support::random::Random;
 
 use crate::boxes::{BALANCER, Boxes};
+use crate::decisions::{Change, Decisions};
 use crate::device::{Habit, Plant};
 use crate::features::Feature;
-use crate::history::Incident;
+use crate::history::{Incident, Seconds};
 use crate::nodes::Nodes;
 use crate::wiring::{LINKED_WITHIN, Wiring};
 use crate::world::{Contents, HostId, Line, Millis};
@@ -25,6 +26,9 @@ const POOR: Line = Line { delay: 40, loss: 0.1, rate: 100 };
 const CALM: Millis = 30_000;
 /// How far ahead a clock is that is far ahead.
 pub const MONTH: i64 = 30 * 24 * 3_600_000;
+/// The errors of clocks, from seconds to years.
+const CLOCK_ERRORS: [i64; 8] =
+    [-120 * MONTH, -28_800_000, -300_000, -2_000, 20_000, 300_000, 28_800_000, 24 * MONTH];
 
 /// A fault of a node, which lasts for some time.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -79,8 +83,16 @@ pub enum Fault {
     FailingReads,
     /// The next two syncs of its disk fail.
     FailingSyncs,
-    /// It gets SIGTERM, and starts with a wall clock that is a [`MONTH`] ahead. The clock is set right when it is ready.
-    StartAhead,
+    /// It gets SIGTERM, and starts with a wall clock that is ahead by so many milliseconds. The clock is set right when it is ready.
+    WrongStart(i64),
+    /// Its machine and that of its keeper are lost at once. With `true`, it is forgotten, and otherwise comes back empty.
+    LoseBoth(bool),
+    /// It reaches no other node, and loses its disk before it does again.
+    LoseIsolated,
+    /// It gets another address.
+    Readdress,
+    /// The operator changes something through its API.
+    Decide(Change),
     /// The [wiring](crate::wiring) of all nodes changes. They stay connected.
     Rewire,
 }
@@ -102,7 +114,7 @@ impl Step {
     pub fn random(seed: u64, number: u64) -> Step {
         use Fault::*;
         let mut random = Random::of(seed, 1000 + number);
-        let (other, ahead) = (random.below(MEMBERS_MAX), *random.one_of(&[-20_000, -2_000, 2_000, 20_000]));
+        let (other, ahead) = (random.below(MEMBERS_MAX), *random.one_of(&CLOCK_ERRORS));
         let faults = [
             Stop,
             Stop,
@@ -144,8 +156,20 @@ impl Step {
         use Fault::*;
         let (step, mut random) = (Step::random(seed, number), Random::of(seed, u64::MAX - number));
         let apart = if has_sites { Outage(random.below(2) == 0) } else { Split(0) };
-        let faults =
-            [Split(0), apart, apart, BusyKill, AllKilled, AllKilled, FailingReads, FailingSyncs, StartAhead];
+        let faults = [
+            Split(0),
+            apart,
+            apart,
+            BusyKill,
+            AllKilled,
+            AllKilled,
+            FailingReads,
+            FailingSyncs,
+            WrongStart(MONTH),
+            WrongStart(*random.one_of(&CLOCK_ERRORS)),
+            LoseBoth(random.below(2) == 0),
+            LoseIsolated,
+        ];
         match (random.below(3), *random.one_of(&faults)) {
             (0, fault @ (FailingReads | FailingSyncs)) => {
                 Step { fault, lasts: step.lasts.max(5_000), ..step }
@@ -159,6 +183,7 @@ impl Step {
 pub struct Operator {
     pub nodes: Nodes,
     pub boxes: Boxes,
+    pub decisions: Decisions,
     plant: Arc<Mutex<Plant>>,
     /// The faults that are not over, by their node.
     open: BTreeMap<HostId, OpenFault>,
@@ -179,12 +204,14 @@ struct OpenFault {
     fault: Fault,
     mend_at: Millis,
     is_mended: bool,
+    /// The fault that begins at the moment at which this one ends.
+    then: Option<(u64, Fault)>,
 }
 
 impl Operator {
     /// Starts a cluster with this many nodes.
     pub fn new(mut nodes: Nodes, count: usize, plant: Arc<Mutex<Plant>>, seed: u64) -> Operator {
-        let mut wiring = nodes.features.contains(&Feature::Mesh).then(|| Wiring::new(seed));
+        let mut wiring = nodes.features.contains(&Feature::Mesh).then(|| Wiring::new(seed, nodes.layout));
         for node in 1..=count {
             let members = nodes.members();
             wiring.iter_mut().for_each(|it| it.attach(&mut nodes.world.network(), node, &members, &members));
@@ -194,8 +221,8 @@ impl Operator {
         plant.lock().nodes = nodes.members();
         let boxed = plant.lock().history.devices_with(Habit::Boxed);
         let boxes = Boxes::start(&mut nodes, &boxed, plant.clone(), seed);
-        let (open, rolling, later, snapshots) = Default::default();
-        Operator { nodes, boxes, plant, open, rolling, later, snapshots, last_node: count, wiring }
+        let (decisions, open, rolling, later, snapshots) = Default::default();
+        Operator { nodes, boxes, decisions, plant, open, rolling, later, snapshots, last_node: count, wiring }
     }
 
     pub fn now(&self) -> Millis {
@@ -275,8 +302,11 @@ impl Operator {
         }
     }
 
-    /// Takes a snapshot of each data directory.
+    /// Takes a snapshot of each data directory, and a backup.
     pub fn take_snapshots(&mut self) {
+        if self.nodes.features.contains(&Feature::Decisions) {
+            self.decisions.export(&mut self.nodes);
+        }
         for node in self.nodes.members() {
             self.snapshots.insert(node, self.nodes.world.disk(node).snapshot());
         }
@@ -304,6 +334,31 @@ impl Operator {
                 if members.len() > 2 && !self.open.contains_key(&node) && !self.open.contains_key(&partner) {
                     self.cause(step.number, Fault::Split(partner), node, step.lasts);
                     self.cause(step.number, Fault::Split(node), partner, step.lasts);
+                }
+            }
+            Fault::LoseBoth(is_forgotten) => {
+                let keeper = self.nodes.keeper_of(node);
+                self.cause(
+                    step.number,
+                    if is_forgotten { Fault::Forget } else { Fault::LoseDisk },
+                    node,
+                    step.lasts,
+                );
+                keeper
+                    .into_iter()
+                    .for_each(|keeper| self.cause(step.number, Fault::LoseDisk, keeper, step.lasts));
+            }
+            Fault::LoseIsolated => {
+                self.cause(step.number, Fault::Cut, node, step.lasts.max(5_000));
+                let cut = self.open.get_mut(&node).filter(|open| open.fault == Fault::Cut);
+                cut.into_iter().for_each(|open| open.then = Some((step.number, Fault::LoseDisk)));
+            }
+            Fault::Decide(change) => {
+                if self.open.get(&node).is_none_or(|it| !it.fault.ends_process())
+                    && self.nodes.ask(node, |_| ()).is_some()
+                {
+                    println!("decision: {} n{node} {change:?}", Seconds(self.now()));
+                    self.decisions.make(change, &mut self.nodes, node);
                 }
             }
             Fault::BusyKill => {
@@ -380,8 +435,7 @@ impl Operator {
                 | Fault::FullDisk
                 | Fault::Damage
                 | Fault::FailingReads
-                | Fault::FailingSyncs
-                | Fault::StartAhead => self.nodes.have_disks,
+                | Fault::FailingSyncs => self.nodes.have_disks,
                 _ => true,
             }
     }
@@ -407,7 +461,7 @@ impl Operator {
             had_copy,
         };
         match fault {
-            Fault::Stop | Fault::OldDisk | Fault::Damage | Fault::RollingRestart | Fault::StartAhead => {
+            Fault::Stop | Fault::OldDisk | Fault::Damage | Fault::RollingRestart | Fault::WrongStart(_) => {
                 self.nodes.terminate(node)
             }
             Fault::Kill => self.nodes.world.kill(node),
@@ -416,7 +470,13 @@ impl Operator {
             fault => self.switch(fault, node, true),
         }
         let incidents = &mut self.plant.lock().history.incidents;
-        let open = OpenFault { incident: incidents.len(), fault, mend_at: now + lasts, is_mended: false };
+        let open = OpenFault {
+            incident: incidents.len(),
+            fault,
+            mend_at: now + lasts,
+            is_mended: false,
+            then: None,
+        };
         self.open.insert(node, open);
         incidents.push(incident);
     }
@@ -456,6 +516,7 @@ impl Operator {
                 world.network().lines.retain(|(from, to), _| ![from, to].contains(&&node));
                 layout.inspect(|it| it.lay(&mut world.network(), node, 1..=self.last_node));
             }
+            (Fault::Readdress, true) => self.nodes.lease(node),
             (Fault::SlowDisk, _) => world.disk(node).slowness = if is_on { 700 } else { 0 },
             (Fault::FullDisk, _) => world.disk(node).is_full = is_on,
             (Fault::FailingReads, _) => world.disk(node).failing_reads = if is_on { 2 } else { 0 },
@@ -468,7 +529,7 @@ impl Operator {
     /// Mends a fault if its time is over, and notes when the node is ready again.
     fn review(&mut self, node: HostId) {
         let (now, is_running) = (self.now(), self.nodes.world.is_running(node));
-        let OpenFault { incident, fault, mend_at, is_mended } = self.open[&node];
+        let OpenFault { incident, fault, mend_at, is_mended, then } = self.open[&node];
         assert!(now < mend_at + PATIENCE, "n{node} does not get over {fault:?}");
         if !is_mended {
             if !is_running {
@@ -485,12 +546,14 @@ impl Operator {
         }
         if !self.nodes.members().contains(&node) || self.nodes.is_ready(node) {
             self.open.remove(&node);
-            if fault == Fault::StartAhead {
+            if matches!(fault, Fault::WrongStart(_)) {
                 self.nodes.world.set_clock(node, 0);
             }
             let mut plant = self.plant.lock();
             plant.history.incidents[incident].time.end = now;
             plant.nodes = self.nodes.members();
+            drop(plant);
+            then.into_iter().for_each(|(step, fault)| self.cause(step, fault, node, 2_000));
         }
     }
 
@@ -504,7 +567,7 @@ impl Operator {
                 let mut random = Random::of(self.now(), node as u64);
                 self.nodes.world.disk(node).flip_bit(&mut random);
             }
-            Fault::StartAhead => self.nodes.world.set_clock(node, MONTH),
+            Fault::WrongStart(ahead) => self.nodes.world.set_clock(node, ahead),
             Fault::OldDisk => self.nodes.world.disk(node).restore(self.snapshots[&node].clone()),
             fault => self.switch(fault, node, false),
         }
@@ -535,7 +598,7 @@ impl Fault {
                 | Drain
                 | Leave
                 | Forget
-                | StartAhead
+                | WrongStart(_)
         )
     }
 }

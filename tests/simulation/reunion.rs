@@ -82,8 +82,11 @@ fn a_missing_member_outlasts_restarts_until_it_is_forgotten() {
         assert!(summary(script, 1).starts_with(name_of(3).as_str()));
         assert!(script.nodes.forget(3));
         script.nodes.remove(3);
-        script.awaits("all is well", 4 * SOON, |script| {
-            [1, 2].iter().all(|node| summary(script, *node).starts_with("All is well: 2"))
+        script.awaits("only the report of its disk is left", 4 * SOON, |script| {
+            [1, 2].iter().all(|node| {
+                let findings = script.nodes.inspect(*node, |it| it.overview(None)).findings;
+                Vec::from_iter(findings.iter().map(|it| it.subject.to_string())) == ["losses"]
+            })
         });
     });
 }

@@ -11,6 +11,7 @@ use rumormq::codec::packet::{PacketId, ProtocolVersion, QoS};
 use support::random::Random;
 use tokio::time::timeout;
 
+use crate::decisions::Change;
 use crate::device::{Device, FLAWED, Habit, Plant, READERS, Stage};
 use crate::features::Feature;
 use crate::history::{BULK_BYTES, History, Kind, Message};
@@ -96,24 +97,31 @@ impl Scenario {
     pub fn with_features(mut self, mut features: Vec<Feature>) -> Scenario {
         let has_sites = self.layout.is_some();
         features.retain(|feature| has_sites || !feature.needs_sites());
-        // Sites, a named network and a mesh each decide the ways between the nodes.
+        // A named network decides all ways between the nodes.
         features.retain(|feature| !has_sites || !matches!(feature, Feature::Network(_)));
+        let has_lone_nodes = features.contains(&Feature::LoneNodes);
         let is_named = Feature::network(&features).is_some();
-        features.retain(|feature| !(has_sites || is_named) || *feature != Feature::Mesh);
+        features.retain(|feature| !(is_named || has_lone_nodes) || *feature != Feature::Mesh);
         // A hub without disks forgets its edges when all its nodes end.
         features.retain(|feature| self.have_disks || *feature != Feature::Edges);
-        // The checker knows which nodes a reader's node reaches only if all are linked directly.
+        // Addresses are leased on one LAN.
         let is_direct = !has_sites && !features.contains(&Feature::Mesh);
-        features.retain(|feature| is_direct || *feature != Feature::Histories);
+        features.retain(|feature| is_direct || *feature != Feature::Leases);
         let has = |feature| features.contains(&feature);
         for step in self.steps.iter_mut().filter_map(|(_, step)| step.as_mut()) {
             let rare = Step::rare(self.seed, step.number, has_sites);
             if has(Feature::RareFaults) && rare.fault != Step::random(self.seed, step.number).fault {
                 *step = rare;
             }
+            if has(Feature::Leases) && step.number % 4 == 1 {
+                (step.fault, step.lasts) = (Fault::Readdress, crate::addresses::RELINKED);
+            }
             if has(Feature::ThinLines) && step.number == 0 {
                 step.fault = Fault::Outage(step.choice % 4 < 2);
             }
+        }
+        if has(Feature::Decisions) {
+            self.add_decisions();
         }
         if has(Feature::Forgotten) && self.room == Room::Small {
             self.room = Room::Tight;
@@ -128,8 +136,33 @@ impl Scenario {
             self.room = if self.room == Room::Tight { Room::Small } else { self.room };
         }
         self.nodes = if has(Feature::LoneNodes) { 4 } else { self.nodes };
-        self.nodes += if has(Feature::Mesh) { 2 } else { 0 };
+        match &mut self.layout {
+            _ if !has(Feature::Mesh) => {}
+            Some(layout) => layout.sites = 2,
+            None => self.nodes += 2,
+        }
         Scenario { features, ..self }
+    }
+
+    /// Lets two changes follow each fault: one on its node, and one on the next.
+    fn add_decisions(&mut self) {
+        use Change::*;
+        let mut random = Random::of(self.seed, 21);
+        for (after, step) in std::mem::take(&mut self.steps) {
+            self.steps.push((after, step));
+            let changes = *random.one_of(&[
+                [AddTable; 2],
+                [Mistake(true), Mistake(false)],
+                [User; 2],
+                [AddTable, Import],
+            ]);
+            for (next, change) in changes.into_iter().enumerate() {
+                self.steps.push((
+                    700,
+                    step.map(|it| Step { fault: Fault::Decide(change), choice: it.choice + next, ..it }),
+                ));
+            }
+        }
     }
 
     fn devices(&self) -> Vec<Habit> {
@@ -209,6 +242,7 @@ impl Scenario {
             history
                 .apart
                 .extend(shown_names.chain(&expected).filter(|it| !is_live(it)).map(|it| (node, it.clone())));
+            history.undone.extend(operator.decisions.undone(nodes, node).into_iter().map(|it| (node, it)));
             history.unsettled.extend(is_unsettled.then_some(node));
             history.copies.extend((!is_alone).then_some((node, copies as u64)));
             history.shown_losses.insert(node, (nodes.world.now(), shown as u64));

@@ -147,9 +147,7 @@ impl Script {
 
     /// Returns the node that has the copy of this one.
     pub fn keeper_of(&mut self, node: HostId) -> HostId {
-        let own = self.view(node).members.into_iter().rfind(|it| it.name == name_of(node).as_str());
-        let keeper = own.and_then(|own| own.copy).expect("the node has a keeper");
-        self.nodes.members().into_iter().find(|it| name_of(*it).as_str() == keeper).expect("a member")
+        self.nodes.keeper_of(node).expect("the node has a keeper")
     }
 
     /// Waits until each node has converged, and knows each member once and as alive.

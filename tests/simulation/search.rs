@@ -17,6 +17,8 @@ use crate::scenario::Scenario;
 
 /// As many seeds as take about two minutes without optimisation.
 const FIXED_SEEDS: u64 = 8;
+/// The name under which a history prints how many deliveries were owed.
+const DELIVERIES: &str = "deliveries";
 /// The networks that a search draws from.
 const NETWORKS: [&str; 4] = ["lan", "wifi", "radio", "narrow"];
 
@@ -28,7 +30,7 @@ pub fn judge(scenario: &Scenario) {
 /// Like [`judge`]. Returns the history, which has no finding.
 pub fn judged(scenario: &Scenario) -> History {
     let (history, traffic) = scenario.run();
-    let findings = check::findings(&history);
+    let (findings, tally) = check::verdict(&history);
     let Scenario { seed, nodes, room, features, .. } = scenario;
     println!(
         "SEED={seed}: {nodes} nodes, {room:?} room, {features:?}, {} messages, traffic {traffic:016x}",
@@ -40,6 +42,8 @@ pub fn judged(scenario: &Scenario) -> History {
         println!("announced as lost: {lost}");
     }
     history.journal.states.iter().for_each(|(state, count)| println!("state {count} {state}"));
+    println!("state {} {DELIVERIES}", tally.deliveries);
+    tally.taken.take().iter().for_each(|(excuse, count)| println!("state {count} excuse/{excuse:?}"));
     if !findings.is_empty() {
         print!("{}", check::report(&history, &findings));
         std::process::exit(1);
@@ -116,8 +120,11 @@ pub fn run_seeds(seeds: impl Iterator<Item = u64> + Send) {
     };
     let processors = std::thread::available_parallelism().map_or(1, usize::from);
     std::thread::scope(|scope| (0..processors).for_each(|_| drop(scope.spawn(work))));
-    for (state, (count, seeds)) in states.into_inner() {
-        println!("{state}: {count} times in {seeds} seeds");
+    let states = states.into_inner();
+    for (state, (count, seeds)) in &states {
+        let share = state.starts_with("excuse/").then(|| 100.0 * *count as f64 / states[DELIVERIES].0 as f64);
+        let share = share.map(|it| format!(", {it:.3} % of the deliveries")).unwrap_or_default();
+        println!("{state}: {count} times in {seeds} seeds{share}");
     }
     let counts = counts.into_inner();
     println!("{counts:?}");
@@ -125,12 +132,16 @@ pub fn run_seeds(seeds: impl Iterator<Item = u64> + Send) {
 }
 
 /// Runs the current test with fresh seeds for `SEARCH` seconds (60), or only with `SEED`. `FIRST` is the first seed.
+/// With `SEEDS`, it runs that many, however long they take.
 pub fn run_fresh_seeds() {
     let end = Instant::now() + Duration::from_secs(setting("SEARCH").unwrap_or(60));
     match setting("SEED") {
         Some(seed) => run_seeds([seed].into_iter()),
         None => {
-            run_seeds((setting("FIRST").unwrap_or_else(random::seed)..).take_while(|_| Instant::now() < end))
+            let first = setting("FIRST").unwrap_or_else(random::seed);
+            run_seeds((first..).take_while(|seed| {
+                setting("SEEDS").map_or(Instant::now() < end, |count| seed - first < count)
+            }))
         }
     }
 }
@@ -141,11 +152,13 @@ fn drawn_features(seed: u64) -> Vec<Feature> {
     Feature::random(seed).into_iter().chain(network.copied().map(Feature::Network)).collect()
 }
 
-/// With `SITES=1`, the cluster has sites.
+/// Every third seed has sites. With `SITES=1` all have them, and with `SITES=0` none.
 #[test]
 #[ignore = "long"]
 fn long_random_operators() {
-    if !run_if_isolated(|seed| judge_random(seed, 10, setting("SITES").is_some(), drawn_features(seed))) {
+    if !run_if_isolated(|seed| {
+        judge_random(seed, 10, setting("SITES").map_or(seed % 3 == 0, |it| it > 0), drawn_features(seed))
+    }) {
         run_fresh_seeds();
     }
 }

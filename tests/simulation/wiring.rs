@@ -6,6 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use support::random::Random;
 
+use crate::layout::Layout;
 use crate::world::{HostId, Line, Millis, Network};
 
 /// The time in which nodes have a link where the network has begun to allow one.
@@ -25,6 +26,8 @@ type Cables = BTreeMap<Pair, Cable>;
 
 pub struct Wiring {
     random: Random,
+    /// With sites, only the nodes of the first one are wired.
+    layout: Option<Layout>,
     cables: Cables,
     /// The cables that are laid already, and replace the others at the next change.
     coming: Option<Cables>,
@@ -34,8 +37,9 @@ pub struct Wiring {
 }
 
 impl Wiring {
-    pub fn new(seed: u64) -> Wiring {
+    pub fn new(seed: u64, layout: Option<Layout>) -> Wiring {
         Wiring {
+            layout,
             random: Random::of(seed, 5),
             cables: Cables::new(),
             coming: None,
@@ -46,6 +50,10 @@ impl Wiring {
 
     /// Connects a new node to one or two of `others`, which have no fault.
     pub fn attach(&mut self, network: &mut Network, node: HostId, others: &[HostId], members: &[HostId]) {
+        if self.wired(&[node]).is_empty() {
+            return;
+        }
+        let (others, members) = (&self.wired(others)[..], &self.wired(members)[..]);
         for _ in 0..others.len().min(1 + self.random.below(2)) {
             let cable = (pair(node, *self.random.one_of(others)), Cable::Clean);
             self.coming.iter_mut().chain([&mut self.cables]).for_each(|cables| cables.extend([cable]));
@@ -59,6 +67,7 @@ impl Wiring {
         if network.now < self.change_at {
             return false;
         }
+        let (members, sound) = (&self.wired(members), &self.wired(sound));
         match self.coming.take() {
             Some(coming) if connects(&coming, members, sound) => self.cables = coming,
             _ => self.coming = Some(self.draw(members)),
@@ -70,7 +79,11 @@ impl Wiring {
 
     /// Returns whether the `sound` members reach each other, and each other member reaches one of them.
     pub fn connects(&self, members: &[HostId], sound: &[HostId]) -> bool {
-        connects(&self.cables, members, sound)
+        connects(&self.cables, &self.wired(members), &self.wired(sound))
+    }
+
+    fn wired(&self, nodes: &[HostId]) -> Vec<HostId> {
+        nodes.iter().copied().filter(|node| self.layout.is_none_or(|it| it.site_of(*node) == 0)).collect()
     }
 
     /// Returns whether a cable loses a tenth of its packets or more.

@@ -18,10 +18,33 @@ pub struct BacklogsView {
     /// Those of them that are only possibly lost.
     #[serde(default)]
     pub possible_losses: u64,
+    /// The first 16 receivers of these losses.
+    #[serde(default)]
+    pub losses: Vec<LossView>,
     /// The time of the last of these losses, in milliseconds since 1970; null if there is none.
     pub last_loss_ms: Option<u64>,
     /// The largest backlogs, at most as many as `limit` says. The largest is the first.
     pub backlogs: Vec<BacklogView>,
+}
+
+/// The messages that one receiver has lost, or possibly lost, for one reason.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[non_exhaustive]
+pub struct LossView {
+    /// The client, shared subscription, queue, sink, history or node.
+    pub receiver: String,
+    /// The reason, as in the metric `messages_lost_total`.
+    pub reason: String,
+    /// The number of messages.
+    pub messages: u64,
+}
+
+impl LossView {
+    pub(crate) fn of(
+        crate::backlog::NamedLoss { reason, receiver, messages }: crate::backlog::NamedLoss,
+    ) -> LossView {
+        LossView { receiver, reason, messages }
+    }
 }
 
 /// A budget of a node.

@@ -148,6 +148,9 @@ pub struct NodeReport {
     /// Those of them that are only possibly lost.
     #[serde(default)]
     pub possible_losses: u64,
+    /// The first 16 receivers of these losses.
+    #[serde(default)]
+    pub losses: Vec<super::LossView>,
     /// The messages that it has dropped in the last hour, by reason.
     pub dropped: BTreeMap<String, u64>,
     /// Its traffic in about the last 30 seconds, and in the last five minutes.

@@ -165,7 +165,8 @@ impl ReplicatedAccess {
 
     fn show(&self, key: &[u8], value: &[u8], stamp: Stamp) {
         let withdraws = value.is_empty();
-        let mut due_ms = withdraws.then(|| stamp.ms().saturating_add(WITHDRAWN_KEPT_MS));
+        let mut due_ms = (withdraws || key.starts_with(crate::cluster::sets::TAKEN.as_bytes()))
+            .then(|| stamp.ms().saturating_add(WITHDRAWN_KEPT_MS));
         if let Some(target) = ban_target(key) {
             match serde_json::from_slice::<Ban>(value) {
                 Ok(ban) => {

@@ -4,6 +4,7 @@
 //! while the node was down. `short_queues` seals those of sleeping sessions together. The folder reads no block itself.
 
 mod downtime;
+mod inventory;
 mod overflow;
 mod short_queues;
 

@@ -39,6 +39,7 @@ pub(super) struct Due {
     purge: Option<Instant>,
     announcement: Option<Instant>,
     has_warned: bool,
+    inventory: super::inventory::Inventory,
 }
 
 /// A backlog's loss: the number of messages, about the bytes that this frees, and the bytes that it has left.
@@ -113,6 +114,11 @@ impl BudgetWatch {
         self.storage.accept_blocks(
             (limit / 100 * ROOM_BELOW).min(self.histories.room_for_blocks()).saturating_sub(used),
         );
+        self.take_inventory(&mut due.inventory, now);
+        if self.context.phase() >= crate::custody::Phase::Serving && blocks.losses.take_lost_node() {
+            self.histories.mark_gap();
+            self.context.activity.note();
+        }
         if is_due(due.announcement) && self.announce_losses() {
             self.context.activity.note();
             due.announcement = Some(now + ANNOUNCE_EVERY);
@@ -294,6 +300,7 @@ impl BudgetWatch {
 
     /// Announces the losses since the last call. Returns whether there were any.
     fn announce_losses(&self) -> bool {
+        self.context.cluster().inspect(|it| it.sets.share_losses(clock::now()));
         let losses = self.context.blocks.losses.take_new();
         let doubt = |is_certain| if is_certain { "" } else { "it is possible that " };
         for Loss { reason, is_certain, receiver, publishes } in &losses {

@@ -2,8 +2,7 @@
 
 use super::Histories;
 use crate::cluster::shared::StoredPage;
-use crate::history::LOST;
-use crate::history::{Answer, NextPage, Page, Query, scan};
+use crate::history::{Answer, LOST, NextPage, Page, Part, Query, scan};
 
 impl Histories {
     /// Answers a query. `is_far` says whether its reader is in another site. It reads the disk, and blocks.
@@ -20,10 +19,14 @@ impl Histories {
             .map_or(0, |it| self.max_age_us(&it.config))
             .max(query.max_age);
         let query = &Query { max_age, ..query.clone() };
-        let page_after = |at: usize, stamp| match self
-            .context
-            .with_groups(|it| it.page_after(&keys[at], stamp))
-        {
+        let page_after = |at: usize, stamp| self.read_page_after(&keys[at], stamp);
+        let stays = |topic: &str| self.context.cluster().is_some_and(|it| it.context.site().is_local(topic));
+        scan(query, &keys, now, page_after, is_far.then_some(&stays as &dyn Fn(&str) -> bool))
+    }
+
+    /// Reads the first page of a part that ends above this stamp. It blocks.
+    pub(super) fn read_page_after(&self, part: &Part, stamp: u64) -> NextPage {
+        match self.context.with_groups(|it| it.page_after(part, stamp)) {
             None => NextPage::End,
             Some(StoredPage { last, content: Ok(page), .. }) => NextPage::Page(page, last),
             Some(StoredPage { last, content: Err(run), .. }) => match self.context.blocks.load_now(&run) {
@@ -32,8 +35,6 @@ impl Histories {
                     NextPage::Page(loaded.first_payload().map_or_else(|| Page::tombstone(LOST), Page), last)
                 }
             },
-        };
-        let stays = |topic: &str| self.context.cluster().is_some_and(|it| it.context.site().is_local(topic));
-        scan(query, &keys, now, page_after, is_far.then_some(&stays as &dyn Fn(&str) -> bool))
+        }
     }
 }

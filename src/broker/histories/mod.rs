@@ -3,6 +3,7 @@
 
 mod answering;
 mod readers;
+mod redating;
 mod retention;
 mod room;
 
@@ -41,6 +42,7 @@ pub struct Histories {
     declared: Notify,
     /// The damaged blocks whose loss is announced.
     announced: Mutex<BTreeSet<u64>>,
+    redating: Mutex<Option<redating::Redating>>,
     reprieves: Mutex<retention::Reprieves>,
     room: room::RecordRoom,
 }
@@ -57,12 +59,12 @@ impl Histories {
             router,
             storage,
             delivery,
-
             is_flooded: AtomicBool::new(false),
             new_readers: Mutex::default(),
             has_new_readers: Notify::new(),
             declared: Notify::new(),
             announced: Mutex::default(),
+            redating: Mutex::default(),
             reprieves: Mutex::default(),
             room: room::RecordRoom::default(),
         }

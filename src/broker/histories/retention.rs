@@ -5,10 +5,8 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use super::Histories;
-use crate::backlog::{Exit, LossReason, Publishes, Receiver};
-use crate::backlog::{KeptBy, Retention};
-use crate::history::{AFTERLIFE, Part};
-use crate::history::{HistoryConfig, LOST, Page};
+use crate::backlog::{Exit, KeptBy, LossReason, Publishes, Receiver, Retention};
+use crate::history::{AFTERLIFE, HistoryConfig, LOST, Page, Part};
 use crate::machine::clock;
 use crate::thin::{ThinCollect, ThinSort};
 
@@ -47,7 +45,8 @@ impl Histories {
     /// Returns the limits that apply to a history now. No step of the time counts towards its age.
     fn retention(&self, history: &HistoryConfig) -> Retention {
         let (blocks, now) = (&self.context.blocks, clock::now());
-        let limits = blocks.former_limits.relax((KeptBy::History, &history.name), history.retention(), now);
+        let limits =
+            blocks.former_limits.relax((KeptBy::History, &history.name), Retention::of_history(history), now);
         let skipped_ms =
             blocks.clock.steps().skipped_within(limits.max_age.as_millis() as u64, clock::cluster_ms());
         let downtime =
@@ -97,6 +96,7 @@ impl Histories {
 
     /// Ends the records beyond `max_age` and `max_bytes`. Called periodically, once the configuration is known.
     pub(in crate::broker) fn end_old_records(&self) {
+        self.redate_records();
         let (mut parts, now, mut turn) = (self.parts(), self.now(), 0..PAGES_A_TURN);
         if parts.is_empty() {
             return;
@@ -139,6 +139,17 @@ impl Histories {
             }
         }
         self.reprieves.lock().undeclared = undeclared;
+    }
+
+    /// Returns about the number of records that each history has on this node.
+    pub(in crate::broker) fn counts(&self) -> BTreeMap<Arc<str>, u64> {
+        let mut counts = BTreeMap::new();
+        self.context.with_groups(|it| {
+            it.parts().for_each(|(part, _)| {
+                *counts.entry(part.history.clone()).or_default() += it.estimate_records(part)
+            })
+        });
+        counts
     }
 
     /// Returns the sizes of the histories that have records on this node, by name.

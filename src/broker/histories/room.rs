@@ -104,8 +104,11 @@ impl Histories {
         parts.iter().for_each(|part| *sizes.entry(part.key.history.clone()).or_default() += part.bytes);
         for _ in 0..PAGES_A_TURN {
             let rank = |part: &&mut SizedPart| {
-                let is_over =
-                    self.router.history(&part.key.history).map(|it| it.config.retention()).is_none_or(|it| {
+                let is_over = self
+                    .router
+                    .history(&part.key.history)
+                    .map(|it| crate::backlog::Retention::of_history(&it.config))
+                    .is_none_or(|it| {
                         part.oldest < Some(now.saturating_sub(it.max_age.as_micros() as u64))
                             || part.bytes > it.max_bytes
                     });

@@ -86,6 +86,7 @@ impl SharedDataHost for ClusterHost {
     fn show_access(&self, entry: &Entry) {
         if let Some(broker) = self.0.upgrade() {
             broker.permissions.show_access(entry.key(), entry.value().unwrap_or_default(), entry.stamp());
+            broker.context.blocks.losses.show(entry.key(), entry.value().unwrap_or_default());
             broker.storage.note_access(entry.key(), Some(entry));
         }
     }
@@ -99,6 +100,7 @@ impl SharedDataHost for ClusterHost {
     fn hide_access(&self, key: &[u8]) {
         if let Some(broker) = self.0.upgrade() {
             broker.permissions.hide_access(key);
+            broker.context.blocks.losses.show(key, &[]);
             broker.storage.note_access(key, None);
         }
     }

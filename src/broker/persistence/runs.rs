@@ -75,7 +75,7 @@ impl Storage {
 
     pub(super) fn restore_losses(&self, state: &StateFile, unreadable: &mut usize) -> Result<(), StoreError> {
         for_each_raw(state, LOSSES, unreadable, |_, value| {
-            self.context.blocks.losses.set_unseen(postcard::from_bytes::<UnseenLosses>(value).ok()?);
+            self.context.blocks.losses.inherit(postcard::from_bytes::<UnseenLosses>(value).ok()?);
             Some(())
         })
     }

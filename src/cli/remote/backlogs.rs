@@ -58,6 +58,9 @@ fn budgets(view: &BacklogsView) -> TextTable {
     table.push(vec!["memory".to_owned(), used(view.memory)]);
     table.push(vec!["disk".to_owned(), view.disk.map_or_else(|| "no data directory".to_owned(), used)]);
     losses(view).into_iter().for_each(|row| table.push(row));
+    view.losses.iter().for_each(|it| {
+        table.push(vec![String::new(), format!("{} for {} ({})", it.messages, it.receiver, it.reason)])
+    });
     table
 }
 

@@ -156,7 +156,7 @@ impl History {
         print(&table.to_string())?;
         for name in histories.iter().filter(|it| it.cut_by_budget).map(|it| &it.name) {
             tell(&format!(
-                "rumormq: records of {name} end early, because a node's budget is nearly used up: raise backlog_disk, or set max_bytes"
+                "rumormq: records of {name} end early, because a node is short of room: free disk space, raise backlog_disk, or set max_bytes"
             ));
         }
         for Missing { node, reason } in missing {

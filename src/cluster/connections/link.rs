@@ -121,6 +121,13 @@ pub async fn run(
         Some(result) = writing.join_next() => result.map_err(io::Error::from)?,
         () = link.closed.notified() => Err(LinkError::Superseded),
     };
+    if let (End::Peer(peer), Ok(()) | Err(LinkError::Io(_))) = (&end, &result)
+        && link.transport == Transport::Tcp
+        && !link.pings.lock().was_silent(clock::now())
+        && peer.link().is_some_and(|it| it.id == link.id)
+    {
+        cluster.context.members.note_closed(&link.replica, clock::now());
+    }
     if let (End::Site(line), Err(LinkError::Io(_))) = (&end, &result) {
         drop(writing);
         super::line::await_successor(&cluster, line).await;

@@ -1,12 +1,27 @@
-//! Finds and continues the sessions of nodes that do not answer.
+//! Finds and continues the sessions of nodes that do not answer, and reports what is lost with them.
 
 use rumormq_gossip::{ReplicaId, Stamp};
 
 use super::ClusterContext;
 use crate::backlog::{Exit, LossReason, Publishes, Receiver};
 use crate::cluster::host::Copied;
+use crate::custody::{DiskEnd, StartEvidence};
 
 impl ClusterContext {
+    /// Reports the possible loss with which a start has ended, if there is one. All that its inventory lacks counts as one message.
+    pub(in crate::cluster) fn report_end(&self, start: &ReplicaId, evidence: &StartEvidence, disk: DiskEnd) {
+        let (Some(reason), blocks) = (evidence.possible_loss(disk), self.blocks()) else { return };
+        tracing::debug!(%start, ?evidence, ?disk, "a start has ended without its disk or a current replica");
+        let exit = Exit::PossibleLoss(reason);
+        blocks.note_exit(exit, Receiver::Node(start.name.as_str()), || Publishes::unnamed(1));
+        if reason == LossReason::Session {
+            blocks.losses.note_lost_node();
+            for (name, messages) in &evidence.inventory {
+                blocks.note_exit(exit, Receiver::Announced(name), || Publishes::unnamed(*messages));
+            }
+        }
+    }
+
     /// Returns the newest copy of a client's session whose node does not answer, nor any keeper that has passed it on.
     pub(in crate::cluster) fn copy_of_lost(&self, client: &str) -> Option<Copied> {
         let is_lost = |node: &ReplicaId| !self.answers(node) && *node != self.config.replica;

@@ -76,6 +76,8 @@ impl Copies {
                 self.context.tell(asker, &CustodyMessage::LastStarts(starts));
             }
         }
+        // The copies that the disk covers are dropped next.
+        self.tell_evidence(asker, &asker.name, disk);
         let mut is_busy = self.handovers.hands_back_to(asker);
         for copy in self.copies_of(&asker.name).iter().filter(|copy| copy.head.of != *asker) {
             self.handle_disk(copy, asker.incarnation, disk, clock::now());
@@ -83,7 +85,7 @@ impl Copies {
         }
         let mut earlier = self.sets.starts_of(&asker.name);
         earlier.retain(|start| start != asker);
-        self.tell_evidence(asker, &asker.name, &earlier);
+
         earlier.iter().for_each(|start| answer.add_start(self.context.members.published_by(start).keepers));
         ReturnAnswer { holdings: self.holdings(&asker.name, is_busy).await, ..answer }
     }
@@ -125,7 +127,7 @@ impl Copies {
         for copy in self.copies_of(name) {
             is_busy |= self.keeper.lock().handle_given_up(&copy, asker, passes_on);
         }
-        self.tell_evidence(asker, name, &self.sets.starts_of(name));
+        self.tell_evidence(asker, name, &FoundState::default());
         self.holdings(name, is_busy).await
     }
 
@@ -204,12 +206,6 @@ impl Copies {
         Holdings {
             is_busy,
             needs: if searches { self.readers.needed_origins(of).await } else { BTreeSet::new() },
-        }
-    }
-
-    fn tell_evidence(&self, asker: &ReplicaId, about: &NodeName, starts: &[ReplicaId]) {
-        if self.have_sessions() {
-            self.gaps.tell(&self.context, asker, about, starts);
         }
     }
 }

@@ -1,49 +1,30 @@
-//! Collects the [evidence](CopyEvidence) about the copies of a lost node, and announces a gap in them.
+//! Collects the [evidence](StartEvidence) about the earlier starts of a node, and reports those that have left a gap.
 
 use std::collections::BTreeMap;
+use std::time::Instant;
 
 use parking_lot::Mutex;
 use rumormq_gossip::{Incarnation, NodeName, ReplicaId};
 
-use super::lost_sessions::announce_node;
-use crate::cluster::context::ClusterContext;
+use super::Copies;
+use crate::cluster::link::QUIET_PROTOCOL;
 use crate::cluster::wire::custody::CustodyMessage;
-use crate::custody::{CopyEnd, CopyEvidence};
+use crate::custody::{CopyEnd, CopyEvidence, DiskEnd, FoundState, StartEnd, StartEvidence};
+use crate::machine::{self, clock};
+
+/// The most starts about which evidence is kept. A peer can name any.
+const STARTS_MAX: usize = 4096;
 
 /// This node's knowledge of gaps in the states of members.
 #[derive(Default)]
 pub(super) struct Gaps {
-    /// The highest evidence about each member that this node has asked about.
-    evidence: Mutex<BTreeMap<NodeName, CopyEvidence>>,
+    /// The evidence about the starts of the members that this node has asked about.
+    evidence: Mutex<BTreeMap<ReplicaId, StartEvidence>>,
     /// The last start of each member that is known to be lost.
     lost: Mutex<BTreeMap<NodeName, Incarnation>>,
 }
 
 impl Gaps {
-    /// Tells a node, which may be this one, what is known here of the copies of `about`. `starts` are its earlier starts.
-    pub fn tell(&self, context: &ClusterContext, asker: &ReplicaId, about: &NodeName, starts: &[ReplicaId]) {
-        let copies =
-            context.host.copies().into_iter().filter(|it| it.head.of.name == *about && it.head.of != *asker);
-        let kept = copies.map(|copy| CopyEvidence {
-            start: copy.head.of.incarnation,
-            series: copy.head.series,
-            end: if copy.has_followed { CopyEnd::NodeSilent } else { CopyEnd::KeeperEnded },
-        });
-        let announced = starts.iter().filter_map(|start| {
-            let published = context.members.published_by(start);
-            let series = published
-                .copied
-                .filter(|_| published.keepers.present.is_none() && published.keepers.former.is_some())?;
-            Some(CopyEvidence { start: start.incarnation, series, end: CopyEnd::NodeWentOn })
-        });
-        let Some(evidence) = kept.chain(announced).max() else { return };
-        if asker.name == *context.name_of_node() {
-            self.note(about.clone(), evidence);
-        } else {
-            context.tell(asker, &CustodyMessage::Evidence(about.clone(), evidence));
-        }
-    }
-
     /// Notes the lost starts of a member, in order. Returns whether the last one is new.
     pub fn is_news(&self, lost: &[ReplicaId]) -> bool {
         lost.last().is_some_and(|it| {
@@ -53,19 +34,112 @@ impl Gaps {
 
     /// Returns whether any node has told of a copy of a member.
     pub fn knows_copy_of(&self, name: &NodeName) -> bool {
-        self.evidence.lock().contains_key(name)
+        self.evidence.lock().iter().any(|(start, it)| start.name == *name && it.copy.is_some())
     }
 
-    pub fn note(&self, of: NodeName, evidence: CopyEvidence) {
-        self.evidence.lock().entry(of).and_modify(|it| *it = evidence.max(*it)).or_insert(evidence);
-    }
-
-    /// Announces a loss if a node has gone on without its last copy, and its disk ends before that start. It counts as one message.
-    pub fn announce(&self, context: &ClusterContext, of: &NodeName, stored: Option<Incarnation>) {
-        let evidence = self.evidence.lock().remove(of);
-        if evidence.is_some_and(|it| it.shows_gap(stored)) {
-            tracing::debug!(%of, ?evidence, "the last replica of a node is outdated");
-            announce_node(context, of);
+    pub fn note(&self, start: ReplicaId, evidence: StartEvidence) {
+        let mut all = self.evidence.lock();
+        if all.len() < STARTS_MAX || all.contains_key(&start) {
+            all.entry(start).or_default().merge(evidence);
         }
+    }
+
+    /// Like [`Gaps::note`], for a peer with protocol 7.
+    pub fn note_copy(&self, name: NodeName, CopyEvidence { start, series, end }: CopyEvidence) {
+        self.note(
+            ReplicaId { name, incarnation: start },
+            StartEvidence { copy: Some((series, end)), ..StartEvidence::default() },
+        );
+    }
+}
+
+impl Copies {
+    /// Tells a node, which may be this one, what is known here of the ended starts of `about`, whose disk has this state.
+    pub(super) fn tell_evidence(&self, asker: &ReplicaId, about: &NodeName, disk: &FoundState) {
+        for (start, mut evidence) in
+            self.evidence_about(about).into_iter().filter(|(start, _)| start != asker)
+        {
+            evidence.inventory.retain(|_| disk.batch_of(&start).is_none());
+            if asker.name == *self.context.name_of_node() {
+                self.gaps.note(start, evidence);
+            } else if self.context.protocol_of(asker) >= Some(QUIET_PROTOCOL) {
+                self.context.tell(asker, &CustodyMessage::StartEnded(start, evidence));
+            } else if let Some((series, end)) = evidence.copy.filter(|_| self.have_sessions()) {
+                self.context.tell(
+                    asker,
+                    &CustodyMessage::Evidence(
+                        start.name,
+                        CopyEvidence { start: start.incarnation, series, end },
+                    ),
+                );
+            }
+        }
+    }
+
+    /// Keeps the evidence about a start whose copy this node has taken over.
+    pub(super) fn note_taken(&self, start: &ReplicaId, now: Instant) {
+        if let Some(evidence) = self.evidence_about(&start.name).get(start).filter(|_| self.have_sessions()) {
+            self.sets.write_receipt(start, evidence, now);
+        }
+    }
+
+    /// Reports the starts of a forgotten member that have ended without a current replica.
+    pub(super) fn report_forgotten_starts(&self, name: &NodeName) {
+        self.report_starts(name, |_| DiskEnd::Missing);
+    }
+
+    /// Reports the earlier starts of this node that have ended without their disk or a current replica.
+    pub(super) fn report_own_starts(&self) {
+        let (config, disk, me) = (&self.context.config, self.disk_state(), self.context.me());
+        let last = &config.last_run;
+        let last_end = match &last.unsynced_on {
+            _ if !last.is_running => DiskEnd::Whole,
+            Some(boot) if machine::boot_id().is_some_and(|it| it != *boot) => {
+                DiskEnd::PowerCut(last.has_replica)
+            }
+            _ => DiskEnd::Running,
+        };
+        // An identity without a state has nothing.
+        let last_start = last
+            .start
+            .filter(|_| disk.is_restored)
+            .map(|incarnation| ReplicaId { incarnation, ..me.clone() });
+        last_start.iter().for_each(|start| self.gaps.note(start.clone(), StartEvidence::default()));
+        self.report_starts(&me.name, |start| match () {
+            () if Some(start) == last_start.as_ref() => last_end,
+            () if disk.batch_of(start).is_some() || [&config.replica, &me].contains(&start) => DiskEnd::Whole,
+            () => DiskEnd::Missing,
+        });
+    }
+
+    /// A start that is neither the last one nor in the replicated sets was accounted for by a later one.
+    fn report_starts(&self, name: &NodeName, on_disk: impl Fn(&ReplicaId) -> DiskEnd) {
+        let all = Vec::from_iter(self.gaps.evidence.lock().extract_if(.., |start, _| start.name == *name));
+        for (_, (start, evidence)) in
+            all.iter().rev().enumerate().filter(|(at, (_, it))| *at == 0 || it.is_unsettled)
+        {
+            self.context.report_end(start, evidence, on_disk(start));
+        }
+    }
+
+    pub(super) fn evidence_about(&self, name: &NodeName) -> BTreeMap<ReplicaId, StartEvidence> {
+        let mut copies = self.context.host.copies();
+        copies.retain(|copy| copy.head.of.name == *name && self.have_sessions());
+        let copied = copies.iter().map(|copy| copy.head.of.incarnation).chain(self.sets.last_taken(name));
+        let mut all = self.sets.evidence_about(name, copied.collect(), clock::now());
+        for copy in copies {
+            let (Some(known), head) = (all.get_mut(&copy.head.of), &copy.head) else { continue };
+            let is_complete =
+                head.is_complete || self.context.members.published_by(&head.of).copied >= Some(head.series);
+            // No client waits for a keeper in another site.
+            let is_awaited = !self.context.is_far(name) || known.end >= StartEnd::Stopped;
+            let end = if copy.has_followed && is_complete && is_awaited {
+                CopyEnd::NodeSilent
+            } else {
+                CopyEnd::KeeperEnded
+            };
+            known.copy = known.copy.max(Some((head.series, end)));
+        }
+        all
     }
 }

@@ -22,14 +22,6 @@ pub(super) fn announce_before(context: &ClusterContext, sets: &Sets, start: &Rep
     tracing::debug!(%start, ?found, ?lost, "the earlier starts of a node are accounted for");
     announce(context, sets, &lost);
     tell_owners(context, sets, &lost);
-    // No publisher waits for a line, so such a start may have had messages for this site, and no session.
-    let has_lost_all = found.is_empty() && !lost.is_empty();
-    if context.is_far(&start.name)
-        && has_lost_all
-        && lost.iter().all(|it| sets.lasting_sessions_of(it).is_empty())
-    {
-        announce_node(context, &start.name);
-    }
 }
 
 /// Announces the sessions of a peer's [skipped](Accounted::skips) starts that no other start has claimed. The peer cannot do
@@ -50,12 +42,6 @@ pub(super) fn announce_skipped(
             .filter(|(client, _)| is_unclaimed(client))
             .for_each(|(client, _)| announce_one(context, client));
     }
-}
-
-/// Announces that a part of a node's state is lost. It counts as one message.
-pub(super) fn announce_node(context: &ClusterContext, name: &NodeName) {
-    let (exit, receiver) = (Exit::PossibleLoss(LossReason::Session), Receiver::Node(name.as_str()));
-    context.blocks().note_exit(exit, receiver, || Publishes::unnamed(1));
 }
 
 /// Announces the lasting sessions that these starts of a node have claimed, unless another node has claimed them since. No

@@ -11,7 +11,7 @@
 //! | its process has stood still | it reads from no client until it knows which sessions have moved | `waking` |
 //! | it starts again | it tells all nodes what its disk has. Keepers drop what that covers, and offer it the rest. Until then its old routes count, and origins keep their forwards | `returning` |
 //! | no disk and no copy has a start that ends | a peer of its next start, or the node that forgets it, announces its sessions as lost | `lost_sessions` |
-//! | only an outdated copy has it | its next start, or the node that forgets it, announces a loss | `gaps` |
+//! | neither its disk nor a current copy has it | its next start, or the node that forgets it, announces a loss | `gaps` |
 //! | a run is on a node that lacks its block | that node fetches the block from any other. No node deletes a block that another one has still to fetch | `blocks` |
 //! | it stops or leaves | it waits until its copy and those that it keeps are in two places again, or are taken over | `parting` |
 //!
@@ -218,7 +218,8 @@ impl Copies {
             CustodyMessage::LostClaims(claims) => {
                 _ = lost_sessions::announce_replaced(&self.context, &claims)
             }
-            CustodyMessage::Evidence(of, evidence) => self.gaps.note(of, evidence),
+            CustodyMessage::Evidence(of, evidence) => self.gaps.note_copy(of, evidence),
+            CustodyMessage::StartEnded(start, evidence) => self.gaps.note(start, evidence),
             CustodyMessage::SessionsLost(of) => {
                 let mut lost = self.sets.starts_of(&of);
                 lost.retain(|start| start != from);

@@ -8,9 +8,8 @@ use rumormq_gossip::NodeName;
 use super::questions::Asker;
 use super::{Copies, lost_sessions};
 use crate::cluster::wire::custody::CustodyQuestion;
-use crate::custody::{Forgotten, LossesAnswer, NeededBlocks, Pace, Stopping, Takeover};
+use crate::custody::{Forgotten, NeededBlocks, Pace, Stopping, Takeover};
 use crate::machine::clock;
-use crate::thin::ThinSort;
 
 impl Copies {
     /// Finds the nodes that had fallen silent, unnoticed, before this keeper began to stop. Their copies are not outdated.
@@ -60,28 +59,6 @@ impl Copies {
         }
     }
 
-    /// Passes the losses that no operator has seen to a node that stays, because this one leaves.
-    pub async fn hand_over_losses(&self) {
-        let (unseen, mut others) = (self.context.blocks().losses.unseen(), self.context.reachable());
-        if unseen.messages == 0 {
-            return;
-        }
-        others.retain(|it| self.context.is_understood(it));
-        others.thin_sort_by_key(|it| self.context.is_far(&it.name));
-        for other in others {
-            let answers = Asker::new(self, Pace::PROMPT)
-                .ask::<LossesAnswer>(&[other], &CustodyQuestion::Losses(unseen))
-                .await;
-            if answers.all().any(|answer| answer.has_taken) {
-                return;
-            }
-        }
-        tracing::warn!(
-            messages = unseen.messages,
-            "this node has lost acknowledged messages, and no other node has taken over the report of this loss: look for the messages in this log"
-        );
-    }
-
     /// Ends the membership of a node that will not come back on all nodes, as if it had left. Its keeper takes over
     /// first. Any member that is away may be that keeper, so this waits until each is back or is to be forgotten, too.
     pub async fn forget(&self, name: &NodeName) {
@@ -122,7 +99,8 @@ impl Copies {
                 lost_sessions::tell_origins(context, sets, &self.streams, name);
             }
         }
-        self.gaps.announce(context, name, None);
+        self.report_forgotten_starts(name);
+        sets.share_losses(clock::now());
     }
 
     /// Returns the other members that may have a copy of a node, and are not to be forgotten themselves.

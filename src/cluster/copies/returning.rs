@@ -10,6 +10,7 @@ use super::questions::Asker;
 use super::{Copies, lost_sessions};
 use crate::cluster::wire::custody::{CustodyMessage, CustodyQuestion};
 use crate::cluster::wire::{AWAITED, LAST_FOUND, RESUMED, RETURNING, origin_of};
+use crate::custody::DiskEnd;
 use crate::custody::{
     Accounted, Answers, FoundState, Life, LifeStep, Outlook, Pace, Phase, ReturnAnswer, Settlement,
 };
@@ -127,8 +128,16 @@ impl Copies {
     pub(in crate::cluster) fn announce_starts_between(&self, found: Incarnation, settled: &ReplicaId) {
         let mut lost = self.sets.starts_of(&settled.name);
         lost.retain(|it| found < it.incarnation && it < settled);
-        if self.gaps.is_news(&lost) && lost.iter().any(|it| !self.sets.lasting_sessions_of(it).is_empty()) {
-            lost_sessions::announce_node(&self.context, &settled.name);
+        if !self.gaps.is_news(&lost) {
+            return;
+        }
+        let (evidence, mut is_any_lost) = (self.evidence_about(&settled.name), found.0 == 0);
+        // With 0, the member has reported its starts itself.
+        for (start, evidence) in evidence.iter().filter(|(start, _)| found.0 > 0 && lost.contains(start)) {
+            self.context.report_end(start, evidence, DiskEnd::Missing);
+            is_any_lost |= evidence.possible_loss(DiskEnd::Missing).is_some();
+        }
+        if is_any_lost && lost.iter().any(|it| !self.sets.lasting_sessions_of(it).is_empty()) {
             self.streams.announce_kept_for(&settled.name);
         }
     }
@@ -209,10 +218,10 @@ impl Copies {
     /// Has a peer announce the sessions that no disk and no keeper has brought back, because lines carry no claims back to their site.
     fn announce_lost_sessions(&self, found: Accounted, has_earlier_start: bool) {
         let (me, Copies { context, sets, transport, .. }) = (self.context.me(), self);
-        self.gaps.announce(context, &me.name, found.stored.as_ref().map(|start| start.incarnation));
-        if let Some(stored) = found.stored.as_ref().filter(|_| !has_earlier_start) {
-            transport
-                .announce(LAST_FOUND, found.taken.iter().fold(stored, Ord::max).incarnation.0.to_string());
+        self.report_own_starts();
+        if !has_earlier_start {
+            let last = found.taken.iter().chain(&found.stored).map(|start| start.incarnation.0).max();
+            transport.announce(LAST_FOUND, last.unwrap_or(1).to_string());
         }
         if has_earlier_start && found.is_empty() {
             transport.announce(LAST_FOUND, 0.to_string());

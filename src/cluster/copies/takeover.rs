@@ -65,6 +65,7 @@ impl Copies {
         }
         if host.copied_clients(copy.id, 1).is_empty() {
             tracing::debug!(of = %copy.head.of, "the sessions in the replica are taken over");
+            self.note_taken(&copy.head.of, now);
             host.take_rest(copy.id);
             self.sets.review_heirs();
         }

@@ -33,6 +33,8 @@ pub struct Pings {
     /// Whether the next write is to have a ping.
     is_wanted: bool,
     is_silent: bool,
+    /// When its last silence has ended.
+    recovered: Option<Instant>,
     due: Instant,
 }
 
@@ -59,6 +61,7 @@ impl Pings {
             waiting_since: None,
             is_wanted: true,
             is_silent: false,
+            recovered: None,
             due: now,
         }
     }
@@ -82,6 +85,9 @@ impl Pings {
 
     /// Handles the arrival of bytes. `is_partial` says that they end within a frame. Returns whether the link was silent.
     pub fn handle_read(&mut self, is_partial: bool, now: Instant) -> bool {
+        if self.is_silent {
+            self.recovered = Some(now);
+        }
         (self.asked, self.waiting_since) = (None, None);
         // The peer's ping waits behind the long frame, so the peer needs another sign.
         self.is_wanted |= is_partial && now >= self.written + SILENT_AFTER / 2 + 2 * self.network.delay;
@@ -163,6 +169,12 @@ impl Pings {
         self.is_wanted
     }
 
+    /// Returns whether the link is silent, or was so lately. The bytes that end a silence may be old: a kernel goes on sending
+    /// for a process that has died.
+    pub fn was_silent(&self, now: Instant) -> bool {
+        self.is_silent || self.recovered.is_some_and(|at| now < at + CLOSED_AFTER)
+    }
+
     /// Returns the time of the first unanswered ping, if the link is silent.
     pub fn silent_since(&self) -> Option<Instant> {
         self.waiting_since.filter(|_| self.is_silent)
@@ -222,6 +234,14 @@ mod tests {
                 times.map(ms)
             );
         }
+    }
+
+    #[test]
+    fn a_silence_is_remembered_after_its_end() {
+        let pings = &mut after_question(ms(0), Instant::now());
+        let now = run_until(pings, Answering::Silent);
+        pings.handle_read(false, now);
+        assert_eq!([now, now + CLOSED_AFTER].map(|at| pings.was_silent(at)), [true, false]);
     }
 
     #[test]

@@ -2,7 +2,9 @@
 
 use std::collections::BTreeMap;
 use std::net::SocketAddr;
+use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
+use std::time::{Duration, Instant};
 
 use parking_lot::Mutex;
 use rumormq_gossip::chitchat::{self, Liveness};
@@ -14,7 +16,13 @@ use crate::cluster::wire::{
     AWAITED, COPIED, DECLINED, DISKLESS, DRAINING, FORMER_KEEPER, FOUNDED, FULL, HEIR_OF, KEEPER, KNOWS_ALL,
     PROCESS, PROTOCOL, RESUMED, RETURNING, STATUS, WILLS_KEEPER, WORK_LEFT, ZONE, read_origins,
 };
+use crate::cluster::wire::{EMPTY, INVENTORY};
 use crate::custody::KeeperNames;
+use crate::custody::StartEnd;
+use crate::machine::clock;
+
+/// The time within which a process that has crashed is found dead.
+const DEAD_WITHIN: Duration = Duration::from_secs(10);
 
 /// The other members by incarnation. Membership limits their number.
 #[derive(Debug, Default)]
@@ -57,6 +65,12 @@ pub struct Member {
     pub founded: Option<u64>,
     /// Whether the sessions of its earlier starts have routes again, if its announcements have arrived.
     pub has_sessions: Option<bool>,
+    /// See [`INVENTORY`].
+    pub inventory: Option<Arc<str>>,
+    /// How it has ended, as of the last observation.
+    end: StartEnd,
+    /// When it has closed a working link, unless there was a further one.
+    closed_at: Option<Instant>,
     /// Its zone.
     pub zone: Option<String>,
     /// How many milliseconds its clock was ahead when its link came up, including the travel time of the message.
@@ -64,6 +78,15 @@ pub struct Member {
 }
 
 impl Member {
+    /// Returns how the member has ended, given that it has.
+    pub fn end(&self, now: Instant) -> StartEnd {
+        self.end.max(if self.closed_at.is_some_and(|at| now < at + DEAD_WITHIN) {
+            StartEnd::Crashed
+        } else {
+            StartEnd::Silent
+        })
+    }
+
     /// Creates a member of which only the addresses are known.
     fn at(addresses: Addresses) -> Member {
         Member { cluster_addr: addresses.cluster.parse().ok(), addresses, ..Member::default() }
@@ -103,7 +126,7 @@ impl Members {
         let mut known = self.known.lock();
         let member =
             known.entry(hello.replica.clone()).or_insert_with(|| Member::at(hello.addresses.clone()));
-        member.addresses = hello.addresses.clone();
+        (member.addresses, member.closed_at) = (hello.addresses.clone(), None);
         // The peer can send any number.
         member.clock_skew_ms =
             Some(hello.time_ms.wrapping_add_signed(hello.clock.wall_offset_ms).wrapping_sub(wall_clock_ms)
@@ -168,6 +191,14 @@ impl Members {
             has_sessions: text(PROCESS)
                 .map(|_| text(RETURNING).is_none_or(|it| it.is_empty() || it == RESUMED)),
             zone: text(ZONE),
+            inventory: text(INVENTORY).map(Into::into),
+            end: match before {
+                _ if text(EMPTY).is_some() => StartEnd::Empty,
+                _ if status(observation) == Status::Stopped => StartEnd::Stopped,
+                Some(before) if observation.liveness != Liveness::Alive => before.end(clock::now()),
+                _ => StartEnd::Silent,
+            },
+            closed_at: before.and_then(|known| known.closed_at),
             clock_skew_ms: before.and_then(|known| known.clock_skew_ms),
         };
         let may_change = member.is_full || self.may_be_full();
@@ -175,6 +206,11 @@ impl Members {
         if may_change {
             self.may_be_full.store(known.values().any(|member| member.is_full), Ordering::Relaxed);
         }
+    }
+
+    /// Notes that the other end has closed a link that worked until then.
+    pub fn note_closed(&self, replica: &ReplicaId, now: Instant) {
+        self.known.lock().get_mut(replica).into_iter().for_each(|member| member.closed_at = Some(now));
     }
 
     /// Notes that a member has a complete copy with this number, before gossip says so.

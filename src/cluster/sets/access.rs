@@ -37,10 +37,13 @@ impl Sets {
     pub fn write_access(&self, key: &[u8], value: &[u8], now: Instant) {
         self.with_replication(now, |replication| {
             replication.node.write(ACCESS, key, value, clock::cluster_ms(), now);
-            if let Some(latest) = replication.node.latest(ACCESS, key) {
-                self.context.host.show_access(&latest.entry);
-            }
+            self.show_latest_access(&replication.node, key);
         });
+    }
+
+    /// Shows the broker the value that a key has after a write of this node.
+    pub(super) fn show_latest_access(&self, node: &rumormq_gossip::Node, key: &[u8]) {
+        node.latest(ACCESS, key).inspect(|latest| self.context.host.show_access(&latest.entry));
     }
 
     /// Restores the values that the node had before it was restarted, and shows them. If a peer has a later value for a

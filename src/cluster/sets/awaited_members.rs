@@ -68,6 +68,7 @@ impl Replication {
                 false => self.awaited.names.remove(&replica.name),
             };
             if !(has_sessions && is_in_time) {
+                self.report_if_diskless(&replica, context, now);
                 self.node.forget(&replica, now);
             } else if self.awaited.replicas.insert(replica.clone(), now + SEARCH_EVERY).is_none() {
                 tracing::warn!(

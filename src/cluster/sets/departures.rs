@@ -12,13 +12,17 @@ use super::Sets;
 use crate::cluster::sites::MEMBERS_MAX;
 use crate::thin::ThinCollect;
 
-/// The last starts of the members that this process has not seen alive, or no longer waits for.
+/// The last starts of the members that this process has not seen alive, or no longer waits for. The second table has
+/// those that were removed from the first.
 #[derive(Debug)]
-pub(super) struct UnseenStarts(BTreeMap<NodeName, Incarnation>);
+pub(super) struct UnseenStarts(BTreeMap<NodeName, Incarnation>, BTreeMap<NodeName, Incarnation>);
 
 impl UnseenStarts {
     pub fn new(stored: &[ReplicaId]) -> UnseenStarts {
-        UnseenStarts(stored.iter().map(|start| (start.name.clone(), start.incarnation)).collect())
+        UnseenStarts(
+            stored.iter().map(|start| (start.name.clone(), start.incarnation)).collect(),
+            BTreeMap::new(),
+        )
     }
 
     /// Adds a member that stays one, although the replicated sets have dropped it.
@@ -30,7 +34,15 @@ impl UnseenStarts {
 
     /// Removes a member that is alive, or whose last start has ended.
     pub fn remove(&mut self, name: &NodeName) {
-        self.0.remove(name);
+        self.1.extend(self.0.remove_entry(name));
+        if self.1.len() > MEMBERS_MAX {
+            self.1.pop_first();
+        }
+    }
+
+    /// Returns the last start of a member that was missed, even if the member is back.
+    pub fn last_missed(&self, name: &NodeName) -> Option<Incarnation> {
+        self.0.get(name).or(self.1.get(name)).copied()
     }
 
     /// Returns whether the node of this start has been started again.

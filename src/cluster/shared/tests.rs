@@ -114,7 +114,7 @@ impl Stored {
     fn restart(&mut self) {
         let stored = self.save();
         self.waiting = NamedBacklogs::new(self.blocks.clone(), 0);
-        self.waiting.restore(&share(), stored);
+        self.waiting.restore(&BacklogKey::Owed(share()), stored);
     }
 
     fn take(&mut self) -> Option<GroupEntry> {
@@ -167,7 +167,7 @@ fn a_message_is_on_disk_until_another_node_has_it() {
 fn the_backlog_of_a_lost_node_follows_the_own_one() {
     let mut stored = Stored::with(2000);
     let copy = stored.save();
-    stored.waiting.adopt(&share(), copy);
+    stored.waiting.adopt(&BacklogKey::Owed(share()), copy);
     stored.restart();
     assert_eq!(stored.take_all(), (0..2000).chain(0..2000).collect::<Vec<_>>());
 }

@@ -66,6 +66,8 @@ pub struct ClusterClock {
     known: Mutex<KnownClocks>,
     /// The cluster's time when this node has last run, in microseconds since 1970.
     last_run_us: u64,
+    /// The time with which this start has begun.
+    started_us: u64,
     /// Whether the members have to be asked.
     is_in_doubt: AtomicBool,
     /// Whether the members have still to be told that the time has moved.
@@ -97,10 +99,16 @@ impl ClusterClock {
         ClusterClock {
             known,
             last_run_us: last_run_ms.saturating_mul(1000).min(TIME_MAX),
+            started_us: clock::cluster_us(),
             is_in_doubt,
             has_moved,
             lead_us,
         }
+    }
+
+    /// Returns the earliest credible time for anything that this start has done, in microseconds since 1970.
+    pub fn earliest_us(&self) -> u64 {
+        if self.last_run_us == 0 { self.started_us } else { self.last_run_us }
     }
 
     /// Reads this node's clocks.
@@ -125,7 +133,8 @@ impl ClusterClock {
             .map(|least| 0.clamp(least, least + age.as_micros() as i64));
         let ballot =
             Ballot { time, wall: (!state.is_unsettled).then_some(wall), is_confirmed: state.is_confirmed };
-        let former_lead = known.members.get(from).map_or(0, |it| it.ballot.time);
+        let former_lead =
+            known.members.get(from).map_or(0, |it| it.ballot.time).min(time + age.as_micros() as i64);
         known.members.insert(from.clone(), MemberClock { ballot, former_lead, at });
         known.members.retain(|_, it| at < it.at + REMEMBERED);
         self.lead_us.store(known.lead(), Relaxed);
@@ -227,7 +236,13 @@ impl KnownClocks {
     }
 
     fn lead(&self) -> u64 {
-        let leads = self.members.values().flat_map(|it| [it.ballot.time, it.former_lead]);
-        leads.filter(|lead| *lead <= LEAD_MAX.as_micros() as i64).fold(0, i64::max) as u64
+        // A member whose time is not confirmed is about to take that of the others.
+        let most = |it: &MemberClock| {
+            if it.ballot.is_confirmed { LEAD_MAX.as_micros() as i64 } else { SAME_US as i64 }
+        };
+        self.members
+            .values()
+            .flat_map(|it| [it.ballot.time, it.former_lead].into_iter().filter(move |lead| *lead <= most(it)))
+            .fold(0, i64::max) as u64
     }
 }

@@ -104,7 +104,7 @@ impl ClusterTransport {
             topology_due: Notify::new(),
             demand: Demand::default(),
             secrets: RwLock::new(Secrets::new(&config.cluster, keys, tls)),
-            handshakes: Handshakes::new(HANDSHAKES_MAX),
+            handshakes: Handshakes::new(HANDSHAKES_MAX.min(crate::machine::files_for_port())),
             invitations: OnceLock::new(),
             link_count: AtomicU64::new(0),
             refusal_log: RefusalLog::default(),

@@ -13,7 +13,7 @@ pub const WILLS_KEEPER: &str = "wills_keeper";
 pub const FORMER_KEEPER: &str = "former_keeper";
 /// The key with the number of the last copy that a keeper has got completely. Older copies are not needed.
 pub const COPIED: &str = "copied";
-/// The key with the last earlier start that a node has found again, if no member that it reached knew of any. It is
+/// The key with the last earlier start that a node has found again, if no member that it reached knew of any; 1 if it has found none. It is
 /// 0 if all are lost, for the members that were away when the node said so.
 pub const LAST_FOUND: &str = "last_found";
 /// The key of a node that has run for `forget_after`, and so knows all members. The time of its start cannot tell that,
@@ -40,6 +40,10 @@ pub const DECLINED: &str = "declined";
 pub const HEIR_OF: &str = "heir_of";
 /// The key with the time at which the node's cluster was founded, in milliseconds since 1970.
 pub const FOUNDED: &str = "founded";
+/// The key with the node's largest named backlogs and the numbers of their messages, in JSON.
+pub const INVENTORY: &str = "inventory";
+/// The key of a node that stops without any waiting message.
+pub const EMPTY: &str = "empty";
 /// The key with the node's zone.
 pub const ZONE: &str = "zone";
 /// The addresses of a node that listens on all, for other nodes.

@@ -92,6 +92,8 @@ pub enum CustodyMessage {
     BlockLater(u64),
     /// The keeper can hold only these bytes of the receiver's records. Protocol 7 does not have this.
     RoomForRecords(u64),
+    /// Takes the place of `Evidence` after protocol 7. It comes for each start of the node that the sender knows.
+    StartEnded(ReplicaId, crate::custody::StartEvidence),
 }
 
 /// The reason why a node asks all others what they hold.
@@ -112,7 +114,7 @@ pub enum CustodyQuestion {
     Needs(NodeName),
     /// The sender has to know all heirs of an origin that has ended.
     Heirs,
-    /// The sender leaves, and the receiver shows these losses in its place.
+    /// The sender leaves, and the receiver shows these losses in its place. Only protocol 7 sends this.
     Losses(UnseenLosses),
     /// The sender has stood still, and has to know all claims on sessions.
     Claims,

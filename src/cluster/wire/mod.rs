@@ -17,9 +17,9 @@ use rumormq_gossip::ReplicaId;
 
 use crate::router::Choice;
 pub use announced::{
-    AWAITED, COPIED, DECLINED, DISKLESS, DRAINING, FORMER_KEEPER, FOUNDED, FULL, HEIR_OF, KEEPER, KNOWS_ALL,
-    LAST_FOUND, LISTENS_AT, PROCESS, PROTOCOL, REACHED_AT, RESUMED, RETURNING, STATUS, WILLS_KEEPER,
-    WORK_LEFT, ZONE, head_key, read_origins, write_origins,
+    AWAITED, COPIED, DECLINED, DISKLESS, DRAINING, EMPTY, FORMER_KEEPER, FOUNDED, FULL, HEIR_OF, INVENTORY,
+    KEEPER, KNOWS_ALL, LAST_FOUND, LISTENS_AT, PROCESS, PROTOCOL, REACHED_AT, RESUMED, RETURNING, STATUS,
+    WILLS_KEEPER, WORK_LEFT, ZONE, head_key, read_origins, write_origins,
 };
 pub use letters::{LetterHead, LettersIn, LettersOut};
 pub use purpose::{BytesByPurpose, Purpose};

@@ -94,7 +94,8 @@ impl Configuration {
 
     fn limits_of(&self, config: &Config) -> Limits {
         let budget = self.broker.context.blocks.budget();
-        let histories = config.history.iter().map(|it| ((KeptBy::History, it.name.clone()), it.retention()));
+        let histories =
+            config.history.iter().map(|it| ((KeptBy::History, it.name.clone()), Retention::of_history(it)));
         histories
             .chain(
                 config

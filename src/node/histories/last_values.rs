@@ -7,8 +7,8 @@ use bytes::Bytes;
 
 use super::pull::Pull;
 use crate::broker::Reader;
-use crate::history::{Content, Found, LOST, Position, Record};
-use crate::machine::FastHasher;
+use crate::history::{Content, Found, LEAD_MAX, LOST, Position, Record};
+use crate::machine::{FastHasher, clock};
 
 /// The most kibibytes of the newest records of all topics, for one subscription, and what each record adds to its own bytes.
 pub(super) const LAST_MAX: (usize, usize) = (128 << 10, 100);
@@ -78,7 +78,10 @@ impl NewestStamps {
         let topic = self.1.hash_one(Record::split(body).unwrap_or_default().0);
         let has_room = self.0.len() < (LAST_MAX.0 << 10) / LAST_MAX.1;
         match self.0.get(&topic) {
-            Some(newest) if *newest >= found.stamp => found.content = Content::Nothing,
+            // A stamp of the future comes from a wrong clock, and would hide all further values.
+            Some(newest) if *newest >= found.stamp && *newest <= clock::cluster_us() + 2 * LEAD_MAX => {
+                found.content = Content::Nothing
+            }
             None if !has_room => {}
             _ => _ = self.0.insert(topic, found.stamp),
         }

@@ -77,7 +77,6 @@ impl HistoryReading {
     pub async fn records_page(self: Arc<Self>, search: RecordsSearch) -> Result<RecordsPage, RecordsRefused> {
         let history = self.broker.router.history(&search.history).ok_or(RecordsRefused::Unknown)?;
         let _request = self.requests.try_acquire().map_err(|_| RecordsRefused::Busy)?;
-        // Without an end, the pages of a busy history would never end.
         let now = self.broker.histories.now();
         let floor = search.floor.max(now.saturating_sub(self.broker.histories.max_age_us(&history.config)));
         let stamps = (floor, search.through.min(now + LEAD_MAX));
@@ -94,9 +93,10 @@ impl HistoryReading {
         self: &Arc<Self>,
         history: &HistoryConfig,
         search: &RecordsSearch,
-        (floor, through): (u64, u64),
+        (floor, mut through): (u64, u64),
     ) -> RecordsPage {
-        let mut pull = Pull::new(self, history, search.filter.clone(), (Keep::All, through));
+        let pull_all = || Pull::new(self, history, search.filter.clone(), (Keep::All, search.through));
+        let mut pull = pull_all();
         let (mut position, mut messages, mut bytes) = (Position::above(floor), Vec::<RecordView>::new(), 0);
         let (began, mut gaps) = (clock::now(), Vec::new());
         let reached = 'rounds: loop {
@@ -120,6 +120,12 @@ impl HistoryReading {
                 break Some(pull.merge.horizon().max(messages.last().map_or(0, |last| last.at_us)));
             }
         };
+        // Without an end, the pages of a busy history would never end. But a wrong clock may have left records beyond it.
+        if reached.is_some() && through < search.through {
+            let mut later = pull_all();
+            later.fetch(Position::above(through)).await;
+            through = if later.merge.is_exhausted() { through } else { search.through };
+        }
         let next = reached.map(|reached| next_page(&format!("{reached}-{through}")));
         RecordsPage { messages, next, gaps: GapView::joined(gaps), missing: pull.missing().collect() }
     }

@@ -261,8 +261,21 @@ impl<'a> Findings<'a> {
         let certain =
             self.sum(|it| it.unseen_losses.saturating_sub(it.possible_losses)).map(|sum| ("Lost", sum));
         let possible = self.sum(|it| it.possible_losses).map(|sum| ("Possibly lost", sum));
+        let mut named = Vec::from_iter(self.reports().flat_map(|it| &it.losses));
+        named.thin_sort_by_key(|it| Reverse(it.messages));
+        let texts = Vec::from_iter(
+            named.iter().map(|it| format!("{} for {:?} ({})", it.messages, it.receiver, it.reason)),
+        );
+        let receivers =
+            names(texts.iter().map(String::as_str)).map(|all| format!("{all}. ")).unwrap_or_default();
+        let meaning = match !named.is_empty()
+            && named.iter().all(|it| it.reason == crate::backlog::LossReason::Isolated.label())
+        {
+            true => "Nothing is lost unless clients could still publish to that node after it fell silent.",
+            false => "The log there names the receivers and the cause.",
+        };
+        let advice = &format!("{receivers}{meaning} `rumormq backlogs --seen` clears this warning.");
         for (verdict, (lost, nodes)) in certain.into_iter().chain(possible) {
-            let advice = "The log there names the receivers and the cause. `rumormq backlogs --seen` clears this warning.";
             self.add(
                 true,
                 guide::LOSS,

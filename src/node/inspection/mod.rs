@@ -31,6 +31,7 @@ use super::requests::{GetEdges, GetHistories, NodeRequest, split};
 use super::stats::Stats;
 use crate::access::explanation::{Attempt, Explanation, RuleSource};
 use crate::admin::view::PurgedHistoryView;
+use crate::admin::view::{BackupPage, RestoredView};
 use crate::admin::view::{
     ClientsPage, ConfigView, ConsumerView, DecisionView, DeniedPublishView, DiagnosisView, EdgeRequest,
     EdgesView, HistoriesView, InvitationRequest, InvitationView, MeshView, MessageView, Missing,
@@ -325,6 +326,10 @@ impl Inspection for Inspector {
             self.node.configuration.catch_up().await;
             self.node.placement.review().await;
         })
+    }
+
+    fn import(&self, page: &BackupPage) -> Result<RestoredView, String> {
+        super::backup::restore(&self.node.broker, page, false)
     }
 
     fn edges(self: Arc<Self>) -> Later<EdgesView> {

@@ -151,6 +151,7 @@ impl Inspector {
         let (usage, budget, share) = (blocks.usage(), blocks.budget(), |used: usize, budget: usize| {
             used as f64 / budget.max(1) as f64
         });
+        let lacks_files = stats.connections >= machine::files_for_clients() as u64;
         let is_full = stats.connections >= broker.context.limits().max_connections as u64;
         let declined = broker.storage.declined_backlogs().into_iter().take(DECLINED_MAX);
         let work = cluster.context.work.shown(clock::now()).into_iter().map(|(work, progress)| WorkView {
@@ -160,6 +161,7 @@ impl Inspector {
             seconds_left: progress.seconds_left(clock::now()),
         });
         let status = cluster.sets.status(clock::now());
+        let losses = cluster.sets.shown_losses();
         let paths = mesh::paths(cluster, &status);
         NodeReport {
             processor_seconds: machine::processor_time().map(|time| time.as_secs_f64()),
@@ -193,7 +195,12 @@ impl Inspector {
                 .map(ToString::to_string)
                 .collect(),
             stats,
-            refusing: broker.intake.exceeded_limit().or(is_full.then_some("max_connections")).map(Into::into),
+            refusing: broker
+                .intake
+                .exceeded_limit()
+                .or(is_full.then_some("max_connections"))
+                .or(lacks_files.then_some("the limit of open files"))
+                .map(Into::into),
             changes: status.heads.first().map_or(0, |(_, head)| head.seq),
             copy: cluster.copies.copy_of(&cluster.context.me()),
             declined: declined
@@ -211,8 +218,9 @@ impl Inspector {
                 .max(share(usage.memory, budget.memory)),
             wrong_clock_ms: cluster.context.clock.wrong_wall_ms(),
             lacks_disk: broker.storage.lacks_disk(),
-            unseen_losses: blocks.losses.unseen().messages,
-            possible_losses: blocks.losses.unseen().possible,
+            unseen_losses: losses.unseen.messages,
+            losses: losses.named.into_iter().map(crate::admin::view::LossView::of).collect(),
+            possible_losses: losses.unseen.possible,
 
             sinks,
             queues: queues::in_trouble(broker),

@@ -40,7 +40,7 @@ impl Page {
         }
     }
 
-    pub fn backlogs(&mut self, blocks: &Blocks) {
+    pub fn backlogs(&mut self, blocks: &Blocks, unseen_losses: u64) {
         let (usage, budget) = (blocks.usage(), blocks.budget());
         let by_place = |memory: usize, disk: usize| {
             [(vec!["memory"], memory as f64)]
@@ -57,7 +57,7 @@ impl Page {
         );
         self.gauges("backlog_budget_bytes", "Bytes that all backlogs together may use.", &["place"], allowed);
         let help = "Lost messages that no operator has marked as seen.";
-        self.gauge("unseen_losses", help, blocks.losses.unseen().messages as f64);
+        self.gauge("unseen_losses", help, unseen_losses as f64);
     }
 
     pub fn tracer(&mut self, tracer: &Tracer) {

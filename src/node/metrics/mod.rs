@@ -67,7 +67,7 @@ pub(super) fn render(
     page.gauge("trie_filters", "Filters in the topic trie.", broker.router.filter_count() as f64);
     page.broker(&broker.census.take());
     page.counter("retained_corrections_total", "Retained messages, or their removals, sent to subscribers that had missed them or had got an older one last.", broker.delivery.corrections_sent());
-    page.backlogs(&broker.context.blocks);
+    page.backlogs(&broker.context.blocks, cluster.sets.shown_losses().unseen.messages);
     page.tracer(&broker.context.tracer);
     page.certificates(&tls_files.lock(), clock::wall());
     #[cfg(target_os = "linux")]

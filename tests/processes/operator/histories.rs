@@ -198,7 +198,12 @@ fn records_end_by_age_and_by_size_and_that_is_no_loss() {
     client.frame();
     let got = take(&mut client, 2);
     assert!(got[0].starts_with("$history/farm/gap {") && got[1].starts_with("farm/a x"), "{got:?}");
-    apply(&nodes[0], &format!("{FARM}max_age = '1s'"));
+    assert!(!nodes[0].has_logged(&["are lost"]));
+
+    // A limit that is made tighter would apply only after an hour.
+    let directory = Directory::new("history-ages");
+    let nodes = start(&directory, 1, &format!("{FARM}max_age = '1s'"));
+    send(&nodes[0], &[("farm/a", &*payload); 200]);
     awaits("all records have ended", PATIENCE, || bytes(&nodes[0]) == 0.0);
     assert_eq!(nodes[0].call("GET", "/api/v1/backlogs", "").1["backlogs"], json!([]));
     assert!(!nodes[0].has_logged(&["are lost"]));
@@ -244,4 +249,25 @@ fn a_backup_has_the_records_if_it_is_asked_to() {
         says(node, &["import", "backup", &with]);
         assert_eq!(payloads(node, &[]), ["1", "2"]);
     }
+}
+
+#[test]
+#[ignore = "slow"]
+fn the_commands_name_what_they_delete_or_leave_out() {
+    let directory = Directory::new("history-purge");
+    let nodes = start(&directory, 2, FARM);
+    nodes.iter().for_each(|node| send(node, &[("farm/1", "old")]));
+    let has = |arguments: &[&str], words| {
+        let said = says(&nodes[0], arguments);
+        assert!(said.contains(words), "{said}");
+    };
+    has(&["export", &directory.path("backup")], "leaves out the records of the history farm");
+    has(
+        &["apply", &directory.write("short.toml", &format!("{FARM}max_age = '1h'"))],
+        "this deletes the records of the history farm that are older than 1h, in an hour",
+    );
+    has(&["history", "--purge", "farm"], "2 records are deleted");
+    send(&nodes[1], &[("farm/1", "new")]);
+    has(&["history", "farm"], "gap: records between");
+    assert_eq!(payloads(&nodes[0], &[]), ["new"]);
 }

@@ -4,7 +4,9 @@ use std::net::{SocketAddr, TcpListener};
 use std::os::unix::fs::PermissionsExt;
 use std::process::{Command, Output};
 
+use rustix::process::{Resource, Rlimit, getrlimit, setrlimit};
 use support::certificates::{Authority, Identity};
+use support::client::{Client, Q1, lasting, options, publish, tcp};
 use support::directory::Directory;
 use support::needs::may_mount;
 use support::processes::launch::can_set_clocks;
@@ -511,14 +513,9 @@ fn a_clock_that_is_hours_off() {
     let one = Launch::new("n1").start();
     let other = Launch::new("n2").clock(clock.as_ref()).join(one.cluster_addr()).start();
     warns(
-        &one,
-        &[
-            "the peer's clock differs from this node's: check both",
-            "peer=n2@127.0.0.1",
-            "ahead_seconds=-18000",
-        ],
+        &other,
+        &["this machine's clock differs from the cluster's time", "check the clocks", "ahead_seconds=-1"],
     );
-    warns(&other, &["the peer's clock differs", "peer=n1@127.0.0.1"]);
 }
 
 #[test]
@@ -594,9 +591,34 @@ fn too_few_open_files() {
         &[
             "too few files for so many clients: raise the limit",
             "LimitNOFILE=",
-            "lower max_connections to 300",
+            "lower max_connections to 675",
         ],
     );
+}
+
+#[test]
+#[ignore = "slow"]
+fn more_devices_than_open_files() {
+    let limit = getrlimit(Resource::Nofile);
+    setrlimit(Resource::Nofile, Rlimit { current: limit.maximum, ..limit }).expect("within the maximum");
+    let files = Directory::new("mistake-devices");
+    let node = Launch::new("n1")
+        .command(&prepared(&files, "ulimit -n 1024"))
+        .flag("--data-dir", &files.path("data"))
+        .start();
+    let mut devices = Vec::from_iter(
+        (0..768).map(|number| Client::connect(node.mqtt_addr(), lasting(&format!("d{number}"), 3600))),
+    );
+    Client::start(node.mqtt_addr(), lasting("late", 3600)).gets("CONNACK 0x89");
+    let _silent = Vec::from_iter((769..1100).map(|_| tcp(node.mqtt_addr())));
+    let _strangers = Vec::from_iter((0..300).map(|_| tcp(node.cluster_addr())));
+    warns(&node, &["client refused: the node needs its remaining files", "LimitNOFILE="]);
+
+    devices[0].subscribes(&[("a", options(Q1))], "0x01");
+    (0..100).for_each(|_| devices[1].publishes(publish(1, Q1, "a", &"x".repeat(100_000))));
+    assert_eq!(node.metric("data_dir_errors_total", &[]), 0.0);
+    let (_, status, _) = super::team::run(&node, &["status"], "");
+    assert!(status.contains("New clients are refused"), "{status}");
 }
 
 /// The table and the tests have the same rows.

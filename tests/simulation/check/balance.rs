@@ -5,9 +5,10 @@ use std::collections::BTreeMap;
 
 use rumormq::access::edge::edge_name;
 
-use super::excuses::starts_empty;
+use super::excuses::{NOTICE, starts_empty};
+use super::tally::Excuse;
 use super::{Broken, Finding, Judge};
-use crate::boxes::{QUEUE_GROUP, box_of};
+use crate::boxes::{BALANCER, QUEUE_GROUP, box_of};
 use crate::device::{CREW, FLAWED, Habit, ORDERS, ROW_READER, WORKERS};
 use crate::history::{DeviceId, End, History, Incident, Kind, Message, MessageId};
 use crate::journal::{Exit, Name};
@@ -105,13 +106,15 @@ impl Judge<'_> {
         let flawed = FLAWED.map(|habit| history.devices_with(habit)).concat();
         for (id, message) in history.messages.iter().enumerate().filter(|(_, it)| it.acknowledged.is_some()) {
             for device in (0..history.devices.len()).filter(|device| history.is_for(message.kind, *device)) {
-                // A record does not wait in a backlog for its reader, so no announcement covers it.
-                let is_announced = || {
+                self.tally.deliveries += 1;
+                // A record does not wait in a backlog for its reader.
+                let is_named = || {
                     !matches!(history.devices[device], Habit::Reader(_))
-                        && (self.exits.is_lost_for(&history.payload(id), device)
-                            || self.exits.is_lost_unjoined(message))
+                        && self.exits.is_lost_for(&history.payload(id), device)
                 };
-                if history.arrivals(message, device).is_empty() && self.is_owed(id, device) && !is_announced()
+                if history.arrivals(message, device).is_empty()
+                    && !self.tally.take(Excuse::ReportedByName, is_named())
+                    && self.is_owed(id, device)
                 {
                     self.find_lost(id, device);
                 }
@@ -127,10 +130,16 @@ impl Judge<'_> {
                 }
                 _ => continue,
             };
-            if members.iter().all(|it| history.arrivals(message, *it).is_empty() && self.is_owed(id, *it))
-                && !self.exits.is_left_by_crew(&history.payload(id), members)
-                && !self.exits.is_lost_for_group(&history.payload(id), group, members)
-                && !self.exits.is_lost_unjoined(message)
+            self.tally.deliveries += 1;
+            if members.iter().all(|it| history.arrivals(message, *it).is_empty())
+                && !self
+                    .tally
+                    .take(Excuse::SessionEnded, self.exits.is_left_by_crew(&history.payload(id), members))
+                && !self.tally.take(
+                    Excuse::ReportedByName,
+                    self.exits.is_lost_for_group(&history.payload(id), group, members),
+                )
+                && members.iter().all(|it| self.is_owed(id, *it))
             {
                 self.find_lost(id, members[0]);
             }
@@ -142,24 +151,28 @@ impl Judge<'_> {
         self.find(Broken::Lost, device, format!("{}{exits}", self.history.message(id, device)));
     }
 
-    /// Returns whether an acknowledged message has to arrive at a device, unless its loss is announced.
+    /// Returns whether an acknowledged message has to arrive at a device, unless a report names this very message.
     fn is_owed(&self, id: MessageId, device: DeviceId) -> bool {
         let (history, message) = (self.history, &self.history.messages[id]);
-        let mut times = vec![message.sent[0].0];
-        times.extend(message.acknowledged);
-        // A node publishes these by itself later.
-        if matches!(message.kind, Kind::Delayed(..) | Kind::Row | Kind::Up) {
-            times.extend(history.journal.names_of(&history.payload(id)).iter().map(|(at, _)| at));
-        }
-        let has_session = match history.devices[device] {
-            Habit::Transient | Habit::Worker => self.has_clean_session(message, device),
-            Habit::QueueWorker | Habit::Flawed(_) => true,
+        let habit = history.devices[device];
+        let has_ended =
+            matches!(habit, Habit::Transient | Habit::Worker) && !self.has_clean_session(message, device);
+        let is_forgotten = || match habit {
+            Habit::Transient | Habit::Worker | Habit::QueueWorker | Habit::Flawed(_) => false,
             // With a new session, it begins with the oldest record again.
-            Habit::Reader(_) => true,
-            Habit::Boxed => self.has_session_at_hub(message, device),
-            _ => !self.is_forgotten(message, device),
+            Habit::Reader(_) => false,
+            Habit::Boxed => !self.has_session_at_hub(message, device),
+            _ => self.is_forgotten(message, device),
         };
-        has_session && !times.into_iter().any(|at| self.excuses.is_destroyed(at))
+        !self.tally.take(Excuse::SessionEnded, has_ended)
+            && !self.tally.take(
+                Excuse::ReportedUnjoined,
+                !matches!(habit, Habit::Reader(_)) && self.exits.is_lost_unjoined(message),
+            )
+            && !self.tally.take(
+                Excuse::ReportedWithNode,
+                is_forgotten() || self.excuses.is_reported_with_node(id, device),
+            )
     }
 
     /// Returns whether the hub has had the session of a device's box since before a message. If all places of that may have
@@ -174,7 +187,7 @@ impl Judge<'_> {
             it.acknowledged.filter(|at| known_here(*at) < sent)
         });
         let known = shown.max();
-        !self.excuses.may_forget(&(known.unwrap_or(0)..sent))
+        !self.excuses.is_reported_session(device, &(known.unwrap_or(0)..sent))
     }
 
     /// Returns whether a message was for a session that is gone, or came before the next one had its subscriptions. That
@@ -184,7 +197,8 @@ impl Judge<'_> {
             let Some((opened, false)) = connection.opened else { return false };
             let later = self.history.connections_of(device).filter(|(_, it)| it.asked >= connection.asked);
             let subscribed = later.filter_map(|(_, it)| it.subscribed).next().unwrap_or(Millis::MAX);
-            message.sent[0].0 <= self.excuses.spread_at(subscribed) && self.excuses.may_forget(&(0..opened))
+            message.sent[0].0 <= self.excuses.spread_at(subscribed)
+                && self.excuses.is_reported_session(device, &(0..opened))
         })
     }
 
@@ -278,13 +292,21 @@ impl Judge<'_> {
         let causeless = history.journal.losses().filter(|loss| !self.excuses.may_announce(loss));
         let causeless = causeless.filter(|loss| !self.may_lack_end_of_copy(loss));
         let mut texts: Vec<_> = causeless.map(Exit::to_string).collect();
-        for (node, shown) in &history.shown_losses {
-            let ends = history.incidents.iter().filter(|it| it.node == *node).filter_map(|it| it.ended);
-            let started = ends.max().unwrap_or(0);
-            let own = history.journal.losses().filter(|loss| loss.node == *node && loss.at > started);
-            let logged: u64 = own.filter(|loss| loss.at < shown.0).map(|loss| loss.messages).sum();
-            texts.extend((shown.1 < logged).then(|| format!("n{node} shows {} of {logged} losses", shown.1)));
-        }
+        // A report outlives its node, unless it is destroyed before it has spread.
+        let asked = history.shown_losses.values().map(|(at, _)| *at).min().unwrap_or(0);
+        let is_unspread = |loss: &Exit| {
+            let end = self.excuses.split_until(loss.at) + 2 * NOTICE;
+            history.incidents.iter().any(|it| {
+                it.node == loss.node
+                    && it.fault.ends_process()
+                    && it.ended.is_some_and(|at| (loss.at..end).contains(&at))
+            })
+        };
+        let lasting =
+            history.journal.losses().filter(|it| it.at < asked && it.node < BALANCER && !is_unspread(it));
+        let logged: u64 = lasting.map(|loss| loss.messages).sum();
+        let shown: u64 = history.shown_losses.values().map(|(_, shown)| shown).sum();
+        texts.extend((shown < logged).then(|| format!("the nodes show {shown} of {logged} losses")));
         self.findings.extend(texts.into_iter().map(|text| Finding {
             broken: Broken::Announced,
             device: None,

@@ -159,8 +159,10 @@ fn the_checker_notices_a_record_that_is_lost_or_out_of_order() {
         assert_eq!(broken(&history), [Broken::Reordered]);
 
         let sent = history.messages[id].sent[0].0;
+        let arrivals = history.messages.iter().flat_map(|it| &it.delivered);
+        let last = arrivals.map(|(at, _)| *at).max().expect("a delivery");
         let during = |fault, node| {
-            let (time, others) = (sent..sent + 1, Vec::new());
+            let (time, others) = (sent..last, Vec::new());
             let incident =
                 Incident { step: 0, fault, node, time, others, ended: None, has_disk: true, had_copy: true };
             broken(&History { incidents: vec![incident], ..history.clone() })

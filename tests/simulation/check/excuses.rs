@@ -2,11 +2,13 @@
 
 use std::ops::Range;
 
+use super::destruction::Destruction;
 use crate::boxes::QUEUE_GROUP;
 use crate::device::{CREW, Habit, ORDERS};
 use crate::features::Feature;
 use crate::history::{DeviceId, History, Incident};
 use crate::journal::Exit;
+use crate::nodes::name_of;
 use crate::operator::Fault;
 use crate::scenario::Room;
 use crate::world::{HostId, Millis};
@@ -19,7 +21,7 @@ const REROUTE: Millis = 2_400;
 /// The most recent changes that a node's disk may lack when its process ends, with a slow disk.
 const UNWRITTEN: Millis = 2_000;
 /// The longest time in which the copies of one session meet again after a split.
-const MERGE: Millis = 30_000;
+pub const MERGE: Millis = 30_000;
 /// The longest pause of TCP on a connection that a device has not given up.
 const REPEAT: Millis = 15_000;
 /// The time after which a keeper takes the sessions of a node that is away, with their wills.
@@ -32,9 +34,8 @@ const FULL_LINE: Millis = 15_000;
 const START: Millis = 1_000;
 
 pub struct Excuses<'a> {
-    history: &'a History,
-    /// The times at which the only place of some data may have been destroyed, each with the age of that data.
-    destructions: Vec<(Millis, Range<Millis>)>,
+    pub(super) history: &'a History,
+    pub(super) destructions: Vec<Destruction>,
     /// The times in which a node without state has reached no member.
     unjoined: Vec<Range<Millis>>,
     /// The times in which a node may reach no place of a session.
@@ -72,6 +73,7 @@ pub fn is_apart(incident: &Incident) -> bool {
             | Fault::CutFrom(_)
             | Fault::Pause
             | Fault::PoorLines
+            | Fault::Readdress
             | Fault::Split(_)
     )
 }
@@ -162,22 +164,24 @@ impl<'a> Excuses<'a> {
                 || earlier.clone().any(|it| is_apart(it) && overlap(&lasting(it), &incident.time));
             let is_unsaved =
                 matches!(incident.fault, Fault::Leave) || incident.fault.ends_process() && !incident.has_disk;
+            let mut destroy =
+                |at, changes| destructions.push(Destruction { node: incident.node, at, changes });
             match destroyed(incident) {
-                Some(changes) if !incident.had_copy => destructions.push((at, changes)),
+                Some(changes) if !incident.had_copy => destroy(at, changes),
                 Some(changes) if let Some(from) = lost_too => {
-                    destructions.push((at, changes.start.max(from)..changes.end))
+                    destroy(at, changes.start.max(from)..changes.end)
                 }
-                None if is_unsaved && is_isolated() => destructions.push((at, 0..incident.time.end + NOTICE)),
+                None if is_unsaved && is_isolated() => destroy(at, 0..incident.time.end + NOTICE),
                 _ => {}
             }
             let started = incident.time.end;
             if let Some(reached) = reaches_state(history, incident).filter(|reached| *reached > started) {
                 // Its clients find no session. It has to announce the messages that it takes.
-                destructions.push((started, started..started));
+                destroy(started, started..started);
                 unjoined.push(started.saturating_sub(NOTICE)..reached + NOTICE);
             }
             if let Some(reached) = meets_newer_members(history, incident) {
-                destructions.push((started, started.saturating_sub(NOTICE)..reached + NOTICE));
+                destroy(started, started.saturating_sub(NOTICE)..reached + NOTICE);
             }
             // To the other nodes, two that are away at one time are the other side of a split.
             let is_second = earlier.clone().any(|it| it.fault.ends_process() && it.time.contains(&at));
@@ -210,9 +214,14 @@ impl<'a> Excuses<'a> {
         Excuses { history, destructions, unjoined, splits: joined(splits), splits_in_sites, outages }
     }
 
-    /// Returns whether all places of a change at this time may have been destroyed.
-    pub fn is_destroyed(&self, changed: Millis) -> bool {
-        self.destructions.iter().any(|(_, changes)| changes.contains(&changed))
+    /// Returns the end of the split or the outage at this time, or else this time.
+    pub fn split_until(&self, at: Millis) -> Millis {
+        self.splits
+            .iter()
+            .chain(&self.outages)
+            .filter(|it| it.contains(&at))
+            .map(|it| it.end)
+            .fold(at, Millis::max)
     }
 
     /// Returns whether a node without state had reached no member at this time.
@@ -228,6 +237,12 @@ impl<'a> Excuses<'a> {
     /// Returns whether there is a reason to announce a loss of this kind.
     pub fn may_announce(&self, loss: &Exit) -> bool {
         let (history, before) = (self.history, 0..loss.at + 1);
+        let faults = || {
+            history
+                .incidents
+                .iter()
+                .filter(|it| it.time.start <= loss.at && name_of(it.node).as_str() == loss.receiver)
+        };
         match &*loss.reason {
             "budget" => history.room == Room::Tight,
             // A queue may take half of the budget.
@@ -236,23 +251,24 @@ impl<'a> Excuses<'a> {
                     || history.room == Room::Tight
                         && [QUEUE_GROUP, ORDERS].iter().any(|it| loss.receiver.starts_with(it))
             }
-            "abandoned" => self.may_forget(&before),
+            "abandoned" => self.has_destruction(&before),
             // A keeper without room declines blocks.
-            "damage" => self.may_forget(&before) || self.is_damaged(&before) || history.room == Room::Tight,
-            "no_member" => loss.receiver == CREW || self.may_forget(&before),
-            "session" => self.may_forget(&before),
+            "damage" => {
+                self.has_destruction(&before) || self.is_damaged(&before) || history.room == Room::Tight
+            }
+            "no_member" => loss.receiver == CREW || self.has_destruction(&before),
+            "session" => self.has_destruction(&before),
             "unjoined" => history.incidents.iter().any(|it| it.node == loss.node && starts_empty(it)),
             "site" => history.has(Feature::Twins),
-            "downtime" => {
-                history.incidents.iter().any(|it| it.fault == Fault::StartAhead && it.node == loss.node)
+            "isolated" => {
+                faults().any(|it| {
+                    matches!(it.fault, Fault::LoseDisk | Fault::Forget | Fault::OldDisk)
+                        || !it.has_disk && matches!(it.fault, Fault::Kill | Fault::PowerOff)
+                }) || self.has_destruction(&before)
             }
+            "power" => faults().any(|it| matches!(it.fault, Fault::PowerOff | Fault::OldDisk)),
             _ => false,
         }
-    }
-
-    /// Returns whether the only place of a session may have been destroyed in this time.
-    pub fn may_forget(&self, time: &Range<Millis>) -> bool {
-        self.destructions.iter().any(|(at, _)| overlap(&(*at..at + NOTICE), time))
     }
 
     /// Returns whether nodes may have been apart in this time.
@@ -383,7 +399,7 @@ impl<'a> Excuses<'a> {
             it.node == node
                 && (it.fault == Fault::Pause && is_unaware()
                     || it.fault == Fault::Unplug
-                    || it.fault.ends_process())
+                    || it.fault.ends_process() && it.ended >= Some(sent))
         };
         let mut outages = self.history.incidents.iter().filter(delays);
         outages.any(|it| overlap(&it.time, &(sent..sent + NOTICE)) && later < it.time.end + REPEAT)
@@ -401,15 +417,21 @@ impl<'a> Excuses<'a> {
         self.history.incidents.iter().filter(is_full).any(|incident| overlap(&lasting(incident), time))
     }
 
-    /// Returns whether the clocks of nodes may have differed in this time.
+    /// Returns whether nodes may have had no common time: two clocks were wrong alike, or a node has started with a wrong
+    /// clock while it could ask no other one. One wrong clock alone excuses nothing.
     pub fn is_skewed(&self, time: &Range<Millis>) -> bool {
-        self.history.incidents.iter().any(|incident| {
-            let Fault::ClockJump(by) = incident.fault else { return false };
-            overlap(
-                &(incident.time.start.saturating_sub(by.unsigned_abs())
-                    ..incident.time.end + by.unsigned_abs()),
-                time,
-            )
+        let wrong = self.history.incidents.iter().filter_map(|it| match it.fault {
+            Fault::ClockJump(by) | Fault::WrongStart(by) => Some((it, by)),
+            _ => None,
+        });
+        wrong.clone().any(|(incident, by)| {
+            let is_alike = |(it, other): (&Incident, i64)| {
+                it.node != incident.node && by.abs_diff(other) <= 60_000 && overlap(&it.time, &incident.time)
+            };
+            let apart_until = self.split_until(incident.time.end);
+            let was_alone = incident.fault.ends_process() && apart_until > incident.time.end;
+            (was_alone || wrong.clone().any(is_alike))
+                && overlap(&(incident.time.start..apart_until + MERGE), time)
         })
     }
 }

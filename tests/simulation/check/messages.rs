@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use rumormq::codec::packet::QoS;
 
 use super::excuses::starts_empty;
+use super::tally::Excuse;
 use super::{Broken, Judge};
 use crate::boxes::BALANCER;
 use crate::device::Habit;
@@ -33,7 +34,9 @@ impl Judge<'_> {
                 kind if history.is_for(kind, device) => {}
                 Kind::Probe(is_subscribed) if message.from == device => {
                     let all = 0..sent;
-                    if is_subscribed == arrivals.is_empty() && !self.excuses.may_forget(&all) {
+                    if is_subscribed == arrivals.is_empty()
+                        && !self.tally.take(Excuse::DestroyedReplica, self.excuses.may_forget(device, &all))
+                    {
                         self.find(Broken::Subscription, device, text());
                     }
                     continue;
@@ -44,15 +47,21 @@ impl Judge<'_> {
                 continue;
             };
             let is_uncertain = |time| {
-                self.excuses.has_older_copy(device, &time)
-                    || self.excuses.may_forget(&time)
-                    || self.excuses.is_damaged(&time)
+                let is_destroyed = || {
+                    self.excuses.may_forget(device, &time)
+                        || self.excuses.may_forget_node(history.connections[on].node, &time)
+                };
+                self.tally.take(Excuse::OlderReplica, self.excuses.has_older_copy(device, &time))
+                    || self.tally.take(Excuse::DestroyedReplica, is_destroyed())
+                    || self.tally.take(Excuse::Damage, self.excuses.is_damaged(&time))
             };
             let is_repeated = message.sent.len() > 1;
             let is_doubled = message.qos == QoS::ExactlyOnce && arrivals.len() > 1;
             let is_doubled = is_doubled
                 && !is_uncertain(sent..last + 1)
-                && !(is_repeated && self.excuses.is_disrupted(&(sent..last + 1)));
+                && !self
+                    .tally
+                    .take(Excuse::Resent, is_repeated && self.excuses.is_disrupted(&(sent..last + 1)));
             let before = latest.entry((on, message.kind, message.qos)).or_insert((first, id));
             let (overtaken_at, overtaken) = *before;
             let has_other_way =
@@ -60,7 +69,7 @@ impl Judge<'_> {
             let is_reordered = first < overtaken_at
                 && !is_repeated
                 && !is_uncertain(sent..overtaken_at + 1)
-                && !has_other_way();
+                && !self.tally.take(Excuse::OtherConnection, has_other_way());
             if !is_repeated {
                 *before = (first, id).max(*before);
             }
@@ -101,7 +110,10 @@ impl Judge<'_> {
             let members = (0..history.devices.len()).filter(|it| history.devices[*it] == Habit::Sleeping);
             let arrivals: Vec<_> = members.flat_map(|member| history.arrivals(message, member)).collect();
             let time = message.sent[0].0..arrivals.iter().max().map_or(0, |at| at + 1);
-            if message.qos == QoS::ExactlyOnce && arrivals.len() > 1 && !self.excuses.is_troubled(&time) {
+            if message.qos == QoS::ExactlyOnce
+                && arrivals.len() > 1
+                && !self.tally.take(Excuse::SharedAgain, self.excuses.is_troubled(&time))
+            {
                 self.find(Broken::Doubled, message.from, history.message(id, message.from));
             }
         }
@@ -135,7 +147,10 @@ impl Judge<'_> {
             let time = sent..sent
                 + if is_lossy { LOSSY_ACKNOWLEDGE_MAX } else { ACKNOWLEDGE_MAX }
                 + self.excuses.time_to_reroute(sent);
-            if is_timed && acknowledged > time.end && !self.excuses.may_stall(&time, connection.node) {
+            if is_timed
+                && acknowledged > time.end
+                && !self.tally.take(Excuse::SlowAfterFault, self.excuses.may_stall(&time, connection.node))
+            {
                 self.find(Broken::Stalled, message.from, history.message(id, message.from));
             }
         }

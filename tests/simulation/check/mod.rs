@@ -3,10 +3,12 @@
 mod balance;
 #[cfg(test)]
 mod controls;
+mod destruction;
 mod excuses;
 mod messages;
 mod records;
 mod sessions;
+mod tally;
 
 use std::collections::BTreeMap;
 use std::fmt::Write;
@@ -20,6 +22,7 @@ use crate::scenario::Room;
 use balance::Exits;
 use excuses::{Excuses, NOTICE};
 pub use records::CLOCKS_KNOWN;
+use tally::Tally;
 
 /// A promise that can be broken.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -54,6 +57,8 @@ pub enum Broken {
     Retained,
     /// The last retained publish that a subscriber has got is not the topic's retained message.
     LastValue,
+    /// An operator's change of the configuration or of a user is not in force at the end.
+    Undone,
     /// A node does not see a member alive at the end.
     Apart,
     /// A node that was stopped took long to be ready again, although no other fault was recent.
@@ -79,6 +84,7 @@ struct Judge<'a> {
     history: &'a History,
     excuses: Excuses<'a>,
     exits: Exits<'a>,
+    tally: Tally,
     findings: Vec<Finding>,
 }
 
@@ -114,8 +120,18 @@ impl Judge<'_> {
 
 /// Returns all broken promises.
 pub fn findings(history: &History) -> Vec<Finding> {
-    let mut judge =
-        Judge { history, excuses: Excuses::of(history), exits: Exits::of(history), findings: Vec::new() };
+    verdict(history).0
+}
+
+/// Like [`findings`], with the excuses that the history has needed.
+pub fn verdict(history: &History) -> (Vec<Finding>, Tally) {
+    let mut judge = Judge {
+        history,
+        excuses: Excuses::of(history),
+        exits: Exits::of(history),
+        tally: Tally::default(),
+        findings: Vec::new(),
+    };
     for (device, habit) in history.devices.iter().enumerate() {
         match habit {
             Habit::Reader(_) => judge.records(device),
@@ -159,7 +175,16 @@ pub fn findings(history: &History) -> Vec<Finding> {
         let text = format!("n{node} counts memory for backlogs");
         judge.findings.push(Finding { broken: Broken::Accounting, device: None, text });
     }
-    judge.findings
+    for (node, decision) in &history.undone {
+        if !judge.excuses.is_destroyed(decision.node, decision.at) {
+            judge.findings.push(Finding {
+                broken: Broken::Undone,
+                device: None,
+                text: format!("n{node} lacks {decision:?}"),
+            });
+        }
+    }
+    (judge.findings, judge.tally)
 }
 
 /// Returns some findings of each kind, and the connections of the first device among them.

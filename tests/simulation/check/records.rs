@@ -5,13 +5,18 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
 use super::excuses::{TAKEOVER, is_apart, lasting, overlap};
+use super::tally::Excuse;
 use super::{Broken, Judge};
+use crate::features::Feature;
 use crate::history::{DeviceId, History, Incident, Message, MessageId, Seconds};
 use crate::operator::Fault;
 use crate::world::{HostId, Millis};
 
 /// The time in which nodes that reach each other learn of each other's clocks, with a second to spare.
 pub const CLOCKS_KNOWN: Millis = 3_000;
+
+/// The longest time between the fetching of a record and its arrival, for a reader that moves meanwhile.
+const FETCHED: Millis = 15_000;
 
 impl Judge<'_> {
     /// Judges the first arrivals at one reader. No record may overtake an acknowledged one of its publisher.
@@ -24,12 +29,21 @@ impl Judge<'_> {
             if !of_publisher.insert(id) || message.acknowledged.is_none() {
                 continue;
             }
+            let mut excuse = None;
             let overtaker = of_publisher.range(id + 1..).copied().find(|later| {
-                let later = &history.messages[*later];
-                let time = message.sent[0].0..history.arrivals(later, reader)[0] + 1;
-                !was_unreachable(history, message, reader, &time)
-                    && !has_unknown_clock(history, message, later)
+                let (sent, later) = (message.sent[0].0, &history.messages[*later]);
+                let arrived = history.arrivals(later, reader)[0];
+                excuse = was_unreachable(
+                    history,
+                    message,
+                    reader,
+                    &(sent.max(arrived.saturating_sub(FETCHED))..arrived + 1),
+                )
+                .then_some(Excuse::RecorderUnreachable)
+                .or(self.excuses.is_skewed(&(sent..later.sent[0].0 + 1)).then_some(Excuse::NoCommonTime));
+                excuse.is_none()
             });
+            excuse.inspect(|excuse| _ = self.tally.take(*excuse, true));
             if let Some(later) = overtaker {
                 let text =
                     format!("{} before {}", history.message(later, reader), history.message(id, reader));
@@ -39,9 +53,13 @@ impl Judge<'_> {
     }
 
     /// Judges the gaps. No record of a scenario is old enough to end, and the budgets have room for all.
+    /// So each gap has to be that of a reported loss.
     pub(super) fn gaps(&mut self) {
         let history = self.history;
-        for &(at, on) in &history.gaps {
+        let is_reported = |at| {
+            history.journal.losses().any(|it| it.at <= at && ["session", "damage"].contains(&&*it.reason))
+        };
+        for &(at, on) in history.gaps.iter().filter(|(at, _)| !is_reported(*at)) {
             let text = format!("at {} on {}", Seconds(at), history.connection(on));
             self.find(Broken::Gap, history.connections[on].device, text);
         }
@@ -71,7 +89,7 @@ fn was_unreachable(history: &History, record: &Message, reader: DeviceId, time: 
         let is_handed_over = history.incidents.iter().any(|it| {
             recorders.contains(&it.node)
                 && hands_over(it)
-                && time.start <= it.time.end
+                && record.sent[0].0 <= it.time.end
                 && it.time.start < both.end
         });
         // The history does not say which node has taken the records over.
@@ -95,7 +113,11 @@ fn hands_over(incident: &Incident) -> bool {
 fn hides(history: &History, incident: &Incident, holder: HostId, owner: HostId) -> bool {
     let node = incident.node;
     let is_between = |other: HostId| [(node, other), (other, node)].contains(&(holder, owner));
+    let is_relayed =
+        history.site_of(holder) != history.site_of(owner) || history.has(Feature::Mesh) && holder != owner;
     match incident.fault {
+        // The node may be on the way between the two.
+        fault if is_relayed && (fault.ends_process() || is_apart(incident)) => true,
         // A node answers until it has handed its records over, unless it stops in place of leaving.
         Fault::Drain | Fault::Leave => node == holder && is_member_after(history, incident),
         fault if fault.ends_process() => node == holder,
@@ -109,25 +131,4 @@ fn hides(history: &History, incident: &Incident, holder: HostId, owner: HostId) 
 fn is_member_after(history: &History, incident: &Incident) -> bool {
     history.copies.contains_key(&incident.node)
         || history.incidents.iter().any(|it| it.node == incident.node && it.time.start > incident.time.start)
-}
-
-/// Returns whether the later record was made on another node, which could not yet know the fastest clock. That clock has just
-/// been set, or one of the nodes has just started, or they have been apart since then.
-fn has_unknown_clock(history: &History, earlier: &Message, later: &Message) -> bool {
-    let nodes = &recorders(history, earlier) | &recorders(history, later);
-    let jumps = history.incidents.iter().filter(|it| matches!(it.fault, Fault::ClockJump(_)));
-    let mut changes: Vec<Millis> = jumps.flat_map(|it| [it.time.start, it.time.end]).collect();
-    let Some(&skewed) = changes.first() else { return false };
-    let starts = |it: &Incident| it.fault.ends_process() || it.fault == Fault::Add;
-    let is_absence = |it: &&Incident| nodes.contains(&it.node) && (starts(it) || is_apart(it));
-    let absences: Vec<&Incident> = history.incidents.iter().filter(is_absence).collect();
-    changes.extend(absences.iter().filter(|it| starts(it) && skewed <= it.time.end).map(|it| it.time.start));
-    let is_unknown = |changed: Millis| {
-        let known = absences.iter().fold(changed + CLOCKS_KNOWN, |known, absence| {
-            let apart = lasting(absence);
-            if overlap(&apart, &(changed..known)) { known.max(apart.end + CLOCKS_KNOWN) } else { known }
-        });
-        later.sent.iter().any(|(at, _)| (changed..known).contains(at))
-    };
-    nodes.len() > 1 && changes.into_iter().any(is_unknown)
 }

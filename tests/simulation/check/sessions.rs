@@ -1,6 +1,7 @@
 //! Judges what belongs to connections: Session Present, their ends, wills, and retained messages.
 
 use super::excuses::NOTICE;
+use super::tally::Excuse;
 use super::{Broken, Judge};
 use crate::history::{ConnectionId, DeviceId, End, Kind, Seconds};
 use crate::world::Millis;
@@ -18,7 +19,11 @@ impl Judge<'_> {
             let Some((opened, is_present)) = connection.opened else { continue };
             if !is_present && let Some(since) = since.take() {
                 let is_unreachable = self.excuses.is_split(&(connection.asked..opened + 1));
-                if !is_unreachable && !self.excuses.may_forget(&(since..opened)) {
+                if !self.tally.take(Excuse::OlderReplica, is_unreachable)
+                    && !self
+                        .tally
+                        .take(Excuse::DestroyedReplica, self.excuses.may_forget(device, &(since..opened)))
+                {
                     self.find(Broken::SessionGone, device, history.connection(id));
                 }
             }
@@ -69,12 +74,15 @@ impl Judge<'_> {
         let connection = &self.history.connections[id];
         let (excuses, asked) = (&self.excuses, connection.asked);
         let around = |ended: Millis| ended.saturating_sub(NOTICE)..ended + WILL_MAX;
+        let may_forget = |time: &std::ops::Range<Millis>| {
+            [0, connection.device].into_iter().any(|it| excuses.may_forget(it, time))
+        };
         match (times, connection.ended) {
             ([_, .., last], ended) => {
                 let (time, ended) = (asked..last + 1, ended.map_or(*last, |(at, _)| at));
                 // Both sides of a split may publish the will of a connection that ends in it.
                 let is_excused = excuses.has_older_copy(0, &time)
-                    || excuses.may_forget(&time)
+                    || may_forget(&time)
                     || connection.ended.is_some_and(|(_, end)| end != End::Lost)
                         && excuses.is_split(&around(ended))
                     || excuses.is_damaged(&time)
@@ -82,8 +90,9 @@ impl Judge<'_> {
                     || excuses.returns_in_split(connection.node, ended);
                 (!is_excused).then_some("is published twice")
             }
-            ([at], None) => (!excuses.may_forget(&(*at..Millis::MAX)))
-                .then_some("is published, and the connection stays open"),
+            ([at], None) => {
+                (!may_forget(&(*at..Millis::MAX))).then_some("is published, and the connection stays open")
+            }
             ([at], Some((_, End::Goodbye))) => {
                 (!excuses.is_troubled(&(asked..at + 1))).then_some("is published")
             }
@@ -92,8 +101,8 @@ impl Judge<'_> {
                 let due = excuses.is_unattended_until(connection.node, ended) + WILL_MAX;
                 let is_back = later.any(|later| (ended..due).contains(&later.asked));
                 let is_excused = self.exits.is_lost_for(&format!("offline {id}"), 0)
-                    || excuses.is_destroyed(ended)
-                    || excuses.may_forget(&(0..due));
+                    || excuses.is_destroyed(connection.node, ended)
+                    || may_forget(&(0..due));
                 (!is_back && !is_excused).then_some("is not published")
             }
             _ => None,
@@ -134,7 +143,7 @@ impl Judge<'_> {
             let status = retained.get(&format!("status/{device}"));
             let announced = last.asked..last.asked + NOTICE;
             let is_excused = self.excuses.is_skewed(&announced)
-                || self.excuses.is_destroyed(last.asked)
+                || self.excuses.is_destroyed(last.node, last.asked)
                 || self.excuses.is_unjoined(last.asked)
                 || self.excuses.is_full(last.node, &announced);
             if status != Some(&online) && !is_excused {
@@ -148,10 +157,16 @@ impl Judge<'_> {
             };
             let value =
                 retained.get(&format!("reading/{device}")).and_then(|text| text.parse::<usize>().ok());
-            let is_excused = self.excuses.is_skewed(&(sent..acknowledged + 1))
-                || self.excuses.is_destroyed(acknowledged)
-                || value.is_some_and(is_late);
-            if value < Some(id) && !is_excused {
+            let mut origins = history.messages[id].sent.iter().map(|(_, on)| history.connections[*on].node);
+            if value < Some(id)
+                && !self.tally.take(Excuse::NoCommonTime, self.excuses.is_skewed(&(sent..acknowledged + 1)))
+                && !self.tally.take(
+                    Excuse::ReportedWithNode,
+                    origins.any(|it| self.excuses.is_destroyed(it, acknowledged))
+                        && self.excuses.is_reported_with_node(id, device),
+                )
+                && !self.tally.take(Excuse::LateArrival, value.is_some_and(is_late))
+            {
                 self.find(
                     Broken::Retained,
                     device,

@@ -48,6 +48,7 @@ const CONTRACT: &[(&str, &str, &[&str])] = &[
     ("network_bottleneck", "gauge", &[]),
     ("path_changes_total", "counter", &[]),
     ("quic_datagrams_dropped_total", "counter", &[]),
+    ("clock_offset_seconds", "gauge", &[]),
     ("clock_skew_seconds", "gauge", &["peer"]),
     ("gossip_packet_bytes", "histogram", &["direction"]),
     ("gossip_rejected_total", "counter", &["reason"]),

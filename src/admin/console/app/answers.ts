@@ -277,6 +277,7 @@ export interface Applied {
   revision: string | null;
   difference: string;
   removes: string[];
+  deletes: string[];
   missing: Missing[];
 }
 

@@ -37,6 +37,7 @@ impl NamedBacklogs {
         client: &str,
         message: &ApplicationMessage<'_>,
     ) {
+        self.tracks.follow_time(clock::moved_us());
         if self.tracks.record((history, self.blocks.budget().run_bytes()), (recorder, now), client, message) {
             self.close_pages();
         }
@@ -52,6 +53,12 @@ impl NamedBacklogs {
                 self.join_pages(&key);
             }
         }
+    }
+
+    /// See [`Tracks::take_misdated`](crate::history::Tracks::take_misdated).
+    pub fn take_misdated(&mut self, earliest: u64, now: u64) -> Option<(Arc<Part>, u64)> {
+        self.tracks.follow_time(clock::moved_us());
+        self.tracks.take_misdated(earliest, now).inspect(|_| self.close_pages())
     }
 
     /// Joins and seals the small pages of the parts that get no further ones.
@@ -117,6 +124,19 @@ impl NamedBacklogs {
         sealed
             .chain(pages.loose().iter().filter(|_| counts(None)).map(|it| page_of(it).records() as u64))
             .sum()
+    }
+
+    /// Returns about the number of a part's records. Beyond a thousand runs, it goes by the newest.
+    pub fn estimate_records(&self, part: &Part) -> u64 {
+        let Some(pages) = self.pages(part) else { return 0 };
+        let sealed = pages
+            .runs()
+            .rev()
+            .take(1000)
+            .map(|run| (run.count(), run.publishes().flat_map(|it| it.2).sum::<u64>()));
+        let counted = sealed.chain(pages.loose().iter().map(|it| (1, page_of(it).records() as u64)));
+        let (read, records) = counted.fold((0, 0), |sum, it| (sum.0 + it.0, sum.1 + it.1));
+        records.saturating_mul(pages.len() as u64) / read.max(1) as u64
     }
 
     /// Returns the backlogs of all histories that are not empty.

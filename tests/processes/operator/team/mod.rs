@@ -15,7 +15,7 @@ use support::processes::Process;
 use support::processes::http::Answer;
 
 /// Runs a command at a node. Returns its exit code, its output and its messages.
-fn run(node: &Process, arguments: &[&str], typed: &str) -> (Option<i32>, String, String) {
+pub(super) fn run(node: &Process, arguments: &[&str], typed: &str) -> (Option<i32>, String, String) {
     let program = env!("CARGO_BIN_EXE_rumormq");
     let mut command = node.host().map_or_else(|| Command::new(program), |host| host.command(program));
     command

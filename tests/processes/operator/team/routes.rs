@@ -40,8 +40,8 @@ fn rule(action: &str) -> (&'static [&'static str], &'static str, &'static str, V
         // These callers have tokens, and no login that could end.
         "logout" => (NAMED, "refusal", "", Value::Null),
         "setPassword" => (NAMED, "login", "", json!({"password": "secret-password"})),
-        "kick" | "removeUser" | "seeLosses" | "revokeEdge" | "revokeInvitation" | "purgeQueue" | "reload"
-        | "removeOperator" => change("", Value::Null),
+        "kick" | "removeUser" | "seeLosses" | "revokeEdge" | "revokeInvitation" | "purgeQueue"
+        | "purgeHistory" | "reload" | "removeOperator" => change("", Value::Null),
         "ban" => change("", json!({"client": "c"})),
         "unban" => change("?client=c", Value::Null),
         "addUser" => change("", json!({"name": "u", "password": "secret-password"})),

@@ -87,12 +87,12 @@ const PANELS: &[Panel] = &[
         title: "Clock skew",
         unit: "s",
         queries: &[
+            query("abs(rumormq_clock_offset_seconds{@})", "{{node}} to the cluster"),
             query("abs(rumormq_clock_skew_seconds{@})", "{{node}} to {{peer}}"),
             query("rumormq_stamps_ahead_seconds{@}", "{{node}}: pushed ahead by others"),
         ],
-        shows: "How far clocks were apart when links opened, and how far other nodes' clocks have pushed this node's \
-               stamps of sessions and retained messages. Clocks only decide which of two writes at the same time \
-               wins.",
+        shows: "How far each machine's clock is from the cluster's time, how far clocks were apart when links opened, and how \
+               far other nodes have pushed this node's stamps of sessions and retained messages.",
         healthy: "below a second.",
         ..LINES
     },

@@ -42,6 +42,7 @@ export function Change({ to, body, disabled, discard, applied }: ChangeProps): J
         {last?.isApplied && !discard && <output>Revision {last.answer.revision} is in force</output>}
       </div>
       <Problem text={checked?.removes.length ? `This removes ${checked.removes.join(", ")}.` : undefined} />
+      <Problem text={checked?.deletes.length ? `This deletes ${checked.deletes.join("; ")}.` : undefined} />
       {checked && <Difference text={checked.difference} />}
       <Unanswered missing={last?.answer.missing} />
     </>

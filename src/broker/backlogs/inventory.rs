@@ -1,0 +1,71 @@
+//! Tells the other nodes about how many messages this one has. They report these if it is lost with its replica.
+
+use std::cmp::Reverse;
+use std::time::{Duration, Instant};
+
+use super::BudgetWatch;
+use crate::backlog::Receiver;
+use crate::cluster::wire::{EMPTY, INVENTORY};
+use crate::thin::ThinSort;
+
+/// The time between two counts, beside 100 round trips.
+const COUNT_EVERY: Duration = Duration::from_secs(5);
+/// The most backlogs that are named, and the most bytes of each name.
+const NAMED_MAX: (usize, usize) = (4, 100);
+
+/// The backlogs of the last count and of the last announcement, each with the number of its messages.
+#[derive(Debug, Default)]
+pub(super) struct Inventory {
+    counted: Vec<(String, u64)>,
+    announced: Vec<(String, u64)>,
+    due: Option<Instant>,
+}
+
+impl BudgetWatch {
+    /// Announces the largest named backlogs, if one has changed by a quarter, and that lasts.
+    pub(super) fn take_inventory(&self, last: &mut Inventory, now: Instant) {
+        let Some(cluster) = self.context.cluster().filter(|_| last.due.is_none_or(|due| due <= now)) else {
+            return;
+        };
+        last.due = Some(now + COUNT_EVERY + 100 * cluster.context.round_trip());
+        let mut all: Vec<_> = self
+            .context
+            .with_groups(|it| it.backlogs().map(|(key, it)| (key.to_string(), it.len() as u64)).collect());
+        all.extend(
+            self.histories
+                .counts()
+                .into_iter()
+                .map(|(name, records)| (Receiver::History(&name).to_string(), records)),
+        );
+        all.thin_sort_by_key(|(_, count)| Reverse(*count));
+        all.truncate(NAMED_MAX.0);
+        all.iter_mut().for_each(|(name, _)| name.truncate(name.floor_char_boundary(NAMED_MAX.1)));
+        all.thin_sort_by_key(|(name, _)| name.clone());
+        let is_near = |other: &[(String, u64)]| {
+            all.len() == other.len()
+                && all
+                    .iter()
+                    .zip(other)
+                    .all(|(one, other)| one.0 == other.0 && one.1.abs_diff(other.1) <= one.1 / 4)
+        };
+        if is_near(&std::mem::replace(&mut last.counted, all.clone())) && !is_near(&last.announced) {
+            cluster.transport.announce_within_site(INVENTORY, serde_json::json!(all).to_string());
+            last.announced = all;
+        }
+    }
+
+    /// Announces that this node stops without any waiting message, if that is so and no replica shows it.
+    pub fn announce_if_empty(&self) {
+        let (Some(cluster), blocks) = (self.context.cluster(), &self.context.blocks) else { return };
+        let now = crate::machine::clock::now();
+        if cluster.copies.copy_of(&cluster.context.me()).is_none()
+            && !blocks.has_any()
+            && blocks.loose_bytes() == 0
+            && self.context.with_groups(|it| it.count() + it.lent_count()) == 0
+            && cluster.context.peers().iter().all(|peer| cluster.streams.backlog(peer, now).messages == 0)
+            && self.sessions.clients().all(|client| client.queued_bytes().0 == 0)
+        {
+            cluster.transport.announce(EMPTY, "1".to_owned());
+        }
+    }
+}

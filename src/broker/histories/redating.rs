@@ -1,0 +1,65 @@
+//! Corrects the stamps of records that were made while the time was ahead.
+//!
+//! For example, a node boots alone with its clock a year ahead, and records until its members correct its time. Those records
+//! would follow all others for a year. So their pages move to a new track, earlier by the step.
+
+use std::sync::Arc;
+
+use super::Histories;
+use crate::history::{NextPage, Part};
+
+/// The most pages that are read and written at a time. Other periodic work waits meanwhile.
+const PAGES_A_TURN: usize = 16;
+
+/// A track whose pages are moving.
+pub(super) struct Redating {
+    from: Arc<Part>,
+    to: Part,
+    /// The stamp in `from` up to which they have moved.
+    reached: u64,
+}
+
+impl Histories {
+    /// Moves some pages of misdated tracks. Called periodically.
+    pub(super) fn redate_records(&self) {
+        let mut redating = self.redating.lock();
+        for _ in 0..PAGES_A_TURN {
+            *redating = redating.take().or_else(|| self.begin_redating());
+            let Some(Redating { from, to, reached }) = &mut *redating else { return };
+            let (shift, now) = (from.born - to.born, self.now());
+            match self.read_page_after(from, *reached) {
+                NextPage::Missing => return,
+                NextPage::End => {
+                    self.context.with_groups(|backlogs| backlogs.end_tombstone(from));
+                    *redating = None;
+                }
+                NextPage::Page(page, last) => {
+                    *reached = last;
+                    self.context.with_groups(|backlogs| {
+                        backlogs.import_page(to, page.earlier_by(shift), last - shift);
+                        if backlogs.oldest_page(from).is_some_and(|it| it.last == last) {
+                            backlogs.end_oldest_page(from, now);
+                        }
+                        backlogs.end_tombstone(from);
+                    });
+                }
+            }
+            self.context.activity.note();
+        }
+    }
+
+    fn begin_redating(&self) -> Option<Redating> {
+        let (earliest, now) = (self.context.cluster()?.context.clock.earliest_us(), self.now());
+        let (from, shift) = self.context.with_groups(|backlogs| backlogs.take_misdated(earliest, now))?;
+        tracing::info!(
+            history = &*from.history,
+            seconds = shift / 1_000_000,
+            "records that were made while the time was ahead get earlier timestamps"
+        );
+        Some(Redating {
+            to: Part::begin(&from.history, from.recorder, from.born - shift),
+            reached: from.born,
+            from,
+        })
+    }
+}

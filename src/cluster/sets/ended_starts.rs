@@ -1,0 +1,92 @@
+//! Knows how the starts of other nodes have ended, as far as the membership and the receipts of keepers tell.
+//!
+//! A keeper drops a replica some time after it has taken it over. Its receipt in the replicated set still says that it had one.
+
+use std::collections::BTreeMap;
+use std::time::Instant;
+
+use rumormq_gossip::{Incarnation, MemberState, NodeName, ReplicaId};
+
+use super::replication::Replication;
+use super::{ACCESS, Sets};
+use crate::cluster::context::ClusterContext;
+use crate::custody::{CopyEnd, DiskEnd, StartEnd, StartEvidence};
+
+/// The beginning of the key with the receipts for a node's replicas.
+pub const TAKEN: &str = "taken/";
+/// The most starts of one node with a receipt.
+const RECEIPTS_MAX: usize = 3;
+
+/// The last copy and the end of each start.
+type Receipts = BTreeMap<Incarnation, (Option<(u64, CopyEnd)>, StartEnd)>;
+
+impl Replication {
+    fn receipts(&self, of: &NodeName) -> Receipts {
+        let stored = self.node.winner(ACCESS, format!("{TAKEN}{of}").as_bytes());
+        stored.and_then(|it| postcard::from_bytes(it.entry.value()?).ok()).unwrap_or_default()
+    }
+
+    fn evidence(&self, start: &ReplicaId, context: &ClusterContext, now: Instant) -> StartEvidence {
+        let (member, state) = (context.members.published_by(start), self.node.member_state(start));
+        let has_gone_on = member.keepers.present.is_none() && member.keepers.former.is_some();
+        let copy = member
+            .copied
+            .map(|series| (series, if has_gone_on { CopyEnd::NodeWentOn } else { CopyEnd::KeeperEnded }));
+        let (taken, end) = self.receipts(&start.name).remove(&start.incarnation).unwrap_or_default();
+        StartEvidence {
+            copy: copy.max(taken),
+            end: member.end(now).max(if state == Some(MemberState::Stopped) {
+                StartEnd::Stopped
+            } else {
+                end
+            }),
+            is_unsettled: state.is_some(),
+            inventory: member.inventory.and_then(|text| serde_json::from_str(&text).ok()).unwrap_or_default(),
+        }
+    }
+
+    /// Reports the last start of a node without a data directory, which is forgotten without an operator.
+    pub(super) fn report_if_diskless(&self, start: &ReplicaId, context: &ClusterContext, now: Instant) {
+        let me = self.node.me();
+        if context.members.published_by(start).is_diskless == Some(true)
+            && self.node.replicas().chain([me]).all(|it| it.name != start.name || it <= start)
+            && self.node.members_in(MemberState::is_live).all(|it| me <= it)
+        {
+            context.report_end(start, &self.evidence(start, context, now), DiskEnd::Missing);
+        }
+    }
+}
+
+impl Sets {
+    /// Returns what is known here of the starts of a node, with these further ones. Those that have left are accounted for.
+    pub(in crate::cluster) fn evidence_about(
+        &self,
+        name: &NodeName,
+        further: Vec<Incarnation>,
+        now: Instant,
+    ) -> BTreeMap<ReplicaId, StartEvidence> {
+        let replication = self.replication.lock();
+        let in_sets = replication.node.replicas().filter(|it| it.name == *name).map(|it| it.incarnation);
+        let all = in_sets.chain(further).chain(replication.unseen.last_missed(name));
+        let starts = all
+            .map(|incarnation| ReplicaId { name: name.clone(), incarnation })
+            .filter(|it| !replication.node.has_left(it));
+        starts.map(|start| (start.clone(), replication.evidence(&start, &self.context, now))).collect()
+    }
+
+    /// Returns the last start of a node whose replica a keeper has taken over.
+    pub(in crate::cluster) fn last_taken(&self, name: &NodeName) -> Option<Incarnation> {
+        self.replication.lock().receipts(name).into_keys().max()
+    }
+
+    /// Tells all nodes that this one has taken over the replica of a start.
+    pub(in crate::cluster) fn write_receipt(&self, of: &ReplicaId, evidence: &StartEvidence, now: Instant) {
+        let mut receipts = self.replication.lock().receipts(&of.name);
+        receipts.insert(of.incarnation, (evidence.copy, evidence.end));
+        while receipts.len() > RECEIPTS_MAX {
+            receipts.pop_first();
+        }
+        let value = postcard::to_stdvec(&receipts).expect("receipts are plain data");
+        self.write_access(format!("{TAKEN}{}", of.name).as_bytes(), &value, now);
+    }
+}

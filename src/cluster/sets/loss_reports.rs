@@ -1,0 +1,68 @@
+//! Keeps the reports of losses in the replicated set, so that they outlive the nodes that have made them.
+//!
+//! Each report is *shown* by one node: by its own while that is alive, and otherwise by the live node with the first name. So
+//! the numbers of all nodes add up.
+
+use std::collections::BTreeMap;
+use std::time::Instant;
+
+use rumormq_gossip::{MemberState, Node};
+
+use super::{ACCESS, Sets};
+use crate::backlog::LossReport;
+use crate::machine::clock;
+
+/// The most reports of one node. Further starts add to the last one.
+const REPORTS_MAX: usize = 16;
+
+impl Sets {
+    /// Adds this node's new losses to its report.
+    pub fn share_losses(&self, now: Instant) {
+        let (losses, me) = (&self.context.blocks().losses, self.context.me());
+        if losses.unshared().unseen.messages == 0 {
+            return;
+        }
+        self.with_replication(now, |replication| {
+            let mut own = losses.shared();
+            own.retain(|_, report| report.node == me.name.as_str());
+            let key = own
+                .keys()
+                .nth(REPORTS_MAX - 1)
+                .cloned()
+                .unwrap_or_else(|| format!("{}{me}", LossReport::PREFIX));
+            let mut report = LossReport { node: me.name.to_string(), ..own.remove(&key).unwrap_or_default() };
+            report.add(losses.take_unshared());
+            let value = serde_json::to_vec(&report).expect("a report is plain data");
+            replication.node.write(ACCESS, key.as_bytes(), &value, clock::cluster_ms(), now);
+            self.show_latest_access(&replication.node, key.as_bytes());
+        });
+    }
+
+    /// Returns the sum of the reports that this node shows.
+    pub fn shown_losses(&self) -> LossReport {
+        let node = self.node();
+        let mut sum = self.context.blocks().losses.unshared();
+        self.shown_reports(&node).into_values().for_each(|report| sum.add(report));
+        sum
+    }
+
+    /// Clears those reports on all nodes, and returns the number of their messages. A report that has grown meanwhile stays.
+    pub fn clear_losses(&self, now: Instant) -> u64 {
+        self.with_replication(now, |replication| {
+            let mut sum = self.context.blocks().losses.take_unshared();
+            for (key, report) in self.shown_reports(&replication.node) {
+                sum.add(report);
+                replication.node.write_next(ACCESS, key.as_bytes(), &[], now);
+                self.show_latest_access(&replication.node, key.as_bytes());
+            }
+            sum.unseen.messages
+        })
+    }
+
+    fn shown_reports(&self, node: &Node) -> BTreeMap<String, LossReport> {
+        let (me, mut all) = (node.me().name.as_str(), self.context.blocks().losses.shared());
+        let live = || node.members_in(MemberState::is_live).map(|it| it.name.as_str());
+        all.retain(|_, report| report.node == me || live().all(|other| me <= other && other != report.node));
+        all
+    }
+}

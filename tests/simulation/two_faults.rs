@@ -1,0 +1,130 @@
+//! A loss that takes two faults is reported, and the report outlives a third.
+
+use rumormq::config::Config;
+
+use crate::histories::{self, GAP, declare, start_reader};
+use crate::isolation::isolated;
+use crate::laws::{leave_session, publish, status, stop};
+use crate::script::{SOON, Script};
+use crate::world::{Contents, HostId};
+
+fn with_queue(config: &mut Config) {
+    config.queue.push(toml::from_str("name = 'jobs'\nfilter = 'jobs'").expect("a queue"));
+}
+
+/// Returns the lines of the reports that the running nodes show.
+pub fn reports(script: &mut Script) -> Vec<String> {
+    let all = script
+        .nodes
+        .members()
+        .into_iter()
+        .filter_map(|node| script.nodes.ask(node, |view| view.backlogs(0).losses));
+    all.flatten()
+        .map(|it| {
+            format!("{} {} {}", it.messages, it.receiver.split('@').next().unwrap_or_default(), it.reason)
+        })
+        .collect()
+}
+
+fn forget(script: &mut Script, nodes: &[HostId]) {
+    script.nodes.world.run(SOON);
+    nodes.iter().for_each(|node| assert!(script.nodes.forget(*node)));
+    nodes.iter().for_each(|node| script.nodes.remove(*node));
+    script.nodes.world.run(4 * SOON);
+}
+
+fn start_empty(script: &mut Script, node: HostId) {
+    script.nodes.world.disk(node).restore(Contents::new());
+    script.start(node);
+    script.nodes.world.run(2 * SOON);
+}
+
+#[test]
+#[ignore = "slow"]
+fn jobs_that_are_destroyed_with_their_replica_are_counted_and_the_report_outlives_its_node() {
+    isolated(|seed| {
+        let script = &mut Script::new(seed, 4, with_queue);
+        publish(script, 1, "jobs", 0..100);
+        script.nodes.world.run(3 * SOON);
+        let both = [1, script.keeper_of(1)];
+        both.into_iter().for_each(|node| script.nodes.world.kill(node));
+        forget(script, &both);
+        let made = reports(script);
+        assert!(made.iter().any(|it| it == "100 $share/$queued/jobs session"), "{made:?}");
+
+        let [reporter, last] = script.nodes.members()[..] else { panic!("two are left") };
+        script.nodes.world.kill(reporter);
+        forget(script, &[reporter]);
+        stop(script, last);
+        script.start(last);
+        assert_eq!((reports(script), status(script, last, "losses").len()), (made, 1));
+        script.nodes.ask(last, |view| view.note_losses_seen());
+        assert_eq!(status(script, last, "losses"), [""; 0]);
+    });
+}
+
+#[test]
+#[ignore = "slow"]
+fn a_node_that_is_destroyed_behind_a_partition_is_reported() {
+    isolated(|seed| {
+        let script = &mut Script::new(seed, 3, with_queue);
+        script.separate(&[1], &[2, 3], true);
+        script.nodes.world.run(SOON);
+        publish(script, 1, "jobs", 0..5);
+        script.nodes.world.power_off(1);
+        script.separate(&[1], &[2, 3], false);
+        start_empty(script, 1);
+        assert_eq!(reports(script), ["1 n1 isolated"]);
+    });
+}
+
+#[test]
+#[ignore = "slow"]
+fn a_crash_with_a_current_replica_is_no_loss_even_if_all_restart_before_the_node_is_replaced() {
+    isolated(|seed| {
+        let script = &mut Script::new(seed, 2, with_queue);
+        publish(script, 1, "jobs", 0..5);
+        script.nodes.world.kill(1);
+        script.nodes.world.run(70_000);
+        script.nodes.world.skip(2 * 3_600_000);
+        script.nodes.world.run(SOON);
+        stop(script, 2);
+        script.start(2);
+        start_empty(script, 1);
+        assert_eq!(reports(script), [""; 0]);
+    });
+}
+
+#[test]
+#[ignore = "slow"]
+fn a_power_cut_is_reported_only_if_it_hits_the_keeper_too() {
+    isolated(|seed| {
+        let script = &mut Script::new(seed, 2, |_| {});
+        leave_session(script, 1, "c", "a");
+        for (nodes, expected) in [(&[1][..], &[][..]), (&[1, 2], &["1 n1 power", "1 n2 power"])] {
+            script.nodes.world.run(SOON);
+            nodes.iter().for_each(|node| script.nodes.world.power_off(*node));
+            nodes.iter().for_each(|node| script.nodes.start(*node));
+            script.nodes.world.run(4 * SOON);
+            assert_eq!(reports(script), expected);
+        }
+    });
+}
+
+#[test]
+#[ignore = "slow"]
+fn readers_are_told_of_the_records_of_a_node_without_a_replica() {
+    isolated(|seed| {
+        let script = &mut Script::new(seed, 2, |config| {
+            declare(config, "");
+            config.session_copies = 1;
+        });
+        histories::publish(script, 1, 0..20);
+        script.nodes.world.run(3 * SOON);
+        script.nodes.world.kill(1);
+        start_empty(script, 1);
+        assert_eq!(reports(script), ["1 n1 session", "20 history farm session"]);
+        let reader = start_reader(script, 2, "reader");
+        assert_eq!((script.payloads(&reader).len(), reader.topics()), (1, vec![GAP.to_owned()]));
+    });
+}
