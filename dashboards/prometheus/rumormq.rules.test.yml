@@ -424,6 +424,7 @@ tests:
       - {series: 'rumormq_clock_offset_seconds{cluster="c", node="n1"}', values: "-300x10"}
       - {series: 'rumormq_clock_offset_seconds{cluster="c", node="n2"}', values: "300x2 0x8"}
     alert_rule_test:
+      - {eval_time: 1m, alertname: RumorMQClockWrong}
       - eval_time: 3m
         alertname: RumorMQClockWrong
         exp_alerts:
