@@ -193,23 +193,23 @@ impl Book {
     async fn keep(mut self, mut stopping: oneshot::Receiver<Last>) {
         loop {
             tokio::select! {
-                            () = wakeups::sleep(CHECK_EVERY) => {}
-                            () = self.cluster.transport.identity_changed() => {}
-                            asked = &mut stopping => {
-                                if let Ok(last) = asked {
-                                    let mut present = self.present();
-            present.last_run.is_running = false;
-                                    if last == Last::Incarnation {
-                                        present.has_left = self.is_founder && !present.peers.is_empty();
-                                        present.hints.clear();
-                                        (present.peers, present.founded_ms, present.is_last) = (Vec::new(), None, false);
-                                        (present.departed, present.last_starts) = (Vec::new(), Vec::new());
-                                    }
-                                    self.write(present).await;
-                                }
-                                return;
-                            }
+                () = wakeups::sleep(CHECK_EVERY) => {}
+                () = self.cluster.transport.identity_changed() => {}
+                asked = &mut stopping => {
+                    if let Ok(last) = asked {
+                        let mut present = self.present();
+                        present.last_run.is_running = false;
+                        if last == Last::Incarnation {
+                            present.has_left = self.is_founder && !present.peers.is_empty();
+                            present.hints.clear();
+                            (present.peers, present.founded_ms, present.is_last) = (Vec::new(), None, false);
+                            (present.departed, present.last_starts) = (Vec::new(), Vec::new());
                         }
+                        self.write(present).await;
+                    }
+                    return;
+                }
+            }
             let present = self.present();
             if present.incarnation != self.written.incarnation || has_news(&self.written, &present) {
                 self.write(present).await;

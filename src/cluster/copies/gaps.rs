@@ -20,6 +20,8 @@ const STARTS_MAX: usize = 4096;
 pub(super) struct Gaps {
     /// The evidence about the starts of the members that this node has asked about.
     evidence: Mutex<BTreeMap<ReplicaId, StartEvidence>>,
+    /// The last copy that each member was told of when it came back. That copy may be dropped by the time it asks again.
+    told: Mutex<BTreeMap<NodeName, CopyEvidence>>,
     /// The last start of each member that is known to be lost.
     lost: Mutex<BTreeMap<NodeName, Incarnation>>,
 }
@@ -44,6 +46,18 @@ impl Gaps {
         }
     }
 
+    /// Adds what a member was told before about the copy of a start, because that answer may have been lost with its link.
+    fn repeat_told(&self, of: &ReplicaId, evidence: &mut StartEvidence) {
+        let (mut told, start) = (self.told.lock(), of.incarnation);
+        let before = told.get(&of.name).copied();
+        evidence.copy =
+            evidence.copy.max(before.filter(|it| it.start == start).map(|it| (it.series, it.end)));
+        if told.len() < STARTS_MAX || before.is_some() {
+            let last = before.max(evidence.copy.map(|(series, end)| CopyEvidence { start, series, end }));
+            told.extend(last.map(|it| (of.name.clone(), it)));
+        }
+    }
+
     /// Like [`Gaps::note`], for a peer with protocol 7.
     pub fn note_copy(&self, name: NodeName, CopyEvidence { start, series, end }: CopyEvidence) {
         self.note(
@@ -60,6 +74,9 @@ impl Copies {
             self.evidence_about(about).into_iter().filter(|(start, _)| start != asker)
         {
             evidence.inventory.retain(|_| disk.batch_of(&start).is_none());
+            if asker.name == *about {
+                self.gaps.repeat_told(&start, &mut evidence);
+            }
             if asker.name == *self.context.name_of_node() {
                 self.gaps.note(start, evidence);
             } else if self.context.protocol_of(asker) >= Some(QUIET_PROTOCOL) {
