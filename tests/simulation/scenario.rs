@@ -254,8 +254,18 @@ impl Scenario {
                 .filter_map(|node| Some((node, nodes.ask(node, |view| view.backlogs(1))?)));
             let views: Vec<_> = views.collect();
             let is_idle = views.iter().all(|(_, view)| view.backlogs.is_empty());
+            // A history without any record still has a page for each gap.
+            let gaps = |node| {
+                nodes
+                    .cluster(node)
+                    .shared
+                    .with_backlogs(|it| it.parts().map(|(_, pages)| pages.loose_bytes() as u64).sum())
+            };
             Vec::from_iter(
-                views.iter().filter(|(_, view)| is_idle && view.memory.used > 0).map(|(node, _)| *node),
+                views
+                    .iter()
+                    .filter(|(node, view)| is_idle && view.memory.used > gaps(*node))
+                    .map(|(node, _)| *node),
             )
         };
         // Records stay, and count towards the budget of backlogs.

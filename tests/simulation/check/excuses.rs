@@ -264,7 +264,10 @@ impl<'a> Excuses<'a> {
                 faults().any(|it| {
                     matches!(it.fault, Fault::LoseDisk | Fault::Forget | Fault::OldDisk)
                         || !it.has_disk && matches!(it.fault, Fault::Kill | Fault::PowerOff)
-                }) || self.has_destruction(&before)
+                }) || self
+                    .destructions
+                    .iter()
+                    .any(|it| it.at <= loss.at && name_of(it.node).as_str() == loss.receiver)
             }
             "power" => faults().any(|it| matches!(it.fault, Fault::PowerOff | Fault::OldDisk)),
             _ => false,
