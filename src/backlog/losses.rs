@@ -67,7 +67,7 @@ pub struct UnseenLosses {
     /// The time of the last loss, in milliseconds since 1970.
     pub last_ms: u64,
     /// The number of those messages that are only possibly lost. A record that 0.1.1 has stored ends before this field.
-    #[serde(deserialize_with = "zero_at_end")]
+    #[serde(deserialize_with = "default_at_end")]
     pub possible: u64,
 }
 
@@ -117,8 +117,11 @@ impl LossReport {
     }
 }
 
-fn zero_at_end<'de, D: Deserializer<'de>>(from: D) -> Result<u64, D::Error> {
-    Ok(u64::deserialize(from).unwrap_or(0))
+/// Reads a last field that an earlier format does not have.
+pub fn default_at_end<'de, D: Deserializer<'de>, T: Deserialize<'de> + Default>(
+    from: D,
+) -> Result<T, D::Error> {
+    Ok(T::deserialize(from).unwrap_or_default())
 }
 
 /// The losses of a node. No other lock is taken under its own.
@@ -133,8 +136,8 @@ struct Ledger {
     is_unsaved: bool,
     /// The reports in the replicated set, by their keys.
     shared: BTreeMap<String, LossReport>,
-    /// Whether a node was reported as lost with its replica.
-    has_lost_node: bool,
+    /// If the end of a node was reported: whether its replica is lost, too.
+    lost_node: Option<bool>,
 }
 
 impl LossReason {
@@ -279,14 +282,14 @@ impl Losses {
         self.0.lock().shared.clone()
     }
 
-    /// Notes that a node is lost with its replica.
-    pub fn note_lost_node(&self) {
-        self.0.lock().has_lost_node = true;
+    /// Notes that a node has ended with a possible loss, and whether its replica is lost, too.
+    pub fn note_lost_node(&self, lacks_replica: bool) {
+        *self.0.lock().lost_node.get_or_insert_default() |= lacks_replica;
     }
 
-    /// Returns whether that has happened since the last call.
-    pub fn take_lost_node(&self) -> bool {
-        std::mem::take(&mut self.0.lock().has_lost_node)
+    /// Takes the worst such note since the last call.
+    pub fn take_lost_node(&self) -> Option<bool> {
+        self.0.lock().lost_node.take()
     }
 
     /// Returns the sums of the [unshared](Losses::unshared) losses if they have changed since the last call.

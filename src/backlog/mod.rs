@@ -40,7 +40,7 @@ pub use clock_steps::{ClockSteps, ClockWatch};
 pub use entries::{Backlog, Entry, Item, interleave};
 pub use exit::{EndReason, Exit, Receiver, trace_name};
 pub use fetchers::{Fetcher, Fetchers};
-pub use losses::{Loss, LossReason, LossReport, Losses, NamedLoss, UnseenLosses};
+pub use losses::{Loss, LossReason, LossReport, Losses, NamedLoss, UnseenLosses, default_at_end};
 pub use packed::PackedBacklog;
 pub use publish_set::PublishSet;
 pub use publishes::Publishes;

@@ -8,8 +8,9 @@ use rumormq_gossip::ReplicaId;
 use serde::{Deserialize, Serialize};
 
 use super::requests::{Format, Request, RequestClass};
-use super::time::{ClockReading, VOTERS_MAX, default_at_end};
+use super::time::{ClockReading, VOTERS_MAX};
 use super::{Cluster, wakeups};
+use crate::backlog::default_at_end;
 use crate::backoff::Backoff;
 use crate::custody::Phase;
 use crate::machine::clock;

@@ -40,3 +40,5 @@ pub const AFTERLIFE: u64 = 7 * 24 * 3600 * SECOND;
 pub const LEAD_MAX: u64 = 60 * SECOND;
 /// The end of records that are lost, in place of a time.
 pub const LOST: u64 = u64::MAX;
+/// Like [`LOST`], if no node can tell whether there were any such records.
+pub const POSSIBLY_LOST: u64 = LOST - 1;

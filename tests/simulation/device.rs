@@ -573,7 +573,7 @@ impl Device {
         }
         match payload.split_once(' ') {
             _ if publish.topic.as_ref().is_some_and(|topic| topic.as_str() == GAP) => {
-                history.gaps.push((now(), self.connection))
+                history.gaps.push((now(), self.connection, payload.contains("possible")))
             }
             _ if publish.retain => {}
             None => {

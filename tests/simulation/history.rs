@@ -38,7 +38,8 @@ pub struct History {
     /// The records that each reader has got, in the order of their arrival. Many arrive in one millisecond.
     pub records: BTreeMap<DeviceId, Vec<MessageId>>,
     /// When and on which connections readers were told of a gap.
-    pub gaps: Vec<(Millis, ConnectionId)>,
+    /// The flag says that the gap is only a possible one.
+    pub gaps: Vec<(Millis, ConnectionId, bool)>,
     pub incidents: Vec<Incident>,
     /// The changes of the wiring, each with whether a cable loses a tenth of its packets or more from then on.
     pub wirings: Vec<(Millis, bool)>,

@@ -128,3 +128,20 @@ fn readers_are_told_of_the_records_of_a_node_without_a_replica() {
         assert_eq!((script.payloads(&reader).len(), reader.topics()), (1, vec![GAP.to_owned()]));
     });
 }
+
+#[test]
+#[ignore = "slow"]
+fn readers_are_told_of_records_that_may_have_ended_behind_a_partition() {
+    isolated(|seed| {
+        let script = &mut Script::new(seed, 3, |config| declare(config, ""));
+        script.separate(&[1], &[2, 3], true);
+        script.nodes.world.run(SOON);
+        histories::publish(script, 1, 0..20);
+        script.nodes.world.power_off(1);
+        script.separate(&[1], &[2, 3], false);
+        start_empty(script, 1);
+        let reader = start_reader(script, 2, "reader");
+        let told = script.payloads(&reader);
+        assert!(matches!(&told[..], [gap] if gap.contains(r#""possible":true"#)), "{told:?}");
+    });
+}

@@ -65,16 +65,19 @@ pub struct GapView {
     pub after_us: u64,
     /// The time of the last missing record.
     pub until_us: u64,
-    /// Whether they are lost by damage or with a node. Otherwise a limit or a purge has deleted them.
+    /// Whether they are lost by damage or with a node. Without this and `possible`, a limit or a purge has deleted them.
     pub lost: bool,
+    /// Whether it is unknown if any record is missing, because a node has ended while it was unreachable, or has lost power.
+    pub possible: bool,
 }
 
 impl GapView {
     /// Returns the gaps, with those of one kind joined that touch each other.
     pub(crate) fn joined(mut gaps: Vec<GapView>) -> Vec<GapView> {
-        gaps.thin_sort_by_key(|gap| (gap.lost, gap.after_us));
+        gaps.thin_sort_by_key(|gap| (gap.lost, gap.possible, gap.after_us));
         gaps.dedup_by(|next, gap| {
-            let touches = next.lost == gap.lost && next.after_us <= gap.until_us;
+            let touches =
+                (next.lost, next.possible) == (gap.lost, gap.possible) && next.after_us <= gap.until_us;
             gap.until_us = if touches { gap.until_us.max(next.until_us) } else { gap.until_us };
             touches
         });

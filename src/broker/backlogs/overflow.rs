@@ -115,8 +115,10 @@ impl BudgetWatch {
             (limit / 100 * ROOM_BELOW).min(self.histories.room_for_blocks()).saturating_sub(used),
         );
         self.take_inventory(&mut due.inventory, now);
-        if self.context.phase() >= crate::custody::Phase::Serving && blocks.losses.take_lost_node() {
-            self.histories.mark_gap();
+        if self.context.phase() >= crate::custody::Phase::Serving
+            && let Some(lacks_replica) = blocks.losses.take_lost_node()
+        {
+            self.histories.mark_gap(lacks_replica);
             self.context.activity.note();
         }
         if is_due(due.announcement) && self.announce_losses() {

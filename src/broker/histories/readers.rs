@@ -13,7 +13,7 @@ use crate::broker::context::Batch;
 use crate::broker::delivery::Occasion;
 use crate::broker::record::Reading;
 use crate::codec::packet::{PropertySet, ProtocolVersion, QoS, ReasonCode};
-use crate::history::LOST;
+use crate::history::POSSIBLY_LOST;
 use crate::history::{AFTERLIFE, Content, Found, History, Position, Record, Request, Start};
 use crate::machine::clock;
 use crate::message::ApplicationMessage;
@@ -191,7 +191,12 @@ impl Histories {
                 stamp > oldest && (reader.has_begun || !matches!(reading.start, Start::At(0) | Start::Last));
             let is_missed = |ended: u64| {
                 is_hole
-                    || began < if ended == LOST { stamp.saturating_add(self.now() - oldest) } else { ended }
+                    || began
+                        < if ended >= POSSIBLY_LOST {
+                            stamp.saturating_add(self.now() - oldest)
+                        } else {
+                            ended
+                        }
             };
             reading.position.add(track, after, stamp);
             match &content {
@@ -215,8 +220,9 @@ impl Histories {
                     self.send(&client, state, &options, &message, &mut batch);
                 }
                 Content::Gap(ended) if is_new && is_missed(*ended) && !reader.is_in_gap => {
-                    reader.is_in_gap = true;
-                    self.tell_of_gap(&client, state, history, (options, stamp), &mut batch);
+                    let is_possible = *ended == POSSIBLY_LOST;
+                    reader.is_in_gap = !is_possible;
+                    self.tell_of_gap(&client, state, history, (options, stamp, is_possible), &mut batch);
                 }
                 _ if batch.now > reader.stored_at + STORED_EVERY => {
                     reader.stored_at = batch.now;
@@ -243,17 +249,25 @@ impl Histories {
         client: &Arc<Client>,
         state: ClientGuard<'_>,
         history: &History,
-        (options, until): (MatchOptions, u64),
+        (options, until, is_possible): (MatchOptions, u64, bool),
         batch: &mut Batch,
     ) {
         let name = &history.config.name;
         let topic = format!("{}$history/{name}/gap", state.record.identity.mountpoint());
-        let payload = serde_json::json!({"history": name, "until": until}).to_string();
+        let payload = match is_possible {
+            true => serde_json::json!({"history": name, "until": until, "possible": true}).to_string(),
+            false => serde_json::json!({"history": name, "until": until}).to_string(),
+        };
         let Ok(topic) = Topic::new(&topic) else { return };
         let message = ApplicationMessage::plain(topic, payload.as_bytes(), QoS::AtLeastOnce);
         self.send(client, state, &MatchOptions { restricted: false, ..options }, &message, batch);
-        history.counts.gaps.fetch_add(1, Relaxed);
-        tracing::info!(client = client.id(), history = name, "a reader is told that it misses records");
+        history.counts.gaps.fetch_add((!is_possible).into(), Relaxed);
+        tracing::info!(
+            client = client.id(),
+            history = name,
+            is_possible,
+            "a reader is told that it misses records"
+        );
     }
 
     /// The position is changed under the same lock, so no stored or moved session has one without the other.

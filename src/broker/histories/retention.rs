@@ -6,7 +6,7 @@ use std::time::{Duration, Instant};
 
 use super::Histories;
 use crate::backlog::{Exit, KeptBy, LossReason, Publishes, Receiver, Retention};
-use crate::history::{AFTERLIFE, HistoryConfig, LOST, Page, Part};
+use crate::history::{AFTERLIFE, HistoryConfig, LOST, POSSIBLY_LOST, Page, Part};
 use crate::machine::clock;
 use crate::thin::{ThinCollect, ThinSort};
 
@@ -86,11 +86,12 @@ impl Histories {
         records
     }
 
-    /// Gives each history a gap up to now, because a node has lost records of unknown times.
-    pub(in crate::broker) fn mark_gap(&self) {
+    /// Gives each history a gap up to now, because a node has lost records of unknown times, or may have.
+    pub(in crate::broker) fn mark_gap(&self, lacks_replica: bool) {
+        let ended = if lacks_replica { LOST } else { POSSIBLY_LOST };
         for history in self.router.histories().iter() {
             let (part, now) = (Part::begin(&history.config.name, 0, 0), self.now());
-            self.context.with_groups(|it| it.import_page(&part, Page::tombstone(LOST), now));
+            self.context.with_groups(|it| it.import_page(&part, Page::tombstone(ended), now));
         }
     }
 

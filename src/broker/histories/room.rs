@@ -99,6 +99,9 @@ impl Histories {
     /// Ends records until about this many bytes are free, and returns the bytes. Records that only wait for their deletion go
     /// first, and then the oldest of the largest history.
     fn give_way(&self, bytes: usize) -> usize {
+        if bytes == 0 {
+            return 0;
+        }
         let (mut parts, now, mut freed) = (self.parts(), self.now(), 0);
         let mut sizes = BTreeMap::<_, usize>::new();
         parts.iter().for_each(|part| *sizes.entry(part.key.history.clone()).or_default() += part.bytes);

@@ -69,9 +69,11 @@ impl History {
             tell(&format!("rumormq: the messages that {node} has recorded may be missing: {reason}"));
         }
         let is_any_lost = gaps.iter().any(|gap| gap.lost);
-        for GapView { after_us, until_us, lost } in GapView::joined(gaps) {
+        for GapView { after_us, until_us, lost, possible } in GapView::joined(gaps) {
             let cause = if lost {
                 "are lost"
+            } else if possible {
+                "may be incomplete: a node was lost while it was unreachable, or has lost power"
             } else {
                 "were deleted early: by max_bytes, for lack of room, or by a purge"
             };

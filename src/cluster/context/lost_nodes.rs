@@ -14,8 +14,8 @@ impl ClusterContext {
         tracing::debug!(%start, ?evidence, ?disk, "a start has ended without its disk or a current replica");
         let exit = Exit::PossibleLoss(reason);
         blocks.note_exit(exit, Receiver::Node(start.name.as_str()), || Publishes::unnamed(1));
+        blocks.losses.note_lost_node(reason == LossReason::Session);
         if reason == LossReason::Session {
-            blocks.losses.note_lost_node();
             for (name, messages) in &evidence.inventory {
                 blocks.note_exit(exit, Receiver::Announced(name), || Publishes::unnamed(*messages));
             }

@@ -16,8 +16,9 @@ use std::time::{Duration, Instant};
 
 use parking_lot::Mutex;
 use rumormq_gossip::NodeName;
-use serde::{Deserialize, Deserializer, Serialize};
+use serde::{Deserialize, Serialize};
 
+use crate::backlog::default_at_end;
 use crate::machine::clock;
 pub(super) use vote::VOTERS_MAX;
 use vote::{Ballot, SAME_US, vote};
@@ -52,12 +53,6 @@ pub struct ClockState {
     pub wall_offset_ms: i64,
     is_unsettled: bool,
     is_confirmed: bool,
-}
-
-pub(super) fn default_at_end<'de, D: Deserializer<'de>, T: Deserialize<'de> + Default>(
-    from: D,
-) -> Result<T, D::Error> {
-    Ok(T::deserialize(from).unwrap_or_default())
 }
 
 /// This node's knowledge of all clocks. No other lock is taken under its own.

@@ -7,7 +7,7 @@ use bytes::Bytes;
 
 use super::pull::Pull;
 use crate::broker::Reader;
-use crate::history::{Content, Found, LEAD_MAX, LOST, Position, Record};
+use crate::history::{Content, Found, LEAD_MAX, LOST, POSSIBLY_LOST, Position, Record};
 use crate::machine::{FastHasher, clock};
 
 /// The most kibibytes of the newest records of all topics, for one subscription, and what each record adds to its own bytes.
@@ -36,14 +36,16 @@ impl LastSearch {
             self.pull.fetch(self.position.clone()).await;
             while let Some(Found { track, after, stamp, content }) = self.pull.merge.take() {
                 self.position.add(track, after, stamp);
-                gap = gap.max((content == Content::Gap(LOST)).then_some(stamp));
+                if let Content::Gap(ended @ POSSIBLY_LOST..) = content {
+                    gap = gap.max(Some((ended, stamp)));
+                }
                 let Content::Record(body) = content else { continue };
                 let (topic, _) = Record::split(&body).unwrap_or_default();
                 let size = |body: &[u8]| body.len() + topic.len() + LAST_MAX.1;
                 if newest.get(topic).is_none_or(|(known, _)| *known < stamp) {
                     bytes -= newest.remove(topic).map_or(0, |(_, body)| size(&body));
                     if bytes + size(&body) > LAST_MAX.0 << 10 {
-                        (gap, is_full) = (gap.max(Some(stamp)), true);
+                        (gap, is_full) = (gap.max(Some((LOST, stamp))), true);
                         continue;
                     }
                     bytes += size(&body);
@@ -64,7 +66,7 @@ impl LastSearch {
         let mut records: Vec<_> = newest.into_values().collect();
         records.sort();
         let all = gap
-            .map(|stamp| (stamp, Content::Gap(LOST)))
+            .map(|(ended, stamp)| (stamp, Content::Gap(ended)))
             .into_iter()
             .chain(records.into_iter().map(|(stamp, body)| (stamp, Content::Record(body))));
         Some((all.map(|(stamp, content)| Found { track: 0, after: stamp, stamp, content }).collect(), bytes))

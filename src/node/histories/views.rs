@@ -14,8 +14,8 @@ use crate::admin::view::GapView;
 use crate::admin::view::{RecordView, RecordedHistoryView, RecordsPage};
 use crate::admin::{RecordsRefused, RecordsSearch, next_page};
 use crate::broker::Broker;
-use crate::history::LOST;
 use crate::history::{Content, Found, HistoryConfig, Keep, LEAD_MAX, Position, Record, SECOND};
+use crate::history::{LOST, POSSIBLY_LOST};
 use crate::machine::clock;
 use crate::thin::ThinCollect;
 
@@ -186,11 +186,13 @@ fn gap_in(
     history: &HistoryConfig,
 ) -> Option<GapView> {
     let Content::Gap(ended) = *content else { return None };
-    let is_early = ended == LOST || Duration::from_micros(ended.saturating_sub(*stamp)) < history.max_age;
+    let is_early =
+        ended >= POSSIBLY_LOST || Duration::from_micros(ended.saturating_sub(*stamp)) < history.max_age;
     (is_early && position.wants(*track, *stamp)).then_some(GapView {
         after_us: *after,
         until_us: *stamp,
         lost: ended == LOST,
+        possible: ended == POSSIBLY_LOST,
     })
 }
 

@@ -143,7 +143,12 @@ fn the_checker_notices_a_record_that_is_lost_or_out_of_order() {
         assert!(findings(&history).is_empty(), "{:#?}", findings(&history));
         let reader = history.devices_with(Habit::Reader(Reader::Steady))[0];
         let (connection, _) = history.connections_of(reader).next().expect("a connection");
-        assert_eq!(broken(&History { gaps: vec![(1, connection)], ..history.clone() }), [Broken::Gap]);
+        for is_possible in [false, true] {
+            assert_eq!(
+                broken(&History { gaps: vec![(1, connection, is_possible)], ..history.clone() }),
+                [Broken::Gap]
+            );
+        }
 
         // The reader is on the first node. A record of another node comes last.
         let node_of = |message: &Message| history.connections[message.sent[0].1].node;

@@ -39,7 +39,7 @@ pub enum Broken {
     Doubled,
     /// A message has overtaken an earlier one of its publisher's connection, or a record one of its publisher.
     Reordered,
-    /// A reader was told of a gap, although no record has reached a limit.
+    /// A reader was told of a gap, although no record has reached a limit, or was not told of one.
     Gap,
     /// A message of `local_topics` has arrived in another site.
     Leaked,

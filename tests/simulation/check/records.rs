@@ -7,8 +7,9 @@ use std::ops::Range;
 use super::excuses::{TAKEOVER, is_apart, lasting, overlap};
 use super::tally::Excuse;
 use super::{Broken, Judge};
+use crate::device::{Habit, Reader};
 use crate::features::Feature;
-use crate::history::{DeviceId, History, Incident, Message, MessageId, Seconds};
+use crate::history::{DeviceId, History, Incident, Kind, Message, MessageId, Seconds};
 use crate::operator::Fault;
 use crate::world::{HostId, Millis};
 
@@ -53,13 +54,26 @@ impl Judge<'_> {
     }
 
     /// Judges the gaps. No record of a scenario is old enough to end, and the budgets have room for all.
-    /// So each gap has to be that of a reported loss.
+    /// So each gap has to be that of a reported loss. A reader that comes afterwards has to be told of a gap if a record is missing.
     pub(super) fn gaps(&mut self) {
         let history = self.history;
-        let is_reported = |at| {
-            history.journal.losses().any(|it| it.at <= at && ["session", "damage"].contains(&&*it.reason))
+        for reader in history.devices_with(Habit::Reader(Reader::Late)) {
+            let is_missing = |it: &Message| {
+                it.kind == Kind::Record
+                    && it.acknowledged.is_some()
+                    && history.arrivals(it, reader).is_empty()
+            };
+            let is_told = history.gaps.iter().any(|(_, on, _)| history.connections[*on].device == reader);
+            if let Some(id) = history.messages.iter().position(is_missing).filter(|_| !is_told) {
+                self.find(Broken::Gap, reader, format!("no gap tells of {}", history.message(id, reader)));
+            }
+        }
+        let is_reported = |at, is_possible| {
+            let reasons = if is_possible { ["isolated", "power"] } else { ["session", "damage"] };
+            history.journal.losses().any(|it| it.at <= at && reasons.contains(&&*it.reason))
         };
-        for &(at, on) in history.gaps.iter().filter(|(at, _)| !is_reported(*at)) {
+        for &(at, on, _) in history.gaps.iter().filter(|(at, _, is_possible)| !is_reported(*at, *is_possible))
+        {
             let text = format!("at {} on {}", Seconds(at), history.connection(on));
             self.find(Broken::Gap, history.connections[on].device, text);
         }
