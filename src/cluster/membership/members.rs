@@ -71,6 +71,8 @@ pub struct Member {
     end: StartEnd,
     /// When it has closed a working link, unless there was a further one.
     closed_at: Option<Instant>,
+    /// The start before this one and its end, once that start is removed.
+    predecessor: Option<(rumormq_gossip::Incarnation, StartEnd)>,
     /// Its zone.
     pub zone: Option<String>,
     /// How many milliseconds its clock was ahead when its link came up, including the travel time of the message.
@@ -79,7 +81,7 @@ pub struct Member {
 
 impl Member {
     /// Returns how the member has ended, given that it has.
-    pub fn end(&self, now: Instant) -> StartEnd {
+    fn end(&self, now: Instant) -> StartEnd {
         self.end.max(if self.closed_at.is_some_and(|at| now < at + DEAD_WITHIN) {
             StartEnd::Crashed
         } else {
@@ -154,8 +156,8 @@ impl Members {
     pub(crate) fn note(&self, observation: &chitchat::Observation) {
         let mut known = self.known.lock();
         if observation.liveness == Liveness::Forgotten || status(observation) == Status::Left {
-            known.remove(&observation.replica);
-            return;
+            drop(known);
+            return self.forget(&observation.replica);
         }
         let text = |key: &str| observation.keys.get(key).cloned();
         let before = known.get(&observation.replica);
@@ -199,6 +201,7 @@ impl Members {
                 _ => StartEnd::Silent,
             },
             closed_at: before.and_then(|known| known.closed_at),
+            predecessor: before.and_then(|known| known.predecessor),
             clock_skew_ms: before.and_then(|known| known.clock_skew_ms),
         };
         let may_change = member.is_full || self.may_be_full();
@@ -230,7 +233,28 @@ impl Members {
 
     /// Removes a replica that will not come back.
     pub fn forget(&self, replica: &ReplicaId) {
-        self.known.lock().remove(replica);
+        let mut known = self.known.lock();
+        let Some(ended) = known.remove(replica) else { return };
+        if let Some((_, next)) =
+            known.range_mut(replica..).next().filter(|(next, _)| next.name == replica.name)
+        {
+            next.predecessor = Some((replica.incarnation, ended.end(clock::now())));
+        }
+    }
+
+    /// Returns how a start has ended, given that it has. Its successor may ask for that after it is removed.
+    pub fn end_of(&self, start: &ReplicaId, now: Instant) -> StartEnd {
+        let known = self.known.lock();
+        let ends =
+            known.range(start..).take_while(|(it, _)| it.name == start.name).filter_map(|(it, member)| {
+                match it == start {
+                    true => Some(member.end(now)),
+                    false => {
+                        member.predecessor.filter(|(of, _)| *of == start.incarnation).map(|(_, end)| end)
+                    }
+                }
+            });
+        ends.fold(StartEnd::Silent, Ord::max)
     }
 
     /// Returns how many milliseconds the clocks of linked members were ahead.

@@ -35,7 +35,7 @@ impl Replication {
         let (taken, end) = self.receipts(&start.name).remove(&start.incarnation).unwrap_or_default();
         StartEvidence {
             copy: copy.max(taken),
-            end: member.end(now).max(if state == Some(MemberState::Stopped) {
+            end: context.members.end_of(start, now).max(if state == Some(MemberState::Stopped) {
                 StartEnd::Stopped
             } else {
                 end
