@@ -12,7 +12,7 @@ use rumormq_gossip::{MemberState, Node, ReplicaId};
 
 use super::context::ClusterContext;
 use super::membership::{Link, Peer, Route};
-use super::mesh::{Delay, Graph, LinkEntry, Links, Path, Reading, is_slow};
+use super::mesh::{Delay, Graph, LinkEntry, Links, Path, Reading, UNMEASURED, is_slow};
 use super::sets::{LINKS, Replication, Sets};
 use super::transport::ClusterTransport;
 use super::wire::origin_of;
@@ -224,7 +224,13 @@ impl Paths {
                 is_sound: path.is_sound,
                 convoy: None,
             });
-            let delay = Delay { queue: queueing, is_thin: network.is_thin, ..path.delay };
+            let mut delay = Delay { queue: queueing, is_thin: network.is_thin, ..path.delay };
+            // A node that starts on a full network has no published round trip yet, and takes the queue for distance.
+            let on_link =
+                links.get(&path.first).map(|link| link.pings.lock().network.delay).unwrap_or_default();
+            if delay.round_trip.is_zero() && on_link > UNMEASURED {
+                delay.round_trip = on_link.min(HOLD_MAX).saturating_sub(queueing);
+            }
             if peer.review_route(route, delay, is_alive, now) {
                 context.counters.path_changes.inc();
                 context.changes.note();
@@ -238,7 +244,7 @@ impl Paths {
                 has_direct.extend(path.through.is_empty().then_some(replica));
             }
         }
-        context.set_longest_delay(longest);
+        context.set_delays(longest, queueing);
         // In a grid, datagrams pass between nodes that have no link.
         let is_sparse =
             has_routed && (self.sets.node().is_full_mesh() || has_direct.len() < members.len().isqrt());

@@ -62,7 +62,7 @@ impl Pins {
         is_known: impl Fn(u64) -> bool,
         now: Instant,
     ) {
-        let is_early = |asked: &mut Instant| now < *asked + ASK_EVERY.0;
+        let is_early = |asked: &mut Instant| now < *asked + ASK_EVERY.0 + 4 * self.context.congestion_pause();
         if self.streams.floors().is_empty() || self.table.lock().asked.as_mut().is_some_and(is_early) {
             return;
         }

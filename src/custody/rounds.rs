@@ -23,6 +23,8 @@ pub struct Pace(RangeInclusive<Duration>);
 #[derive(Debug)]
 pub struct Rounds<A> {
     pace: Pace,
+    /// The time that a full network adds to each pause.
+    pub congestion_pause: Duration,
     news_at: Instant,
     /// When the last round has begun, or its last question has ended.
     active_at: Option<Instant>,
@@ -86,7 +88,7 @@ impl Pace {
 impl<A> Rounds<A> {
     /// Creates rounds, of which the first is due at once.
     pub fn new(pace: Pace, now: Instant) -> Rounds<A> {
-        Rounds { pace, news_at: now, active_at: None, open: None }
+        Rounds { pace, congestion_pause: Duration::ZERO, news_at: now, active_at: None, open: None }
     }
 
     /// Notes that the answers may change soon, so the pauses are short again.
@@ -97,7 +99,9 @@ impl<A> Rounds<A> {
     /// Returns the end of the present pause. If there is none, the next round begins.
     pub fn poll_pause(&mut self, now: Instant) -> Option<Instant> {
         let (least, most) = self.pace.0.clone().into_inner();
-        let end = |at: Instant| at + (at.saturating_duration_since(self.news_at) / 8).clamp(least, most);
+        let end = |at: Instant| {
+            at + (at.saturating_duration_since(self.news_at) / 8).clamp(least, most) + self.congestion_pause
+        };
         let end = self.active_at.map(end).filter(|end| now < *end);
         if end.is_none() {
             self.active_at = Some(now);

@@ -176,7 +176,15 @@ impl DrainDriver {
     }
 
     fn offer(&self, remaining: &mut RemainingClients, drain_targets: &[DrainTarget], now: Instant) {
-        while remaining.offered.len() < OFFERS_MAX
+        let context = &self.cluster.context;
+        // On a full network, many moves at once would all time out.
+        let most = match context.congestion_pause().is_zero() {
+            true => OFFERS_MAX,
+            false => {
+                (OFFER_AGAIN.div_duration_f64(2 * context.round_trip_in_site()) as usize).clamp(1, OFFERS_MAX)
+            }
+        };
+        while remaining.offered.len() < most
             && let Some((_, client)) = remaining.away.pop_front_if(|(due, _)| *due <= now)
         {
             match self.broker.intake.whereabouts(&client) {
@@ -193,14 +201,14 @@ impl DrainDriver {
 
     /// Checks what has happened to the offered sessions.
     fn review_offers(&self, remaining: &mut RemainingClients, progress: &mut DrainProgress, now: Instant) {
-        let away = &mut remaining.away;
+        let (away, patience) = (&mut remaining.away, OFFER_AGAIN + self.cluster.context.congestion_pause());
         remaining.offered.retain(|(since, client)| match self.broker.intake.whereabouts(client) {
             Whereabouts::Moved => {
                 progress.sessions_moved += 1;
                 false
             }
             Whereabouts::Over => false,
-            Whereabouts::Here | Whereabouts::Away if now - *since >= OFFER_AGAIN => {
+            Whereabouts::Here | Whereabouts::Away if now - *since >= patience => {
                 away.push_back((now, client.clone()));
                 false
             }

@@ -82,6 +82,9 @@ impl Node {
     /// Handles the measured state of the network: its round trip, and the time to leave between two pieces of background work.
     pub fn handle_network(&mut self, round_trip: Duration, pause: Duration) {
         (self.round_trip, self.pause) = (round_trip, pause);
+        // A queue that is gone must not delay the next round.
+        self.next_review = self.next_review.min(self.last_tick.0 + self.round() / 2);
+        self.next_digest = self.next_digest.min(self.last_tick.0 + self.round());
     }
 
     /// Returns a hash of all lanes. Nodes that have converged have the same one.

@@ -34,8 +34,8 @@ pub use site_routes::{LineStatus, SiteStatus};
 /// How many questions of other nodes are answered at the same time. Further questions are ignored.
 const ANSWERS_MAX: usize = 4096;
 
-/// The time for which a step of a move may wait in the buffers of a thin line.
-const BUSY_LINE: Duration = Duration::from_secs(15);
+/// The time for which a step of a move may wait in the buffers of a slow network.
+pub(super) const BUSY_LINE: Duration = Duration::from_secs(15);
 
 /// The time after its return in which a node that was forgotten merges the sessions that others had taken.
 const FORGOTTEN_FOR: Duration = Duration::from_secs(120);
@@ -72,6 +72,7 @@ pub struct ClusterContext {
     numbers: AtomicU64,
     /// The longest time for an answer within the site, in milliseconds.
     longest_delay_ms: AtomicU64,
+    queueing_ms: AtomicU64,
     /// The [`Phase`] of the node's life, for paths that take no lock.
     phase: AtomicU8,
     /// The milliseconds after `created` until which the process is known not to have stood still.
@@ -95,6 +96,7 @@ impl ClusterContext {
             standstill: Mutex::default(),
             numbers: AtomicU64::new(1),
             longest_delay_ms: AtomicU64::new(0),
+            queueing_ms: AtomicU64::new(0),
             answers: Arc::default(),
             members: Members::default(),
             peers: Peers::new(&config, host.activity()),

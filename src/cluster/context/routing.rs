@@ -51,7 +51,7 @@ impl ClusterContext {
 
     /// Returns the longest time that the network takes for a question to any member and its answer. It is zero on a LAN.
     pub fn round_trip(&self) -> Duration {
-        Duration::from_millis(self.longest_delay_ms.load(Ordering::Relaxed)) + self.sites.round_trip()
+        self.round_trip_in_site() + self.sites.round_trip()
     }
 
     /// Returns that time for one member.
@@ -59,8 +59,19 @@ impl ClusterContext {
         self.peers.find(&replica.name).map_or(Duration::ZERO, |peer| peer.delay().total())
     }
 
-    /// Sets the longest such time within the site.
-    pub(crate) fn set_longest_delay(&self, delay: Duration) {
+    /// Returns the longest such time within the site.
+    pub fn round_trip_in_site(&self) -> Duration {
+        Duration::from_millis(self.longest_delay_ms.load(Ordering::Relaxed))
+    }
+
+    /// Returns the further pause before a question is repeated. It is zero unless the network of the site is full.
+    pub(crate) fn congestion_pause(&self) -> Duration {
+        8 * Duration::from_millis(self.queueing_ms.load(Ordering::Relaxed))
+    }
+
+    /// Sets the longest round trip within the site, and the part of it that is spent in queues.
+    pub(crate) fn set_delays(&self, delay: Duration, queueing: Duration) {
+        self.queueing_ms.store(queueing.as_millis() as u64, Ordering::Relaxed);
         self.longest_delay_ms.store(delay.as_millis() as u64, Ordering::Relaxed);
     }
 

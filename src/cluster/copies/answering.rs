@@ -121,7 +121,8 @@ impl Copies {
     }
 
     async fn answer_takeover(&self, asker: &ReplicaId, name: &NodeName) -> Holdings {
-        let (now, period) = (clock::now(), Pace::PROMPT.period(self.context.round_trip()));
+        let (now, period) =
+            (clock::now(), Pace::PROMPT.period(self.context.round_trip()) + self.context.congestion_pause());
         self.given_up.lock().insert(name.clone(), (), now + 2 * period, now);
         let (mut is_busy, passes_on) = (false, self.passes_on());
         for copy in self.copies_of(name) {

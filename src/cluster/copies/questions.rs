@@ -44,10 +44,16 @@ impl<'a> Asker<'a> {
         Asker { copies, rounds: Rounds::new(pace, clock::now()) }
     }
 
+    fn poll_pause(&mut self) -> Option<std::time::Instant> {
+        self.rounds.congestion_pause = self.copies.context.congestion_pause();
+        self.rounds.poll_pause(clock::now())
+    }
+
     /// Waits until the next round is due.
     pub async fn next_round(&mut self) {
-        while let Some(end) = self.rounds.poll_pause(clock::now()) {
-            sleep_until(end.into()).await;
+        while let Some(end) = self.poll_pause() {
+            // The queue may be gone sooner.
+            sleep_until(end.min(clock::now() + wakeups::SLOW_ROUND).into()).await;
         }
     }
 
@@ -58,7 +64,7 @@ impl<'a> Asker<'a> {
             if has_news() {
                 self.rounds.handle_news(clock::now());
             }
-            if self.rounds.poll_pause(clock::now()).is_none() {
+            if self.poll_pause().is_none() {
                 return;
             }
         }

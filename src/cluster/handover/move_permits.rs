@@ -5,22 +5,28 @@
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
+use parking_lot::Mutex;
 use tokio::sync::Notify;
 
 use crate::cluster::mesh::Delay;
+use crate::machine::clock;
 
 /// The most moves at a time.
 const MOVES_MAX: usize = 128;
 /// On a thin network, so many sessions move as round trips fit into this time.
 const THIN_TIME: Duration = Duration::from_secs(1);
+/// If only one fits and the network is full, the next one begins after so many times the wait in its queue.
+const REST_IN_QUEUES: u32 = 32;
 
 /// The moves that run, and the clients that wait.
 #[derive(Default)]
 pub struct MovePermits {
     running: AtomicUsize,
     is_thin: AtomicBool,
+    /// When the last move has begun.
+    began: Mutex<Option<Instant>>,
     freed: Notify,
 }
 
@@ -38,8 +44,15 @@ impl MovePermits {
                 MOVES_MAX
             };
             self.is_thin.store(most < MOVES_MAX, Ordering::Relaxed);
+            // All nodes together can fill the network with one move each. None of these would then end in time.
+            let rest = if most == 1 { REST_IN_QUEUES * delay.queue } else { Duration::ZERO };
+            if self.began.lock().is_some_and(|at| clock::since(at) < rest) {
+                tokio::time::sleep(THIN_TIME / 4).await;
+                continue;
+            }
             let admit = |running| (running < most).then_some(running + 1);
             if let Ok(before) = self.running.fetch_update(Ordering::AcqRel, Ordering::Acquire, admit) {
+                *self.began.lock() = Some(clock::now());
                 // The limit may have grown.
                 if before + 1 < most {
                     self.wake_next();
