@@ -250,3 +250,31 @@ fn nodes_back_off_from_members_that_they_reach_only_through_others() {
         script.awaits("they link", 6_000, |it| it.nodes.labelled(1, "link_transport", "n4") == Some(1.0));
     });
 }
+
+/// The late answers after a repair make a link patient, so its next break is noticed only after `takeover_timeout`.
+#[test]
+#[ignore = "slow"]
+fn a_session_follows_its_client_while_links_break_again_and_again() {
+    isolated(|seed| {
+        let (script, mut random) = (&mut Script::new(seed, 4, |_| {}), support::random::Random::of(seed, 0));
+        script.connect_within = 2 * SOON;
+        let _subscribers = [script.subscriber(1, "s1", "a"), script.subscriber(4, "s4", "a")];
+        let publishers = [script.client(1, "p1"), script.client(4, "p4")];
+        let wanderer = script.connect(1, WANDERER);
+        script.subscribe(&wanderer, "b");
+        for round in 0..8 {
+            let broken = [2 + round % 2, 4];
+            for is_cut in [true, false] {
+                script.separate(&[1], &broken, is_cut);
+                for _ in 0..5 + random.below(20) {
+                    publishers.iter().for_each(|it| it.send("a", "x"));
+                    script.nodes.world.run(if is_cut { 50 } else { 200 });
+                }
+            }
+            script.separate(&[1], &broken, true);
+            assert!(script.connect([4, 1][round % 2], WANDERER).had_session, "round {round}");
+            script.separate(&[1], &broken, false);
+            script.nodes.world.run(SOON);
+        }
+    });
+}

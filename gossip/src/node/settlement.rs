@@ -81,6 +81,11 @@ impl Settlement {
 }
 
 impl Node {
+    /// Returns how far a member has acknowledged this node's changes of a set.
+    pub fn acknowledged_by(&self, set: SetId, member: &ReplicaId) -> u64 {
+        self.members.get(member).map_or(0, |member| member.acked(set))
+    }
+
     pub(super) fn settle_all(&mut self, now: Instant) {
         for set in self.set_ids() {
             let settlement = &self.settlement[usize::from(set.0)];

@@ -128,6 +128,8 @@ impl FrameHandler {
                 let received = self.received.lock().sequence_for_origin();
                 // The last acknowledgement may be lost, too.
                 self.turn.acknowledge |= self.relayed;
+                // The peer avoids a link on which this node still relies.
+                self.peer.link().filter(|_| self.peer.first_hop().is_none()).inspect(|link| link.test(now));
                 append_small(&mut self.turn.answers, kind::POSITION, &Position { token, received });
             }
             kind::POSITION => self.peer.handle_position(&self.replica, read_body(frame)?, now),

@@ -3,13 +3,13 @@
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use rumormq_gossip::{MemberState, ReplicaId, Stamp};
+use rumormq_gossip::{ReplicaId, Stamp};
 use tokio::sync::{mpsc, watch};
-use tokio::time::error::Elapsed;
 use tokio::time::{sleep, timeout, timeout_at};
 
 use super::arrival::{Arrival, ArrivalOutcome, ArrivalStep, Failed};
 use super::arrivals::Beginning;
+use super::deadline::StepDeadline;
 use super::{Handovers, Holder, INBOX_MAX};
 use crate::cluster::context::SESSION_MAX;
 use crate::cluster::fences::CHECK_EVERY;
@@ -22,10 +22,10 @@ use crate::machine::{clock, spawn};
 
 /// Fetches a session from the node that has it.
 pub(super) async fn run(handovers: Arc<Handovers>, beginning: Beginning) {
-    let Beginning { id, former, discards, settled, finish } = beginning;
+    let Beginning { id, former, discards, sequence, settled, finish } = beginning;
     // A new session does not wait until the old one has ended in another site.
     let former = former.filter(|it| !discards || handovers.context.is_awaited(&it.name));
-    let deadline = tokio::time::Instant::now() + handovers.context.move_timeout_with(former.as_ref());
+    let deadline = StepDeadline::for_claim(sequence, handovers.context.move_timeout_with(former.as_ref()));
     let mut driver =
         Driver { handovers: &handovers, id: &id, former, discards, settled, deadline, transfer: None };
     let (mut arrival, mut step) = Arrival::new(discards);
@@ -65,7 +65,7 @@ struct Driver<'a> {
     discards: bool,
     /// Closed when all nodes have acknowledged the claim, or their time is over.
     settled: watch::Receiver<()>,
-    deadline: tokio::time::Instant,
+    deadline: StepDeadline,
     /// The session that is being taken.
     transfer: Option<Transfer<'a>>,
 }
@@ -89,7 +89,7 @@ struct Subscribed {
 
 impl<'a> Driver<'a> {
     async fn carry_out(&mut self, step: ArrivalStep) -> ArrivalOutcome {
-        let (handovers, id, deadline) = (self.handovers, self.id, self.deadline);
+        let (handovers, id, mut deadline) = (self.handovers, self.id, self.deadline);
         match step {
             ArrivalStep::Ask => tokio::select! {
                 answered = self.ask_former() => {
@@ -97,10 +97,14 @@ impl<'a> Driver<'a> {
                 }
                 () = superseded(handovers, id) => ArrivalOutcome::Interrupted,
             },
-            ArrivalStep::AwaitAll => tokio::select! {
-                _ = timeout_at(deadline, self.hear_all_holders()) => ArrivalOutcome::Done,
-                () = superseded(handovers, id) => ArrivalOutcome::Interrupted,
-            },
+            ArrivalStep::AwaitAll => {
+                // Without a former owner there is most likely no session to wait for.
+                let awaited = if self.former.is_some() { handovers.context.reachable() } else { Vec::new() };
+                tokio::select! {
+                    _ = deadline.bound(handovers, &awaited, self.hear_all_holders()) => ArrivalOutcome::Done,
+                    () = superseded(handovers, id) => ArrivalOutcome::Interrupted,
+                }
+            }
             ArrivalStep::ListHolders => ArrivalOutcome::Listed(self.take_newer_holders()),
             ArrivalStep::Take(ref holder) => {
                 let offer = Offer::new(handovers, id, holder.clone());
@@ -120,19 +124,15 @@ impl<'a> Driver<'a> {
     }
 
     /// Waits for the answer of the former owner. Returns whether it offers the session. If that node is silent, the node
-    /// with the copy of its sessions is asked.
-    async fn ask_former(&mut self) -> Result<bool, Elapsed> {
+    /// with the copy of its sessions is asked. Returns `None` if the time is over.
+    async fn ask_former(&mut self) -> Option<bool> {
         let Driver { handovers, id, discards, mut deadline, .. } = *self;
-        let Some(former) = &self.former else { return Ok(false) };
-        // A path to a lost node seems to answer until the news of its last link is here. A lossy link seems to for longer.
-        let is_unheard = || {
-            let state = handovers.sets.node().member_state(former);
-            matches!(state, Some(MemberState::Suspect | MemberState::Dead))
-        };
-        match timeout_at(deadline, ask(handovers, id, former)).await {
-            Ok(Some(offered)) => return Ok(offered),
-            Err(elapsed) if handovers.context.answers(former) && !is_unheard() => return Err(elapsed),
-            Ok(None) | Err(_) => {}
+        let Some(former) = &self.former else { return Some(false) };
+        let awaited = if discards { &[] } else { self.former.as_slice() };
+        match deadline.bound(handovers, awaited, ask(handovers, id, former)).await {
+            Some(Some(offered)) => return Some(offered),
+            None if handovers.is_heard(former) => return None,
+            Some(None) | None => {}
         }
         // The session is here now if this node has a copy, so no other node has to offer it.
         handovers.revive(id);
@@ -143,9 +143,10 @@ impl<'a> Driver<'a> {
         };
         // The time that the former owner has used up does not count against its keeper.
         if is_missing() {
-            deadline = deadline.max((clock::now() + handovers.context.move_timeout()).into());
+            deadline.extend(handovers.context.move_timeout());
         }
-        timeout_at(deadline, ask_keeper(handovers, id, former, is_missing)).await
+        let awaited = if is_missing() { handovers.context.reachable() } else { Vec::new() };
+        deadline.bound(handovers, &awaited, ask_keeper(handovers, id, former, is_missing)).await
     }
 
     /// Carries out a step with the session that is being taken, unless another node has claimed it. That node may be
@@ -206,11 +207,15 @@ impl<'a> Driver<'a> {
 
     fn decline(&mut self, failed: Failed) {
         if failed == Failed::Silent {
-            self.deadline =
-                self.deadline.max((clock::now() + self.handovers.context.move_timeout() / 2).into());
+            self.deadline.extend(self.handovers.context.move_timeout() / 2);
         }
         // The expected session is gone before its holder hears of it.
         let Some(Transfer { offer, .. }) = self.transfer.take() else { return };
+        // The former owner may never have got the session. It is the keeper of this holder that has to be asked.
+        if failed == Failed::Silent && self.former.as_ref() != Some(&offer.holder.replica) {
+            self.handovers.arrivals.ask_instead(self.id, &offer.holder.replica);
+            self.former = Some(offer.holder.replica.clone());
+        }
         if failed != Failed::Unknown {
             self.handovers.context.counters.takeovers_failed.inc();
             self.handovers.context.events.note_move(Move::Failed, self.id, &offer.holder.replica.name);
@@ -413,7 +418,7 @@ impl<'a> Offer<'a> {
     /// Receives all pieces up to the last one. Each piece extends the deadline.
     pub(super) async fn receive(&mut self, patience: Duration) -> Result<Vec<u8>, Failed> {
         let (mut received, mut pieces) = (Vec::new(), 0..);
-        let mut deadline = clock::now() + patience;
+        let mut deadline = StepDeadline::after(patience);
         loop {
             match timeout(CHECK_EVERY, self.steps.recv()).await {
                 Ok(Some(OfferMessage::NumberedPiece { number, bytes, last })) => {
@@ -427,11 +432,11 @@ impl<'a> Offer<'a> {
                     if last {
                         return Ok(received);
                     }
-                    deadline = clock::now() + patience;
+                    deadline = StepDeadline::after(patience);
                 }
                 Ok(_) => return Err(Failed::Gone),
                 Err(_)
-                    if clock::now() > deadline
+                    if deadline.has_passed(self.handovers, [&self.holder.replica])
                         || !self.handovers.context.has_way_to(&self.holder.replica) =>
                 {
                     return Err(Failed::Silent);
@@ -439,7 +444,7 @@ impl<'a> Offer<'a> {
                 Err(_) => {
                     let way = self.handovers.context.way_to(&self.holder.replica);
                     if std::mem::replace(&mut self.way, way) != way {
-                        deadline = deadline.min(clock::now() + self.handovers.context.move_timeout());
+                        deadline.shorten(self.handovers.context.move_timeout());
                     }
                 }
             }

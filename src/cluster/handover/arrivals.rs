@@ -54,6 +54,8 @@ pub(super) struct Beginning {
     pub former: Option<ReplicaId>,
     /// Whether the client wants a new session. Then only the end of the old one is awaited.
     pub discards: bool,
+    /// The sequence number of the claim.
+    pub sequence: u64,
     /// How many nodes have not acknowledged the claim in time, once that is known.
     pub settled: watch::Receiver<()>,
     /// Lets the connections continue that wait for the session.
@@ -263,7 +265,14 @@ impl Handovers {
             entry.asked.extend(former.clone());
         }
         let settled = self.sets.settled(SESSIONS, seq, now);
-        self.begin(Job::Arrive(Beginning { id: id.into(), former, discards, settled, finish }));
+        self.begin(Job::Arrive(Beginning {
+            id: id.into(),
+            former,
+            discards,
+            sequence: seq,
+            settled,
+            finish,
+        }));
         finished
     }
 

@@ -8,6 +8,7 @@ use rumormq_gossip::ReplicaId;
 use tokio::sync::mpsc;
 use tokio::time::{sleep, timeout};
 
+use super::deadline::StepDeadline;
 use super::departure::{Departure, DepartureOutcome, DepartureStep, NewRoutes, SessionClaims};
 use super::lost_holders::IsJudged;
 use super::{FromOwner, Handovers, INBOX_MAX, STALE_SESSION_PATIENCE};
@@ -35,6 +36,9 @@ pub(super) async fn run(
     id: Box<str>,
     messages: mpsc::Receiver<FromOwner>,
 ) {
+    // The first offer was sent just now. It is lost if there is no way yet.
+    let owner = handovers.sets.owner_elsewhere(&id).map(|it| it.owner);
+    let was_offered = owner.is_none_or(|it| handovers.context.has_way_to(&it));
     // The session may still be on its way here.
     handovers.arrivals.finished(&id).await;
     // Peers drop what is relayed to them from a node that they have not met yet, and the next try takes seconds.
@@ -59,6 +63,7 @@ pub(super) async fn run(
         messages,
         later: VecDeque::new(),
         owner: handovers.context.me(),
+        was_offered,
         session: None,
         began: clock::now(),
         fence: FenceResult::default(),
@@ -96,6 +101,8 @@ struct Driver<'a> {
     later: VecDeque<FromOwner>,
     /// The node that gets the session.
     owner: ReplicaId,
+    /// Whether the first offer has had a way to that node.
+    was_offered: bool,
     session: Option<Box<dyn Departing>>,
     began: Instant,
     /// The nodes whose publishes have arrived, and those that could not be reached.
@@ -128,7 +135,9 @@ impl Driver<'_> {
                 DepartureOutcome::Done
             }
             DepartureStep::Offer { is_known } => {
-                if let Some(claim) = handovers.context.host.session_claim(id).filter(|_| !is_known) {
+                if let Some(claim) =
+                    handovers.context.host.session_claim(id).filter(|_| !is_known || !self.was_offered)
+                {
                     let offer = handovers.context.number();
                     let holding = HandoverMessage::Holding { id: id.into(), offer, claim };
                     handovers.context.send(&self.owner, &holding);
@@ -287,19 +296,25 @@ impl Driver<'_> {
         {
             return Some((message.offer, message.step));
         }
-        let (mut deadline, mut is_superseded) = (clock::now() + patience, false);
+        let (mut deadline, mut is_superseded) = (StepDeadline::after(patience), false);
         let way = self.handovers.context.way_to(&owner);
         while self.handovers.context.has_way_to(&owner) {
+            // The timeout shrinks with the queue of the network, and the owner does not expect a stale session for long.
+            if offer.is_none() {
+                deadline.shorten(self.handovers.context.move_timeout_with(Some(&owner)));
+            }
             if self.handovers.context.way_to(&owner) != way {
-                deadline = deadline.min(clock::now() + self.handovers.context.move_timeout());
+                deadline.shorten(self.handovers.context.move_timeout());
             }
             if !is_superseded
                 && self.handovers.sets.owner_elsewhere(self.id).is_some_and(|it| it.owner != owner)
             {
                 is_superseded = true;
-                deadline = deadline.min(clock::now() + patience_if_superseded);
+                deadline.shorten(patience_if_superseded);
             }
-            if clock::now() >= deadline {
+            // An offer that is not taken costs little to repeat.
+            if deadline.has_passed(self.handovers, Some(&owner).filter(|_| offer.is_some() && !is_superseded))
+            {
                 return None;
             }
             match timeout(CHECK_EVERY, self.messages.recv()).await {

@@ -37,6 +37,7 @@
 mod arrival;
 mod arrival_driver;
 mod arrivals;
+mod deadline;
 mod departure;
 mod departure_driver;
 mod drain;

@@ -75,11 +75,11 @@ impl StaleSessions {
     }
 
     /// Removes and returns the clients for which no stale session is expected any more. Also returns whether that has
-    /// become true of all that are not remembered by name.
-    fn take_finished(&self, reaches_all: bool, now: Instant) -> (Vec<Box<str>>, bool) {
+    /// become true of all that are not remembered by name. Offers may be late by `slack`.
+    fn take_finished(&self, reaches_all: bool, slack: Duration, now: Instant) -> (Vec<Box<str>>, bool) {
         let mut table = self.0.lock();
         table.together = reaches_all.then(|| table.together.unwrap_or(now));
-        if table.together.is_none_or(|since| now < since + PATIENCE) {
+        if table.together.is_none_or(|since| now < since + PATIENCE + slack) {
             return (Vec::new(), false);
         }
         let named = std::iter::from_fn(|| table.clients.pop_expired(now)).take(ENDS_A_ROUND).collect();
@@ -185,7 +185,10 @@ pub(super) fn tick(handovers: &Handovers, now: Instant) {
     let is_returning =
         handovers.streams.are_held() && handovers.context.has_links() || handovers.sets.has_returning();
     let is_calm = handovers.context.reaches_all() && !is_returning;
-    let (mut clients, have_all_ended) = handovers.stale_sessions.take_finished(is_calm, now);
+    // A lost offer is repeated after the timeout of a move, which grows with the round trip.
+    let slack =
+        3 * handovers.context.move_timeout().saturating_sub(handovers.context.config.takeover_timeout);
+    let (mut clients, have_all_ended) = handovers.stale_sessions.take_finished(is_calm, slack, now);
     if have_all_ended {
         clients.extend(handovers.context.host.sessions_with_notes());
     }
@@ -210,14 +213,14 @@ mod tests {
         let (copies, began) = (StaleSessions::default(), Instant::now());
         let after = |secs| began + Duration::from_secs(secs);
         copies.insert("x", after(0));
-        assert!(copies.take_finished(true, after(0)).0.is_empty());
-        assert!(copies.take_finished(false, after(4)).0.is_empty());
-        assert!(copies.take_finished(true, after(6)).0.is_empty());
-        assert!(copies.take_finished(true, after(10)).0.is_empty());
+        assert!(copies.take_finished(true, Duration::ZERO, after(0)).0.is_empty());
+        assert!(copies.take_finished(false, Duration::ZERO, after(4)).0.is_empty());
+        assert!(copies.take_finished(true, Duration::ZERO, after(6)).0.is_empty());
+        assert!(copies.take_finished(true, Duration::ZERO, after(10)).0.is_empty());
         copies.insert("y", after(10));
-        assert_eq!(copies.take_finished(true, after(11)).0, ["x".into()]);
-        assert!(copies.take_finished(true, after(14)).0.is_empty());
-        assert_eq!(copies.take_finished(true, after(15)).0, ["y".into()]);
+        assert_eq!(copies.take_finished(true, Duration::ZERO, after(11)).0, ["x".into()]);
+        assert!(copies.take_finished(true, Duration::ZERO, after(14)).0.is_empty());
+        assert_eq!(copies.take_finished(true, Duration::ZERO, after(15)).0, ["y".into()]);
     }
 
     #[test]
@@ -226,7 +229,7 @@ mod tests {
         (0..MAX).for_each(|number| table.insert(&number.to_string(), now));
         assert!(!table.contains("further"));
         table.insert("further", now);
-        assert!(!table.take_finished(true, now).1 && table.contains("further"));
-        assert!(table.take_finished(true, now + PATIENCE).1 && !table.contains("further"));
+        assert!(!table.take_finished(true, Duration::ZERO, now).1 && table.contains("further"));
+        assert!(table.take_finished(true, Duration::ZERO, now + PATIENCE).1 && !table.contains("further"));
     }
 }

@@ -26,6 +26,11 @@ impl Peer {
         }
     }
 
+    /// Returns when the oldest letter was sent that the peer has not confirmed.
+    pub fn oldest_letter(&self) -> Option<Instant> {
+        self.state.lock().letters.waiting_since()
+    }
+
     /// Returns whether a letter of the peer is the next one, and the number with which to confirm its letters.
     pub fn admit_letter(&self, from: &ReplicaId, head: LetterHead) -> (bool, u64) {
         let letters = &mut self.state.lock().letters_in;

@@ -1,0 +1,98 @@
+//! The time that another node has for one step of a move.
+//!
+//! A client gets an empty session if this time runs out. So it does not run out while the network explains the delay, and the
+//! other node counts as alive. For example, a link has just broken, and the question will be repeated on another path.
+
+use std::time::{Duration, Instant};
+
+use rumormq_gossip::{MemberState, ReplicaId};
+
+use super::Handovers;
+use crate::cluster::context::BUSY_LINE;
+use crate::cluster::fences::CHECK_EVERY;
+use crate::cluster::sets::SESSIONS;
+use crate::machine::clock;
+
+/// The end of a wait for another node.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct StepDeadline {
+    at: Instant,
+    /// The network cannot put the end off beyond this time.
+    limit: Instant,
+    /// The sequence number of the claim without which no node answers, and since when it is overdue.
+    claim: Option<(u64, Instant)>,
+}
+
+impl StepDeadline {
+    pub fn after(patience: Duration) -> StepDeadline {
+        let at = clock::now() + patience;
+        StepDeadline { at, limit: at + BUSY_LINE, claim: None }
+    }
+
+    /// Like [`StepDeadline::after`], for the answers to the claim with this sequence number. A claim takes other ways than letters.
+    pub fn for_claim(sequence: u64, patience: Duration) -> StepDeadline {
+        StepDeadline { claim: Some((sequence, clock::now() + patience / 4)), ..StepDeadline::after(patience) }
+    }
+
+    /// Lets the wait last for at least this time from now.
+    pub fn extend(&mut self, patience: Duration) {
+        self.at = self.at.max(clock::now() + patience);
+    }
+
+    /// Lets the wait last for at most this time from now, unless the network holds the answer up.
+    pub fn shorten(&mut self, patience: Duration) {
+        self.at = self.at.min(clock::now() + patience);
+    }
+
+    /// Returns whether the wait for these nodes is over. Call this at least every [`CHECK_EVERY`].
+    pub fn has_passed<'a>(
+        &mut self,
+        handovers: &Handovers,
+        awaited: impl IntoIterator<Item = &'a ReplicaId>,
+    ) -> bool {
+        let now = clock::now();
+        if awaited.into_iter().any(|it| self.is_held_up(handovers, it, now)) {
+            self.at = self.at.max((now + handovers.context.move_timeout()).min(self.limit));
+        }
+        now >= self.at
+    }
+
+    fn is_held_up(&self, handovers: &Handovers, other: &ReplicaId, now: Instant) -> bool {
+        let Some(peer) = handovers.context.peers.find(&other.name).filter(|it| !it.is_far()) else {
+            return false;
+        };
+        let is_late = |sent: Instant| now >= sent + handovers.context.config.takeover_timeout / 4;
+        let is_missing =
+            |(claim, due)| now >= due && handovers.sets.node().acknowledged_by(SESSIONS, other) < claim;
+        (peer.delay().is_thin
+            || peer.oldest_letter().is_some_and(is_late)
+            || self.claim.is_some_and(is_missing))
+            && handovers.is_heard(other)
+    }
+
+    /// Returns the result of `work`, which waits for these nodes, or `None` if the deadline passes first.
+    pub async fn bound<T>(
+        &mut self,
+        handovers: &Handovers,
+        awaited: &[ReplicaId],
+        work: impl Future<Output = T>,
+    ) -> Option<T> {
+        let mut work = std::pin::pin!(work);
+        loop {
+            match tokio::time::timeout_at(self.at.min(clock::now() + CHECK_EVERY).into(), &mut work).await {
+                Ok(result) => return Some(result),
+                Err(_) if self.has_passed(handovers, awaited) => return None,
+                Err(_) => {}
+            }
+        }
+    }
+}
+
+impl Handovers {
+    /// Returns whether a node answers on its way, and to probes. A path to a lost node seems to answer until the news of its last
+    /// link is here. A lossy link seems to for longer.
+    pub(super) fn is_heard(&self, other: &ReplicaId) -> bool {
+        self.context.answers(other)
+            && !matches!(self.sets.node().member_state(other), Some(MemberState::Suspect | MemberState::Dead))
+    }
+}
