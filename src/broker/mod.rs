@@ -336,6 +336,7 @@ impl Broker {
             context.clone(),
             sessions.clone(),
             retained.clone(),
+            delivery.clone(),
             shares.clone(),
             installer.clone(),
         ));

@@ -4,6 +4,7 @@ use rumormq::codec::packet::QoS::{AtLeastOnce, AtMostOnce, ExactlyOnce};
 use rumormq::codec::packet::{RetainHandling, SubscriptionOptions};
 use support::packets::options;
 
+use crate::decisions::{Change, Decisions};
 use crate::isolation::isolated;
 use crate::layout::Layout;
 use crate::mqtt::Login;
@@ -311,5 +312,27 @@ fn an_offline_subscriber_ends_on_the_winner_although_its_node_crashes_in_the_hea
             script.nodes.world.run(SOON);
             assert_eq!(script.payloads(&display).pop().as_deref(), Some(winner), "after {pause} ms");
         }
+    });
+}
+
+#[test]
+#[ignore = "slow"]
+fn a_session_from_a_backup_gets_the_retained_messages_that_have_changed() {
+    isolated(|seed| {
+        let (script, mut operator) = (&mut Script::new(seed, 2, |_| {}), Decisions::default());
+        let (display, lamps) = (script.connect(1, lasting("display")), script.client(2, "lamps"));
+        script.subscribe(&display, "lamp/+");
+        ["lamp/1", "lamp/2", "door"].into_iter().for_each(|topic| script.publish(&lamps, topic, "ON", true));
+        assert_eq!(script.payloads(&display), ["ON", "ON"]);
+        operator.export(&mut script.nodes);
+
+        let clean = script.client(1, "display");
+        script.nodes.world.kill(clean.host);
+        script.nodes.world.run(SOON);
+        ["lamp/1", "door"].into_iter().for_each(|topic| script.publish(&lamps, topic, "OFF", true));
+        script.nodes.world.run(SOON);
+        operator.make(Change::Import, &mut script.nodes, 1);
+        let display = script.connect(2, lasting("display"));
+        assert_eq!(script.payloads(&display), ["OFF"]);
     });
 }

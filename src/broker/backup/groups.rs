@@ -121,7 +121,9 @@ impl Imports {
         if imported.groups.contains(&*share) && imported.parts.insert(name) {
             cluster.shared.with_backlogs(|waiting| {
                 messages.for_each(|(key, it)| {
-                    _ = waiting.insert(SharedMessage::new(it.message, share.clone(), key))
+                    // The publish with its former name may have been delivered long ago.
+                    let message = std::sync::Arc::unwrap_or_clone(it.message).named(None);
+                    waiting.insert(SharedMessage::new(message.into(), share.clone(), key));
                 });
                 waiting.await_member(&share, clock::now() + MEMBERS_FOLLOW);
             });

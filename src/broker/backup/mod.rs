@@ -8,7 +8,7 @@
 mod foreign;
 mod groups;
 
-use std::collections::HashMap;
+use std::collections::{BTreeSet, HashMap};
 use std::sync::Arc;
 
 use parking_lot::Mutex;
@@ -17,6 +17,7 @@ use rumormq_gossip::{Entry, Stamp};
 use crate::backlog::{Blocks, Run};
 use crate::broker::client::Client;
 use crate::broker::context::{Batch, BrokerContext};
+use crate::broker::delivery::Deliverer;
 use crate::broker::handover::{ImageSource, Installer};
 use crate::broker::persistence::{SavedMessage, read_both, write};
 use crate::broker::record::{PortableRecord, SessionHead, SessionImage};
@@ -181,11 +182,14 @@ pub struct Imports {
     context: Arc<BrokerContext>,
     sessions: Arc<Sessions>,
     retained: Arc<RetainedMessages>,
+    delivery: Arc<Deliverer>,
     shares: Arc<ShareGroups>,
     installer: Arc<Installer>,
     /// The clients whose backlogs go on in further parts, each with the number at which its next part begins.
     next_parts: Mutex<HashMap<String, u64>>,
     groups: Mutex<ImportedGroups>,
+    /// The topics whose retained messages differ from those in a backup. Its sessions have missed the changes.
+    changed_topics: Mutex<BTreeSet<String>>,
 }
 
 impl Imports {
@@ -193,6 +197,7 @@ impl Imports {
         context: Arc<BrokerContext>,
         sessions: Arc<Sessions>,
         retained: Arc<RetainedMessages>,
+        delivery: Arc<Deliverer>,
         shares: Arc<ShareGroups>,
         installer: Arc<Installer>,
     ) -> Imports {
@@ -200,10 +205,12 @@ impl Imports {
             context,
             sessions,
             retained,
+            delivery,
             shares,
             installer,
             next_parts: Mutex::default(),
             groups: Mutex::default(),
+            changed_topics: Mutex::default(),
         }
     }
 
@@ -236,6 +243,9 @@ impl Imports {
         let head = SessionHead { client: id.to_owned(), record, ..SessionHead::default() };
         let image = SessionImage { head, body, ancestry: Default::default() };
         self.installer.create_from_image(image, claim, ImageSource::Backup)?;
+        if let Some(client) = self.sessions.find(id) {
+            self.delivery.correct_missed(&client, &self.changed_topics.lock());
+        }
         self.groups.lock().groups.extend(filters.filter(|it| it.share.is_some()));
         self.next_parts.lock().extend(next.map(|next| (id.to_owned(), next)));
         Ok(())
@@ -283,6 +293,10 @@ impl Imports {
         let summary = value::summary(&entry).ok_or(NotRestored::Malformed)?;
         let clocks = Clocks::read();
         let ends_ms = summary.lifetime.map(|lifetime| summary.published_ms + lifetime.as_millis() as u64);
+        let present = self.retained.find(summary.topic, clocks.now);
+        if present.is_some_and(|it| value::payload(Some(&it.entry)) != value::payload(Some(&entry))) {
+            self.changed_topics.lock().insert(topic.to_owned());
+        }
         if self.retained.contains(summary.topic) || ends_ms.is_some_and(|ends_ms| ends_ms <= clocks.wall_ms) {
             return Ok(false);
         }

@@ -1,5 +1,6 @@
 //! Gives one client a correction: a topic's retained message, or the empty message, in the form of a live publish.
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::{Duration, Instant};
@@ -60,6 +61,27 @@ impl Deliverer {
         state.record.subscriptions.values_mut().for_each(|it| it.skip_changes(through));
     }
 
+    /// Gives a session corrections for those of these topics that it has subscribed to. They have changed while it did not exist.
+    pub(crate) fn correct_missed(&self, client: &Arc<Client>, topics: &BTreeSet<String>) {
+        let filters = if topics.is_empty() { return } else { client.lock().record.unshared_filters() };
+        let (mut batch, mut missed) = (Batch::new(crate::machine::clock::now()), BTreeSet::new());
+        for filter in filters {
+            let prefix = Vec::from_iter(filter.literal_prefix()).join("/");
+            missed.extend(topics.range(prefix.clone()..).take_while(|it| it.starts_with(&prefix)));
+        }
+        for topic in missed {
+            let correction = Correction {
+                topic: topic.as_bytes().into(),
+                stamp: Stamp::default(),
+                qos: Some(QoS::AtLeastOnce),
+                subscribed: 0..MatchOptions::UNCORRECTED,
+                is_only_copy: false,
+            };
+            self.correct(client, QoS::AtLeastOnce, &Arc::new(correction), &mut batch);
+        }
+        batch.finish(&self.context.metrics);
+    }
+
     /// Gives a client a correction. `granted` is the highest QoS of its subscriptions.
     pub(super) fn correct(
         &self,
@@ -68,6 +90,10 @@ impl Deliverer {
         correction: &Arc<Correction>,
         batch: &mut Batch,
     ) {
+        // The session has read the topic from its origin, perhaps this very message. The note leads to a correction otherwise.
+        if self.corrections.last.has_come_late(client, &correction.topic) {
+            return;
+        }
         let is_kept = granted.min(correction.qos.unwrap_or(QoS::AtLeastOnce)) > QoS::AtMostOnce;
         if client.is_asleep() && !is_kept {
             return;

@@ -67,6 +67,14 @@ impl LastPublishes {
         all.values().filter(|it| is_due(it.noted)).filter_map(|it| it.client.upgrade()).collect()
     }
 
+    /// Returns whether a client's last publish of a topic has come late, and is still to be compared with the retained message.
+    pub fn has_come_late(&self, client: &Client, topic: &[u8]) -> bool {
+        self.lock()
+            .get(client.id())
+            .and_then(|it| it.topics.get(topic))
+            .is_some_and(|it| it.arrival == Arrival::Late)
+    }
+
     fn with_notes(&self, client: &Arc<Client>, now: Instant, change: impl FnOnce(&mut SessionNotes)) {
         let mut all = self.lock();
         self.has_any.store(true, Ordering::Relaxed);
