@@ -92,7 +92,10 @@ pub async fn run(
     } else {
         let opened = cluster.handle_line_up(&own, &hello, &link);
         cluster.transport.note_handshake(&hello, remote, dialled);
-        End::Site(opened?)
+        let line = opened?;
+        // This node's entry has to name the line before it crosses. Otherwise the other end finds no way to this site, which is a death.
+        cluster.review_sites(clock::now());
+        End::Site(line)
     };
     let _up = Up { cluster: &cluster, end: &end, link: &link };
     let advertised = cluster.context.members.address_of(&link.replica);
