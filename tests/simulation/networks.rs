@@ -4,11 +4,13 @@ use std::collections::BTreeSet;
 use std::ops::RangeInclusive;
 
 use rumormq::admin::view::MemberState;
+use rumormq::codec::packet::{Packet, PacketId, QoS};
 use rumormq::config::Config;
 use rumormq::emulation::{NetworkProfile, SentBytes};
 use rustix::time::{ClockId, clock_gettime};
 
 use crate::isolation::{isolate, isolated, run_if_isolated, text, this_test};
+use crate::mqtt::{self, Connection};
 use crate::readings::{Load, Readings};
 use crate::scenario::Scenario;
 use crate::script::Script;
@@ -205,8 +207,6 @@ fn readings_arrive_in_time_on_radio() {
 #[ignore = "slow"]
 fn sites_on_radio_carry_more_readings_than_single_packets_could() {
     isolated(|seed| {
-        let as_site =
-            |config: &mut Config| config.site = format!("s{}", config.cluster.ip()).replace('.', "-");
         let mut script = Script::configured_on(seed, 8, named("radio"), 3 * MINUTE, as_site);
         script.nodes.world.run(MINUTE);
         let delays = carry(&mut script, Load { bytes: 40, every: 100, lasts: 3 * MINUTE }, MINUTE);
@@ -346,4 +346,54 @@ fn long_simulated_minutes_in_a_processor_second() {
         sums = (sums.0 + minutes, sums.1 + seconds);
     }
     println!("{:.2} simulated minutes in a processor second", sums.0 / sums.1);
+}
+
+/// Makes a node a site of its own.
+fn as_site(config: &mut Config) {
+    config.site = format!("s{}", config.cluster.ip()).replace('.', "-");
+}
+
+#[test]
+#[ignore = "slow"]
+fn sites_that_start_together_take_no_node_for_dead() {
+    if !run_if_isolated(|seed| {
+        let mut script = Script::configured_on(
+            seed,
+            3,
+            NetworkProfile { loss_percent: 5.0, ..named("mobile") },
+            MINUTE,
+            as_site,
+        );
+        script.nodes.world.run(5_000);
+        for node in 1..=3 {
+            assert_eq!(script.nodes.labelled(node, "member_transitions_total", "dead"), Some(0.0), "n{node}");
+        }
+    }) {
+        crate::search::run_seeds(1..=40);
+    }
+}
+
+#[test]
+#[ignore = "slow"]
+fn a_ping_is_answered_while_an_acknowledgement_waits_for_a_slow_replica() {
+    isolated(|seed| {
+        let mut script = settled(seed, named("narrow"));
+        crate::laws::leave_session(&mut script, 1, "s", "a");
+        let (told, answers) = std::sync::mpsc::channel();
+        script.nodes.world.start(0, async move {
+            let (mut connection, _) = Connection::open(1, crate::rules::lasting("p")).await.expect("CONNACK");
+            let mut random = support::random::Random::of(seed, 0);
+            let payload = String::from_iter((0..30_000).map(|_| char::from(b'#' + random.below(90) as u8)));
+            let publish = Packet::Publish(mqtt::publish("a", &payload, QoS::ExactlyOnce, PacketId::MIN));
+            for packet in [publish, Packet::PingReq] {
+                tokio::time::sleep(std::time::Duration::from_secs(2)).await;
+                connection.send(packet).await.expect("an open connection");
+            }
+            while let Ok(frame) = connection.receive().await {
+                told.send(matches!(frame.packet(), Packet::PingResp)).expect("the test listens");
+            }
+        });
+        script.nodes.world.run(6_000);
+        assert_eq!(Vec::from_iter(answers.try_iter()), [true]);
+    });
 }

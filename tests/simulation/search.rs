@@ -203,7 +203,7 @@ fn fixed_seeds_on_lan_wifi_and_radio_have_no_finding() {
     run_on_named_networks(1..=3);
 }
 
-/// This test fails: while a replica catches up, acknowledgements wait for so long that clients give up their connections.
+/// This test fails: while a replica catches up, acknowledgements take longer than the checker allows.
 #[test]
 #[ignore = "long"]
 fn long_a_fixed_seed_on_narrow_has_no_finding() {

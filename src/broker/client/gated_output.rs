@@ -15,6 +15,10 @@ use crate::custody::open_turns::OpenTurns;
 use crate::custody::saver::DiskPromise;
 use crate::session::outbox::Outbox;
 
+/// The first byte of a CONNACK, and a whole PINGRESP.
+const CONNACK: u8 = 0x20;
+const PINGRESP: [u8; 2] = [0xD0, 0];
+
 /// The clients and turns that wait for the next batch. No other lock is taken under its locks.
 #[derive(Debug, Default)]
 pub struct DurabilityGate {
@@ -228,6 +232,20 @@ impl ClientState {
                 self.session.outbox().put_back(connack);
             }
         }
+    }
+
+    /// Adds PINGRESP in front of the output that waits, and returns whether it has. On a slow network, that wait can outlast the
+    /// client's Keep Alive.
+    pub fn send_pingresp_ahead(&mut self) -> bool {
+        let may_overtake = !self.is_interrupted() && !self.is_connack_gated();
+        let Some(gated) = self.gated.as_mut().filter(|_| may_overtake) else { return false };
+        // The output may have been held back before its first write.
+        let mut waiting = gated.covered.iter().map(|(_, output)| output).chain([&*self.session.outbox()]);
+        if waiting.any(|output| output.first().0.first() == Some(&CONNACK)) {
+            return false;
+        }
+        gated.open.buffer().extend(PINGRESP);
+        true
     }
 
     /// Returns whether the client has not been told yet that it is connected.
