@@ -227,9 +227,9 @@ impl Paths {
             let mut delay = Delay { queue: queueing, is_thin: network.is_thin, ..path.delay };
             // A node that starts on a full network has no published round trip yet, and takes the queue for distance.
             let on_link =
-                links.get(&path.first).map(|link| link.pings.lock().network.delay).unwrap_or_default();
+                links.get(&path.first).map(|link| link.pings.lock().network.shortest()).unwrap_or_default();
             if delay.round_trip.is_zero() && on_link > UNMEASURED {
-                delay.round_trip = on_link.min(HOLD_MAX).saturating_sub(queueing);
+                delay.round_trip = on_link.min(HOLD_MAX);
             }
             if peer.review_route(route, delay, is_alive, now) {
                 context.counters.path_changes.inc();

@@ -194,6 +194,7 @@ impl Requests {
         // Protocol 7 recognises only the repeats of rows.
         let may_repeat =
             request.class == RequestClass::Rows || self.context.protocol_of(&to) >= Some(QUIET_PROTOCOL);
+        let without_network = deadline.min(clock::now() + request.patience);
         let (mut changes, mut sent_on, mut repeat_at, mut give_up_at) =
             (self.context.changes.subscribe(), None, None, None);
         loop {
@@ -202,6 +203,9 @@ impl Requests {
             if give_up_at.is_some_and(|at| at <= now) {
                 return Err(Unanswered::NoWay);
             }
+            // The slow network does not explain the silence of a node that it no longer reaches.
+            let is_gone = give_up_at.is_some() && request.class == RequestClass::Operator && !peer.is_far();
+            let deadline = if is_gone { without_network } else { deadline };
             if deadline <= now {
                 return Err(Unanswered::Late);
             }
