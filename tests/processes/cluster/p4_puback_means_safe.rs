@@ -18,6 +18,10 @@ fn p4_puback_means_safe_beside_a_silent_node() {
     let [n1, n2] = &nodes[..] else { panic!("two nodes") };
     let mut subscriber = subscriber(n2, "s", &["a"], Q1);
     let mut publisher = connect(n1, "p");
+    // Nodes that are busy with their start answer probes as late as on a slow network, where all waits are longer.
+    let datagrams = || n1.metric("gossip_packet_bytes_count", &[]);
+    let at_start = datagrams();
+    awaits("the network is measured", PATIENCE, || datagrams() >= at_start + 16.0);
     let usual = time_of_puback(&mut publisher, "a", "0");
     n2.freeze();
     let waited = time_of_puback(&mut publisher, "a", "1");
