@@ -1,5 +1,6 @@
 """Paho: callbacks put what happens into queues, where it is waited for."""
 
+import contextlib
 import queue
 
 import paho.mqtt.client as mqtt
@@ -72,7 +73,9 @@ class Client:
     def disconnect(self):
         self.client.disconnect()
         self.left.get(timeout=PATIENCE)
-        self.client.loop_stop()
+        # Paho forgets a thread that has just ended, between its own check and the join.
+        with contextlib.suppress(AttributeError):
+            self.client.loop_stop()
 
     def lose_power(self):
         self.client.loop_stop()
