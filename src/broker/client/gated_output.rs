@@ -238,7 +238,10 @@ impl ClientState {
     /// client's Keep Alive.
     pub fn send_pingresp_ahead(&mut self) -> bool {
         let may_overtake = !self.is_interrupted() && !self.is_connack_gated();
-        let Some(gated) = self.gated.as_mut().filter(|_| may_overtake) else { return false };
+        // Further answers to a client that does not read go to the session's outbox, which has a limit.
+        let Some(gated) = self.gated.as_mut().filter(|it| may_overtake && it.open.is_empty()) else {
+            return false;
+        };
         // The output may have been held back before its first write.
         let mut waiting = gated.covered.iter().map(|(_, output)| output).chain([&*self.session.outbox()]);
         if waiting.any(|output| output.first().0.first() == Some(&CONNACK)) {
