@@ -296,6 +296,8 @@ impl Imports {
         let present = self.retained.find(summary.topic, clocks.now);
         if present.is_some_and(|it| value::payload(Some(&it.entry)) != value::payload(Some(&entry))) {
             self.changed_topics.lock().insert(topic.to_owned());
+        } else {
+            self.changed_topics.lock().remove(topic);
         }
         if self.retained.contains(summary.topic) || ends_ms.is_some_and(|ends_ms| ends_ms <= clocks.wall_ms) {
             return Ok(false);
