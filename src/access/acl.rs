@@ -397,3 +397,8 @@ impl fmt::Debug for Acl {
         write!(f, "Acl({} users, {} clients)", self.users.len(), self.clients.len())
     }
 }
+
+/// Returns the name under which only the denying rules of a role apply. No role can have that name.
+pub fn denials_of_role(role: &str) -> smol_str::SmolStr {
+    smol_str::format_smolstr!("!{role}")
+}

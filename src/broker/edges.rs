@@ -9,11 +9,12 @@ use std::time::{Duration, Instant};
 use parking_lot::Mutex;
 use tokio::sync::Notify;
 
-use super::auth::{EdgeRights, Permissions};
+use super::auth::Permissions;
 use super::client::{Client, Close};
 use super::context::BrokerContext;
 use super::naming::{EDGE_CONTROL, UPLINK_CLIENTS};
 use super::retained::{RetainedMessages, value};
+use super::tables::EdgeRights;
 use crate::access::acl::Refusal;
 use crate::access::lane::Lane;
 use crate::codec::packet::{PropertySet, ReasonCode};
@@ -158,7 +159,7 @@ impl EdgeLinks {
 
     /// Notices changes of edges and grants. Call this periodically.
     pub(super) fn handle_tick(&self) {
-        let version = self.permissions.edges_version();
+        let version = self.permissions.tables.edges_version();
         if self.version.swap(version, Ordering::Relaxed) != version {
             self.changed.notify_one();
         }
@@ -202,11 +203,12 @@ impl EdgeGuard {
 
     /// Returns whether the edge has other rights by now, or none. Then it must connect again before it publishes.
     pub fn is_outdated(&mut self, links: &EdgeLinks) -> bool {
-        let (Some(rights), version) = (&self.link.rights, Some(links.permissions.edges_version())) else {
+        let (Some(rights), version) = (&self.link.rights, Some(links.permissions.tables.edges_version()))
+        else {
             return false;
         };
-        let is_outdated =
-            self.version != version && links.permissions.edge_rights(&rights.name).as_ref() != Some(rights);
+        let is_outdated = self.version != version
+            && links.permissions.tables.edge_rights(&rights.name).as_ref() != Some(rights);
         self.version = version.filter(|_| !is_outdated);
         is_outdated
     }

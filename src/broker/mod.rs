@@ -26,6 +26,7 @@
 //! | `delayed`, `retained` | `Delayed`, `RetainedMessages` | keep these messages |
 //! | `routing` | `Routing` | changes the routes of subscriptions |
 //! | `auth` | `Permissions` | decides about clients by users, rules and bans |
+//! | `tables` | `ClusterTables` | has the replicated tables: users, bans, operators, edges, invitations and the configuration |
 //! | `sessions` | `Sessions` | has the sessions of this node, and their timers |
 //! | `context` | `BrokerContext` | has what all parts use: limits, cluster, blocks, metrics and traces |
 //! | `client` | | has one session behind its lock, and writes its output |
@@ -60,6 +61,7 @@ mod settings;
 pub mod shared;
 pub mod subscribe;
 mod system;
+mod tables;
 #[cfg(test)]
 pub(crate) mod tests;
 
@@ -72,10 +74,7 @@ use crate::cluster::host::Host;
 use crate::custody::Phase;
 use crate::router::Router;
 use crate::store::{StateFile, StoreError};
-pub use auth::{
-    AccessNotRestored, BansFull, EdgeRefused, EdgeRights, InvitationRecord, KnownEdge, Permissions, Refused,
-    Revision, UserEdit, UserRefused, UserRights, UsersRefused,
-};
+pub use auth::{Permissions, Refused};
 use backlogs::BudgetWatch;
 use backup::Imports;
 pub use backup::{
@@ -120,6 +119,10 @@ pub use shared::ShareGroups;
 use subscribe::Subscriptions;
 pub use system::Census;
 use system::{CensusTaker, SystemTopics};
+pub use tables::{
+    AccessNotRestored, BackupKey, BansFull, ClusterTables, EdgeRefused, EdgeRights, InvitationRecord,
+    KnownEdge, Revision, UserEdit, UserRefused, UserRights, UsersRefused,
+};
 
 /// The broker of one node. It only composes its parts. Each part has private state, and uses only parts before it.
 pub struct Broker {
@@ -129,6 +132,8 @@ pub struct Broker {
     pub router: Arc<Router<Subscriber>>,
     /// All sessions of this node.
     pub sessions: Arc<Sessions>,
+    /// The tables that all nodes have.
+    pub tables: Arc<ClusterTables>,
     /// The permissions of clients.
     pub permissions: Arc<Permissions>,
     /// The changes of the routes for this node's subscriptions.
@@ -197,7 +202,9 @@ impl Broker {
         let context = Arc::new(BrokerContext::new(limits));
         let router = Arc::new(Router::new());
         let sessions = Arc::new(Sessions::new(context.clone()));
-        let permissions = Arc::new(Permissions::new(context.clone(), sessions.clone(), access));
+        let tables = Arc::new(ClusterTables::new(context.clone()));
+        let permissions =
+            Arc::new(Permissions::new(context.clone(), sessions.clone(), tables.clone(), access));
         let routing = Arc::new(Routing::new(
             context.clone(),
             permissions.clone(),
@@ -353,6 +360,7 @@ impl Broker {
             context,
             router,
             sessions,
+            tables,
             permissions,
             routing,
             retained,
@@ -392,7 +400,7 @@ impl Broker {
     pub fn restore(&self, state: &Arc<StateFile>, configure: impl FnOnce()) -> Result<Restored, StoreError> {
         let configure = || {
             // The sessions that follow get their rights as they are restored.
-            self.permissions.take_changed_rights();
+            self.tables.take_changed_rights();
             configure();
         };
         self.storage.restore(state, configure, &|session| self.installer.restore_session(session))
@@ -416,7 +424,7 @@ impl Broker {
         self.retained.tidy(now);
         self.context.tracer.tidy(now);
         self.context.top_topics.tidy(now);
-        self.permissions.tidy_access(now);
+        self.tables.handle_tick(now);
         self.permissions.apply_users();
         self.edges.handle_tick();
         self.storage.publish_orphaned_wills(now, |id, claim, will| {

@@ -207,7 +207,7 @@ fn long_version() -> String {
     let formats = format!(
         "identity {IDENTITY_FORMAT}, state {STATE_FORMAT}, backup {} to {}",
         backup::FORMAT,
-        backup::FORMAT_WITH_HISTORIES
+        backup::FORMAT_WITH_WITHDRAWALS
     );
     format!("{version} (formats: {formats}; link protocols: {min} to {max})")
 }

@@ -72,7 +72,7 @@ pub async fn serve(broker: Arc<Broker>, own: Option<watch::Receiver<EdgeTopics>>
 
 /// Ends the connections and the sessions that revoked edges have on this node.
 pub fn end_revoked(broker: &Broker) {
-    for name in broker.permissions.revoked_edges() {
+    for name in broker.tables.revoked_edges() {
         broker.endings.kick(&edge_session(&name, Lane::Urgent), Kick::Session);
         if broker.endings.kick(&edge_session(&name, Lane::Ordinary), Kick::Session) {
             for topic in ["state", "report"].map(|subject| edge_topic(&name, subject)) {
@@ -86,11 +86,8 @@ pub fn end_revoked(broker: &Broker) {
 
 /// Gives the sessions of edges on this node the subscriptions of their grants, without waiting for the next review.
 pub fn apply_grants(broker: &Broker) {
-    let edges = broker
-        .permissions
-        .edges()
-        .into_iter()
-        .filter(|edge| broker.permissions.edge_rights(&edge.name).is_some());
+    let edges =
+        broker.tables.edges().into_iter().filter(|edge| broker.tables.edge_rights(&edge.name).is_some());
     let sessions = edges
         .flat_map(|edge| Lane::BOTH.map(|lane| broker.sessions.find(&edge_session(&edge.name, lane))))
         .flatten();
@@ -115,7 +112,7 @@ impl Service {
     /// Does the work that is due. Returns when to call it again.
     fn poll(&mut self) -> Option<Instant> {
         let (broker, now) = (self.broker.clone(), clock::now());
-        let (version, known) = (broker.permissions.edges_version(), self.links.len());
+        let (version, known) = (broker.tables.edges_version(), self.links.len());
         for link in broker.edges.take_opened().iter().filter_map(Weak::upgrade) {
             let own = || self.own.as_ref().map(|own| own.borrow().clone());
             let Some(mut topics) = link.rights.as_ref().map(|rights| rights.topics.clone()).or_else(own)
@@ -146,10 +143,7 @@ impl Service {
         for link in
             self.links[if has_changed { 0 } else { known }..].iter().filter_map(|it| it.link.upgrade())
         {
-            if link
-                .rights
-                .as_ref()
-                .is_some_and(|it| broker.permissions.edge_rights(&it.name).as_ref() != Some(it))
+            if link.rights.as_ref().is_some_and(|it| broker.tables.edge_rights(&it.name).as_ref() != Some(it))
             {
                 link.close();
             }
@@ -166,13 +160,13 @@ impl Service {
     fn review(&mut self) -> bool {
         let (broker, mut former) = (&self.broker, std::mem::take(&mut self.subscribed));
         end_revoked(broker);
-        let edges = broker.permissions.edges();
+        let edges = broker.tables.edges();
         for (edge, lane) in edges.iter().flat_map(|edge| Lane::BOTH.map(|lane| (edge, lane))) {
             let id = edge_session(&edge.name, lane);
             let Some(client) = broker.sessions.find(&id) else {
                 continue;
             };
-            let Some(EdgeRights { grant, topics, .. }) = broker.permissions.edge_rights(&edge.name) else {
+            let Some(EdgeRights { grant, topics, .. }) = broker.tables.edge_rights(&edge.name) else {
                 continue;
             };
             let is_unused = || {
@@ -195,7 +189,7 @@ impl Service {
             self.subscribed.insert(id, topics);
         }
         // The session of a revoked edge may still come from a copy.
-        !edges.is_empty() || !broker.permissions.revoked_edges().is_empty()
+        !edges.is_empty() || !broker.tables.revoked_edges().is_empty()
     }
 }
 
@@ -243,7 +237,7 @@ fn keep_report(broker: &Broker, rights: &EdgeRights, mut report: Report) {
         .as_ref()
         .is_some_and(|it| it.report.start != new.report.start && it.report.start.0 >= new.report.start.0)
     {
-        broker.permissions.note_cloned_edge(rights);
+        broker.tables.note_cloned_edge(rights);
     }
     if former.as_ref() != Some(&new) {
         let payload = serde_json::to_vec(&new).expect("texts and numbers are JSON");

@@ -8,7 +8,7 @@ use std::time::Duration;
 use super::clients::ClientPages;
 use crate::admin::view::{AccessBackup, BackupPage, Encoded, RestoredView, RetainedBackup, SessionBackup};
 use crate::admin::{ClientsQuery, FirstEntries, PageRange, next_page};
-use crate::broker::{Broker, NotRestored, RestoredMessages, Revision, SessionsBackup};
+use crate::broker::{BackupKey, Broker, NotRestored, RestoredMessages, SessionsBackup};
 use crate::cluster::Cluster;
 use crate::machine::clock;
 use crate::topic::SubscriptionFilter;
@@ -121,14 +121,14 @@ pub(super) fn retained(broker: &Broker, after: Option<String>) -> BackupPage {
 /// Returns the users and bans whose keys follow `after`.
 pub(super) fn access(broker: &Broker, after: Option<String>) -> BackupPage {
     let mut first = FirstEntries::of(&PageRange { after, limit: ENTRIES_MAX });
-    for key in broker.permissions.access_keys() {
+    for key in broker.tables.backup_keys() {
         if first.admits(&key) {
             first.insert(key.clone(), key);
         }
     }
     let (keys, next) = first.into_page();
     // One may have been removed since.
-    let back_up = |key: String| Some(AccessBackup { value: broker.permissions.back_up_access(&key)?, key });
+    let back_up = |key: String| Some(AccessBackup { value: broker.tables.export(&key)?, key });
     BackupPage { access: keys.into_iter().filter_map(back_up).collect(), next, ..BackupPage::default() }
 }
 
@@ -158,8 +158,12 @@ fn restore_counting(
     restored: &mut RestoredView,
 ) -> Result<(), Box<dyn Error>> {
     for AccessBackup { key, value } in &page.access {
-        match broker.permissions.restore_access_backup(key, value)? {
-            _ if Revision::is_key(key) => {}
+        let kind = BackupKey::of(key, value);
+        if kind == BackupKey::User {
+            broker.permissions.require_passwords()?;
+        }
+        match broker.tables.import(key, value)? {
+            _ if !kind.is_counted() => {}
             true => restored.access += 1,
             false => restored.access_kept += 1,
         }

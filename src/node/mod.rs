@@ -331,7 +331,7 @@ impl Node {
         let (sinks, serving) = Sinks::new(broker.clone(), cluster.clone());
         configuration.start_sinks(sinks.clone());
         let placement = BridgePlacement::new(configuration.clone(), cluster.clone(), common_bridges);
-        let audit = Arc::new(AuditWriter::new(broker.permissions.clone()));
+        let audit = Arc::new(AuditWriter::new(broker.tables.clone()));
         let histories = histories::HistoryReading::new(broker.clone(), cluster.clone());
         let inspector = Inspector::new(Inspected {
             histories: histories.clone(),
@@ -402,7 +402,7 @@ impl Node {
         preflight::warn_of_doubts(&configuration.in_force().config, &broker);
         view.set_ready();
         note(&cluster, "ready for clients");
-        broker.permissions.remember_queues();
+        broker.tables.remember_queues();
         tasks.push(spawn(edge::serve(broker.clone(), own_topics)));
         bridges.start();
         bridges.ready().await;
@@ -720,7 +720,7 @@ async fn tick(broker: Arc<Broker>, audit: Arc<AuditWriter>) {
         }
         broker.handle_tick(clock::now());
         audit.handle_tick();
-        if broker.permissions.has_new_bans() || broker.permissions.has_changed_rights() {
+        if broker.tables.has_new_bans() || broker.tables.has_changed_rights() {
             let broker = broker.clone();
             // The next tick need not wait for this.
             drop(spawn_blocking(move || {

@@ -40,7 +40,7 @@ pub(super) fn warn_of_doubts(config: &Config, broker: &Broker) {
         tracing::info!("jwt_key_file has {keys}");
     }
     let mut added = HashSet::new();
-    broker.permissions.for_each_added_user(|name, _| {
+    broker.tables.for_each_added_user(|name, _| {
         added.insert(name.to_owned());
     });
     if config.stores_membership()

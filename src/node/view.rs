@@ -255,22 +255,22 @@ impl NodeView for View {
     fn bans(&self, part: &PageRange) -> BansPage {
         let mut first = FirstEntries::of(part);
         self.broker
-            .permissions
+            .tables
             .for_each_ban(|target, ban| first.insert(target.to_string(), BanView::of(target, ban)));
         first.into()
     }
 
     fn ban(&self, target: &BanTarget, ban: &Ban) -> Result<(), BansFull> {
-        self.broker.permissions.ban(target, ban)
+        self.broker.tables.ban(target, ban)
     }
 
     fn unban(&self, target: &BanTarget) -> bool {
-        self.broker.permissions.unban(target)
+        self.broker.tables.unban(target)
     }
 
     fn users(&self, part: &PageRange) -> UsersPage {
         let mut first = FirstEntries::of(part);
-        self.broker.permissions.for_each_added_user(|name, user| {
+        self.broker.tables.for_each_added_user(|name, user| {
             let (password, scram) = (user.password.is_some(), user.scram.is_some());
             first.insert(name.to_owned(), UserView { name: name.to_owned(), password, scram });
         });
@@ -278,13 +278,15 @@ impl NodeView for View {
     }
 
     fn add_user(&self, name: &str, verifiers: Vec<String>) -> Result<(), UserRefused> {
-        self.broker.permissions.add_user(name, verifiers)?;
+        self.broker.permissions.require_passwords()?;
+        self.broker.tables.add_user(name, verifiers)?;
         self.broker.permissions.apply_users();
         Ok(())
     }
 
     fn remove_user(&self, name: &str) -> bool {
-        let was_added = self.broker.permissions.remove_user(name);
+        let was_added =
+            self.broker.tables.remove_user(name, self.broker.permissions.is_in_password_file(name));
         self.broker.permissions.apply_users();
         was_added
     }

@@ -11,7 +11,7 @@ use serde::{Deserialize, Serialize};
 use super::TeamEntry;
 use crate::thin::ThinSort;
 
-const AUDIT: &str = "audit/";
+pub(crate) const AUDIT: &str = "audit/";
 /// The most entries for changes, and for each other kind.
 const KEPT: (usize, usize) = (10_000, 1000);
 

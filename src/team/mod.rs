@@ -28,6 +28,10 @@ pub use operators::{Operator, OperatorRefused, Operators};
 pub use role::{GuestAccess, OperatorRights, Right, Role};
 pub use sign_on::{RoleMapping, SignOn};
 pub use throttle::AuditThrottle;
+pub(crate) use {
+    audit::AUDIT,
+    operators::{LOGOUT, OPERATOR, PASSWORD, REMOVAL},
+};
 
 /// A key of the replicated set, with its new value. An empty value takes the entry back.
 pub type TeamEntry = (String, Vec<u8>);

@@ -12,17 +12,15 @@ use super::{LOGIN_LASTS_MS, Login, OperatorRights, TeamEntry, entry};
 use crate::access::password::file::{PasswordFile, User};
 use crate::access::token_text::{digest, new_secret};
 
-const OPERATOR: &str = "operator/";
-const PASSWORD: &str = "operator-password/";
-const REMOVAL: &str = "operator-removal/";
-const LOGOUT: &str = "operator-logout/";
+pub(crate) const OPERATOR: &str = "operator/";
+pub(crate) const PASSWORD: &str = "operator-password/";
+pub(crate) const REMOVAL: &str = "operator-removal/";
+pub(crate) const LOGOUT: &str = "operator-logout/";
 /// The beginning of an operator's API token. The name, a dot and the secret follow.
 const TOKEN: &str = "rumormq-operator.";
 
 const OPERATORS_MAX: usize = 1000;
 const NAME_MAX: usize = 100;
-/// How long a removal is remembered. A node that was cut off for longer can bring the operator back.
-const REMOVAL_KEPT_MS: u64 = 365 * 24 * 3600 * 1000;
 
 /// The operators of a cluster. No other lock is taken under this one.
 #[derive(Default)]
@@ -213,17 +211,7 @@ impl Operators {
         entry(format!("{LOGOUT}{:x}", login.id), &login.expires_ms)
     }
 
-    /// Returns whether this key of the replicated set, or of a backup, is that of an operator.
-    pub fn is_key(key: &str) -> bool {
-        key.starts_with(OPERATOR)
-    }
-
-    /// Returns the keys of the operators in a backup.
-    pub fn backup_keys(&self) -> impl Iterator<Item = String> {
-        self.list().into_iter().map(|operator| format!("{OPERATOR}{}", operator.name))
-    }
-
-    /// Returns the value of such a key.
+    /// Returns the value of the key `operator/NAME` for a backup.
     pub fn back_up(&self, key: &str) -> Option<String> {
         let (name, register) = (key.strip_prefix(OPERATOR)?, self.0.read());
         let verifier = register.password(name).map(|password| password.verifier.clone());
@@ -231,11 +219,14 @@ impl Operators {
     }
 
     /// Returns the entries that take an operator back from a backup, or `None` for any other key. There are none if an
-    /// operator has that name, or has been removed.
+    /// operator has that name, or was removed after the backup.
     pub fn restore(&self, key: &str, value: &str) -> Option<Result<Vec<TeamEntry>, OperatorRefused>> {
         let (name, BackedUp { record, verifier }) =
             (key.strip_prefix(OPERATOR)?, serde_json::from_str(value).ok()?);
-        Some(if self.has_had(name) { Ok(Vec::new()) } else { self.0.read().entries(name, record, verifier) })
+        let register = self.0.read();
+        let is_outdated = register.records.contains_key(name)
+            || register.removals_of(name).any(|it| !record.after.contains(it));
+        Some(if is_outdated { Ok(Vec::new()) } else { register.entries(name, record, verifier) })
     }
 
     pub(super) fn show(&self, key: &str, value: &[u8], stamp: Stamp) -> Option<u64> {
@@ -251,7 +242,6 @@ impl Operators {
             let (removals, removal) = (&mut self.0.write().removals, (name.to_owned(), id.to_owned()));
             removals.remove(&removal);
             removals.extend((!value.is_empty()).then_some(removal));
-            return Some(stamp.ms().saturating_add(REMOVAL_KEPT_MS));
         } else if let Some(id) = key.strip_prefix(LOGOUT) {
             let (logouts, id) = (&mut self.0.write().logouts, u64::from_str_radix(id, 16).ok()?);
             logouts.remove(&id);
@@ -260,7 +250,7 @@ impl Operators {
         None
     }
 
-    /// Returns the records that a removal has voided. They go long before the removal is forgotten.
+    /// Returns the records that a removal has voided.
     pub(super) fn void(&self) -> Vec<(String, Stamp)> {
         let register = self.0.read();
         let void = register.records.iter().filter(|(name, _)| register.record(name).is_none());
@@ -313,7 +303,8 @@ impl Register {
         }
         let password =
             verifier.map(|verifier| password_entry(name, record.id.clone(), verifier)).transpose()?;
-        let record = Record { after: self.removals_of(name).cloned().collect(), ..record };
+        let record =
+            Record { after: self.removals_of(name).chain(&record.after).cloned().collect(), ..record };
         Ok(password.into_iter().chain([entry(format!("{OPERATOR}{name}"), &record)]).collect())
     }
 }

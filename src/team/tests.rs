@@ -93,7 +93,7 @@ fn a_login_holds_on_any_node_until_it_ends() {
 fn a_backup_has_tokens_and_passwords_but_no_logins_and_undoes_no_removal() {
     let (team, other) = (Team::default(), Team::default());
     let (token, _) = add(&team, "ada", VIEWER);
-    let key = team.operators.backup_keys().next().unwrap();
+    let key = format!("{OPERATOR}ada");
     let value = team.operators.back_up(&key).unwrap();
     show(&other, &other.operators.restore(&key, &value).unwrap().unwrap());
     assert!(other.operators.with_token(&token).unwrap().has_password);

@@ -36,6 +36,7 @@ impl ConditionalRules {
         self.sets
             .keys()
             .filter_map(|(about, _)| if let About::Role(name) = about { Some(name.as_str()) } else { None })
+            .filter(|name| super::is_role_name(name))
     }
 
     /// Calls `add` with the roots of each set that a rule belongs to. For a client that is away, all messages are kept
@@ -51,8 +52,19 @@ impl ConditionalRules {
         let is_split = rule.effect != Effect::Allow || rule.depends_on_packet();
         let actions = if is_split { rule.actions } else { Actions::ALL };
         let disconnects = rule.effect == Effect::Disconnect;
-        for connections in connections.into_iter().flatten() {
-            let sets = self.sets.entry((rule.about.map(SmolStr::new), connections)).or_default();
+        let of_removed_users = match rule.about {
+            About::Role(role) if rule.effect != Effect::Allow => {
+                Some((About::Role(super::denials_of_role(role)), rule.connections.clone()))
+            }
+            _ => None,
+        };
+        for key in connections
+            .into_iter()
+            .flatten()
+            .map(|it| (rule.about.map(SmolStr::new), it))
+            .chain(of_removed_users)
+        {
+            let sets = self.sets.entry(key).or_default();
             let known = sets.iter().position(|set| set.actions == actions && set.disconnects == disconnects);
             let at = known.unwrap_or_else(|| {
                 sets.push(RuleSet { actions, disconnects, roots: Roots::default() });

@@ -100,7 +100,12 @@ impl Permissions {
         let ClientState { record, attachment, .. } = &mut *state;
         let access = self.access_of(&record.identity);
         let origin = || attachment.as_ref().map(Attachment::origin);
-        record.identity.meet_conditions(access.acl(), client.own_id(), |user| self.roles_of(user), origin);
+        record.identity.meet_conditions(
+            access.acl(),
+            client.own_id(),
+            |user| self.tables.roles_of(user),
+            origin,
+        );
         record.identity.clone()
     }
 
@@ -113,7 +118,7 @@ impl Permissions {
     ) -> Result<(), Refusal> {
         if let Some(name) = edge_name(id) {
             // Without its rights an edge cannot connect, and a mistake in the grants must not empty its session.
-            let Some(rights) = self.edge_rights(name) else { return Ok(()) };
+            let Some(rights) = self.tables.edge_rights(name) else { return Ok(()) };
             let is_granted = match operation {
                 Operation::Receive(topic, _) => rights.topics.goes_down(topic),
                 Operation::Subscribe(filter, _) => rights.topics.covers_down(filter),

@@ -52,7 +52,8 @@ impl Permissions {
     ) -> Result<Authentication, Refused> {
         let peer = attachment.peer;
         if edge_name(connect.client_id).is_some() {
-            let rights = self.admit_edge(connect).ok_or_else(|| self.deny(Denial::Edge, connect, peer))?;
+            let rights =
+                self.tables.admit_edge(connect).ok_or_else(|| self.deny(Denial::Edge, connect, peer))?;
             let identity = Identity::user(rights.user.into());
             return Ok(Authentication::Proved(Proof { identity, said: None }));
         }
@@ -94,7 +95,12 @@ impl Permissions {
         let scoped = self.access().scoped(identity, id, attachment.listener.as_deref());
         let mut identity = scoped.map_err(|denial| self.deny(denial, connect, attachment.peer))?;
         let access = self.access_of(&identity);
-        identity.meet_conditions(access.acl(), id, |user| self.roles_of(user), || Some(attachment.origin()));
+        identity.meet_conditions(
+            access.acl(),
+            id,
+            |user| self.tables.roles_of(user),
+            || Some(attachment.origin()),
+        );
         Ok(identity)
     }
 

@@ -56,7 +56,7 @@ impl Permissions {
         let since_ms = clock::cluster_ms();
         let lasts = self.context.limits().rates.ban_time.as_millis() as u64;
         let ban = Ban { reason: Some(reason), since_ms, until_ms: Some(since_ms.saturating_add(lasts)) };
-        if self.ban(target, &ban).is_err() {
+        if self.tables.ban_automatically(target, &ban).is_err() {
             tracing::warn!(%target, limit, "an offender is not banned, because there are as many bans as there may be: lift some with `rumormq unban`, or raise max_bans");
         }
     }

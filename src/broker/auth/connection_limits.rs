@@ -59,7 +59,7 @@ impl Permissions {
     /// Gives a client a claim if it is connected and its user has a limit, and ends the claim otherwise. Must not be
     /// called while the client's lock is held.
     pub(crate) fn count_connection(&self, id: &str) {
-        if !self.replicated.rights.had_limit() {
+        if !self.tables.rights.had_limit() {
             return;
         }
         let mut claimed = self.claimed_connections.0.lock();
@@ -72,8 +72,8 @@ impl Permissions {
     }
 
     fn connection_limit<'a>(&self, identity: &'a Identity) -> Option<(&'a str, u32)> {
-        let user = identity.username().filter(|_| self.replicated.rights.had_limit())?;
-        Some((user, self.replicated.rights.of(Some(user), |rights| rights.max_connections)??))
+        let user = identity.username().filter(|_| self.tables.rights.had_limit())?;
+        Some((user, self.tables.max_connections_of(user)?))
     }
 
     fn replace_claim(&self, claimed: &mut HashMap<Box<str>, Box<str>>, id: &str, user: Option<&str>) {

@@ -11,25 +11,20 @@ mod authz_callout;
 mod auto_ban;
 mod bans;
 mod connection_limits;
-mod edges;
-mod invitations;
-mod queues;
 mod reauthentication;
 mod recent_counts;
 mod refused;
-mod replicated_access;
-mod revisions;
-mod user_rights;
 mod users;
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 
-use parking_lot::{RwLock, RwLockReadGuard};
+use parking_lot::{Mutex, RwLock, RwLockReadGuard};
 
 use crate::access::{Access, AccessConfig, DenialLog, Identity};
 use crate::broker::context::BrokerContext;
 use crate::broker::sessions::Sessions;
+use crate::broker::tables::ClusterTables;
 use crate::pki::revocation::Revoked;
 pub(crate) use acl_cache::Operation;
 use acl_denials::Denials;
@@ -37,15 +32,9 @@ pub(crate) use authentication::{AuthAnswer, Authentication, Proof, answer, auth}
 pub(crate) use authorizer::{Authorizer, Decision, Target};
 use auto_ban::AutoBan;
 use connection_limits::ClaimedConnections;
-pub use edges::{EdgeRefused, EdgeRights, KnownEdge};
-pub use invitations::InvitationRecord;
 pub(crate) use reauthentication::ReAuthentication;
 pub(crate) use recent_counts::RecentCounts;
 pub use refused::Refused;
-use replicated_access::ReplicatedAccess;
-pub use replicated_access::{AccessNotRestored, BansFull, UserRefused};
-pub use revisions::Revision;
-pub use user_rights::{UserEdit, UserRights, UsersRefused};
 
 /// The permissions of clients.
 pub struct Permissions {
@@ -54,12 +43,14 @@ pub struct Permissions {
     /// The users and rules in force.
     access: RwLock<Arc<Access>>,
     /// Number of changes to the users and rules.
-    generation: AtomicU64,
+    generation: Arc<AtomicU64>,
     /// The client certificates that have been revoked since the start. Handshakes refuse those that were revoked
     /// before.
     revoked: RwLock<Arc<Revoked>>,
     /// Decisions of operators about clients, made on any node.
-    replicated: ReplicatedAccess,
+    pub(super) tables: Arc<ClusterTables>,
+    /// Held while changed users are given to the access control. Taken before any other lock.
+    applying_users: Mutex<()>,
     lacks_users: AtomicBool,
     auto_ban: AutoBan,
     denials: DenialLog,
@@ -68,14 +59,20 @@ pub struct Permissions {
 }
 
 impl Permissions {
-    pub(super) fn new(context: Arc<BrokerContext>, sessions: Arc<Sessions>, access: Access) -> Permissions {
+    pub(super) fn new(
+        context: Arc<BrokerContext>,
+        sessions: Arc<Sessions>,
+        tables: Arc<ClusterTables>,
+        access: Access,
+    ) -> Permissions {
         Permissions {
             context,
             sessions,
             access: RwLock::new(Arc::new(access)),
-            generation: AtomicU64::new(0),
+            generation: tables.rights.generation.clone(),
             revoked: RwLock::default(),
-            replicated: ReplicatedAccess::default(),
+            tables,
+            applying_users: Mutex::default(),
             lacks_users: AtomicBool::new(false),
             auto_ban: AutoBan::default(),
             denials: DenialLog::default(),

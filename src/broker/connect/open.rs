@@ -8,12 +8,13 @@ use crate::access::edge::{edge_name, edge_session};
 use crate::access::lane::Lane;
 use crate::access::{Denial, Identity};
 use crate::backlog::{EndReason, Exit, LossReason, Receiver};
-use crate::broker::auth::{EdgeRights, Proof, Refused};
+use crate::broker::auth::{Proof, Refused};
 use crate::broker::client::{Attachment, Client, ClientGuard, ClientState};
 use crate::broker::context::Batch;
 use crate::broker::naming::is_own_bridge_state;
 use crate::broker::record::{ConnectionRecord, SessionRecord};
 use crate::broker::settings::Limits;
+use crate::broker::tables::EdgeRights;
 use crate::cluster::sets::Wanted;
 use crate::codec;
 use crate::codec::packet::{ConnAck, Connect, Packet, Properties, PropertySet, ProtocolVersion, ReasonCode};
@@ -98,7 +99,7 @@ impl Connector {
             self.check_will(connect, id, &identity, &attachment)?;
         }
         // The edge may have been revoked while its session was on its way.
-        let admit = |_| self.permissions.admit_edge(connect).map(Box::new).ok_or(Denial::Edge);
+        let admit = |_| self.permissions.tables.admit_edge(connect).map(Box::new).ok_or(Denial::Edge);
         let edge = edge_name(id)
             .map(admit)
             .transpose()
@@ -378,7 +379,7 @@ impl Connector {
             (_, _) if connect.clean_start => Duration::ZERO,
             (_, _) => Duration::MAX,
         };
-        match edge_name(connect.client_id).and_then(|name| self.permissions.edge_rights(name)) {
+        match edge_name(connect.client_id).and_then(|name| self.permissions.tables.edge_rights(name)) {
             Some(rights) => rights.grant.max_away,
             None => asked.min(self.context.max_expiry(connect.client_id)),
         }

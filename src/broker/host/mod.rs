@@ -85,8 +85,7 @@ impl SharedDataHost for ClusterHost {
 
     fn show_access(&self, entry: &Entry) {
         if let Some(broker) = self.0.upgrade() {
-            broker.permissions.show_access(entry.key(), entry.value().unwrap_or_default(), entry.stamp());
-            broker.context.blocks.losses.show(entry.key(), entry.value().unwrap_or_default());
+            broker.tables.handle_entry(entry.key(), Some((entry.value().unwrap_or_default(), entry.stamp())));
             broker.storage.note_access(entry.key(), Some(entry));
         }
     }
@@ -99,8 +98,7 @@ impl SharedDataHost for ClusterHost {
 
     fn hide_access(&self, key: &[u8]) {
         if let Some(broker) = self.0.upgrade() {
-            broker.permissions.hide_access(key);
-            broker.context.blocks.losses.show(key, &[]);
+            broker.tables.handle_entry(key, None);
             broker.storage.note_access(key, None);
         }
     }

@@ -33,7 +33,8 @@ impl Queues {
     /// Reads the present limits and workers of a queue.
     pub(super) fn refresh(&self, table: &mut Table, id: QueueId, cluster: &Cluster, now: Instant) {
         let (queue, workers) = (&mut table.queues[usize::from(id)], &mut table.workers);
-        queue.limits = self.permissions.queue(queue.name()).map(|terms| terms.limits).unwrap_or_default();
+        queue.limits =
+            self.permissions.tables.queue(queue.name()).map(|terms| terms.limits).unwrap_or_default();
         let former = std::mem::replace(&mut queue.group, self.group(&queue.share));
         let is_same = Arc::ptr_eq(&former, &queue.group) || former.connected == queue.group.connected;
         if !std::mem::take(&mut queue.is_crew_stale) && is_same {

@@ -95,7 +95,7 @@ impl Queues {
 
     /// Lets these queues collect, and no others. Jobs that wait stay.
     pub fn declare(&self, queues: &[QueueConfig]) {
-        self.permissions.replace_queues(queues);
+        self.permissions.tables.replace_queues(queues);
         let route = |queue: &QueueConfig| {
             Some((queue.terms.filter.clone(), SubscriptionFilter::of_queue(&queue.name).ok()?))
         };

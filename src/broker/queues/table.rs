@@ -76,7 +76,7 @@ impl Queues {
         let is_forgotten = |queue: &Queue| {
             queue.ledger.is_idle()
                 && queue.inbox.is_unused()
-                && self.permissions.queue(queue.name()).is_none()
+                && self.permissions.tables.queue(queue.name()).is_none()
                 && table.workers.iter().all(|(_, worker)| worker.count(queue.id) == 0)
         };
         let at = table.queues.iter().position(is_forgotten).unwrap_or(table.queues.len());

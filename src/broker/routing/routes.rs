@@ -107,7 +107,7 @@ impl Routing {
 
     /// Returns the filter of the queue with this name, if there is one within the client's mountpoint.
     fn queue_filter(&self, client: &Client, name: &str) -> Option<TopicFilter> {
-        let filter = self.permissions.queue(name)?.filter;
+        let filter = self.permissions.tables.queue(name)?.filter;
         let is_within = filter.as_str().starts_with(client.lock().record.identity.mountpoint());
         is_within.then_some(filter)
     }
@@ -232,6 +232,7 @@ impl Routing {
         if let Some(name) = edge_name(client.id()) {
             let rights = self
                 .permissions
+                .tables
                 .edge_rights(name)
                 .filter(|_| Lane::of_session(client.id()).0 == Lane::Ordinary);
             let Some(rights) = rights else { return Vec::new() };

@@ -35,7 +35,7 @@ impl Subscriptions {
     pub fn apply_user_rights(&self) {
         // A caller that finds no change must not return while another one is still applying it.
         let _applying = self.applying_rights.lock();
-        let users = self.permissions.take_changed_rights();
+        let users = self.permissions.tables.take_changed_rights();
         if users.is_empty() {
             return;
         }

@@ -166,7 +166,7 @@ impl Subscriptions {
         // The hub makes the subscriptions of an edge, which only says when its urgent ones begin.
         let lane = lane_of(subscribed.client.id());
         if let Some(name) = edge_name(subscribed.client.id()).filter(|_| subscribed.packet_id.is_some()) {
-            let rights = self.permissions.edge_rights(name).filter(|_| lane == Some(Lane::Urgent));
+            let rights = self.permissions.tables.edge_rights(name).filter(|_| lane == Some(Lane::Urgent));
             if !rights.is_some_and(|it| it.topics.urgent_downward().iter().any(|urgent| urgent == text)) {
                 self.permissions.report_denied(&subscribed.client, "subscribe", text, Refusal::NotGranted);
                 return Err(ReasonCode::NotAuthorized);

@@ -70,7 +70,7 @@ impl CensusTaker {
         let copy = cluster.and_then(|cluster| cluster.copies.copy_of(&cluster.context.me()));
         let mut census = Census {
             shared_groups: self.router.group_count(),
-            bans: self.permissions.ban_count(),
+            bans: self.permissions.tables.ban_count(),
             retained_messages: self.retained.len(),
             retained_bytes: self.retained.bytes(),
             delayed: self.delayed.len(),

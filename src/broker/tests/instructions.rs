@@ -138,7 +138,7 @@ fn connect_user(users: usize) -> Round {
         roles: Some(vec!["device".to_owned()]),
         ..UserEdit::default()
     };
-    assert_eq!(broker.permissions.change_users((0..users).map(edit).collect()), Ok(Vec::new()));
+    assert_eq!(broker.tables.change_users((0..users).map(edit).collect()), Ok(()));
     broker.permissions.apply_users();
     let packet = || Connect {
         username: Some("user-0"),

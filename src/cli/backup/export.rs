@@ -9,11 +9,13 @@ use std::path::PathBuf;
 use clap::Args;
 
 use super::file::{BackupCoverage, Entries, Writer};
+use super::file::{FORMAT, FORMAT_WITH_HISTORIES, FORMAT_WITH_WITHDRAWALS};
 use super::sessions::SessionSaver;
 use super::source::{Source, cluster};
 use crate::admin::next_page;
 use crate::admin::view::HistoriesView;
 use crate::admin::view::{BackupList, BackupPage, ClusterView, MemberState, StatsView};
+use crate::broker::BackupKey;
 use crate::cli::client::{AskedNode, AskedNodes, parse};
 use crate::cli::failure::Failure;
 use crate::cli::remote::ask::{print, tell};
@@ -98,18 +100,18 @@ impl Export {
         file: &File,
     ) -> Result<(Entries, Option<String>), Failure> {
         let failed = |error| self.failed(error);
-        let mut writer =
-            Writer::begin(BufWriter::new(file), clock::cluster_ms(), self.histories).map_err(failed)?;
-        for list in [BackupList::Retained, BackupList::Access] {
-            let mut cursor = None;
-            loop {
-                let mut page = sources[0].page(list, cursor)?;
-                cursor = page.next.take();
-                writer.add(&page).map_err(failed)?;
-                if cursor.is_none() {
-                    break;
-                }
-            }
+        let access: Vec<BackupPage> =
+            pages(&sources[0], BackupList::Access, None).collect::<Result<_, _>>()?;
+        let mut keys =
+            access.iter().flat_map(|page| &page.access).map(|it| BackupKey::of(&it.key, &it.value));
+        let format = match self.histories {
+            _ if keys.any(|it| it == BackupKey::Withdrawal) => FORMAT_WITH_WITHDRAWALS,
+            true => FORMAT_WITH_HISTORIES,
+            false => FORMAT,
+        };
+        let mut writer = Writer::begin(BufWriter::new(file), clock::cluster_ms(), format).map_err(failed)?;
+        for page in pages(&sources[0], BackupList::Retained, None).chain(access.into_iter().map(Ok)) {
+            writer.add(&page?).map_err(failed)?;
         }
         let mut sessions = SessionSaver::new(|page: &BackupPage| writer.add(page).map_err(failed));
         sources.iter().try_for_each(|source| sessions.save(source, None))?;
@@ -117,11 +119,9 @@ impl Export {
             sessions.save_moved(&self.target, || Ok(self.sources(&cluster(&self.target)?)))?;
         }
         for source in sources.iter().filter(|_| self.histories) {
-            let mut cursor = Some(next_page(&format!("\0{}\0{}", 0, BacklogKey::before_records())));
-            while cursor.is_some() {
-                let mut page = source.page(BackupList::Sessions, cursor)?;
-                cursor = page.next.take();
-                writer.add(&page).map_err(failed)?;
+            let cursor = Some(next_page(&format!("\0{}\0{}", 0, BacklogKey::before_records())));
+            for page in pages(source, BackupList::Sessions, cursor) {
+                writer.add(&page?).map_err(failed)?;
             }
         }
         // A node may have joined meanwhile.
@@ -150,6 +150,20 @@ impl Export {
     fn failed(&self, error: io::Error) -> Failure {
         Failure::File { path: self.file.clone(), error }
     }
+}
+
+/// Fetches the pages of a list, from a cursor on.
+fn pages(
+    source: &Source,
+    list: BackupList,
+    cursor: Option<String>,
+) -> impl Iterator<Item = Result<BackupPage, Failure>> {
+    let mut next = Some(cursor);
+    std::iter::from_fn(move || {
+        let mut page = source.page(list, next.take()?);
+        next = page.as_mut().ok().and_then(|page| page.next.take()).map(Some);
+        Some(page)
+    })
 }
 
 /// Returns which members were asked and which were not. A node that has left has no sessions.

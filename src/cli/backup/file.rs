@@ -7,6 +7,7 @@
 //! | last | `{"rumormq_backup_end": {"pages": …, "sha256": …, "nodes": […], "missing": […]}}` |
 //!
 //! Format 3 is that of a backup with the records of histories, which an earlier release would take for messages that wait.
+//! Format 4 also has withdrawn rights.
 //! Format 1 has no such last line. A file may have several backups, one after the other.
 
 use std::collections::BTreeSet;
@@ -18,13 +19,15 @@ use serde::{Deserialize, Serialize};
 use serde_json::json;
 
 use crate::admin::view::BackupPage;
-use crate::broker::Revision;
+use crate::broker::BackupKey;
 use crate::text_file::{Kind, Lines};
 
 /// The version of the format that is written without histories.
 pub const FORMAT: u32 = 2;
 /// The version that is written with them.
 pub const FORMAT_WITH_HISTORIES: u32 = 3;
+/// The version that is written if rights were withdrawn, with or without histories.
+pub const FORMAT_WITH_WITHDRAWALS: u32 = 4;
 /// Most empty lines in a row, so that an endless stream of them ends.
 const EMPTY_LINES_MAX: usize = 1000;
 
@@ -75,7 +78,7 @@ impl Entries {
         // An entry without a client has a further part of a backlog.
         self.sessions += page.sessions.iter().filter(|it| !it.client.is_empty()).count();
         self.retained += page.retained.len();
-        self.access += page.access.iter().filter(|it| !Revision::is_key(&it.key)).count();
+        self.access += page.access.iter().filter(|it| BackupKey::of(&it.key, &it.value).is_counted()).count();
     }
 }
 
@@ -128,8 +131,7 @@ pub(super) struct Writer<W> {
 
 impl<W: Write> Writer<W> {
     /// Writes the first line.
-    pub fn begin(mut to: W, exported_ms: u64, has_histories: bool) -> io::Result<Writer<W>> {
-        let format = if has_histories { FORMAT_WITH_HISTORIES } else { FORMAT };
+    pub fn begin(mut to: W, exported_ms: u64, format: u32) -> io::Result<Writer<W>> {
         writeln!(to, r#"{{"rumormq_backup":{format},"exported_ms":{exported_ms}}}"#)?;
         Ok(Writer { to, checksum: Checksum::new(), entries: Entries::default() })
     }
@@ -285,7 +287,7 @@ impl<R: Read> BackupReader<R> {
     fn begin(&mut self, format: u32) -> Result<(), ReadError> {
         self.state = match format {
             ..=1 => State::Unmarked,
-            FORMAT | FORMAT_WITH_HISTORIES => State::Marked(Box::new(Checksum::new())),
+            FORMAT..=FORMAT_WITH_WITHDRAWALS => State::Marked(Box::new(Checksum::new())),
             _ => return Err(ReadError::Newer(self.line)),
         };
         self.summary.is_unchecked |= matches!(self.state, State::Unmarked);

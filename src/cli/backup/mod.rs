@@ -14,7 +14,7 @@ use std::time::Duration;
 pub(super) use export::Export;
 #[cfg(any(test, fuzzing))]
 pub(crate) use file::fuzz;
-pub(super) use file::{FORMAT, FORMAT_WITH_HISTORIES};
+pub(super) use file::{FORMAT, FORMAT_WITH_WITHDRAWALS};
 pub(super) use import::ImportBackup;
 
 /// Longest time for a page in addition to that of other answers.

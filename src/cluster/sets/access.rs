@@ -82,9 +82,26 @@ impl Sets {
         applied.map_or(0, |head| head.seq) >= watermark.sequence
     }
 
-    /// Returns the value of a key. A decision that was taken back has none.
-    pub fn access_value(&self, key: &[u8]) -> Option<Vec<u8>> {
+    /// Returns the value of a key with its stamp. The value of a withdrawal is empty.
+    pub fn access_entry(&self, key: &[u8]) -> Option<(Vec<u8>, Stamp)> {
         let latest = self.node().latest(ACCESS, key)?;
-        latest.entry.value().filter(|value| !value.is_empty()).map(<[u8]>::to_vec)
+        Some((latest.entry.value()?.to_vec(), latest.entry.stamp()))
+    }
+
+    /// Like [`Sets::write_access`], with the lowest stamp that replaces the known value. Any write with a real time beats it.
+    pub fn write_access_weakly(&self, key: &[u8], value: &[u8], now: Instant) {
+        self.with_replication(now, |replication| {
+            if replication.node.write_next(ACCESS, key, value, now).is_none() {
+                // Of two nodes that write a new key at once, the one that withdraws it wins.
+                replication.node.restore(
+                    ACCESS,
+                    key,
+                    Some(value),
+                    Stamp(1 + u64::from(value.is_empty())),
+                    now,
+                );
+            }
+            self.show_latest_access(&replication.node, key);
+        });
     }
 }

@@ -65,7 +65,7 @@ impl Configuration {
         // Before the sinks start, the node is still reading its disk, and has had no limits.
         self.sinks.get().inspect(|_| keep(self.present_limits(), Duration::ZERO));
         if self.in_force().revision.is_none() {
-            let kept = self.broker.permissions.kept_revisions();
+            let kept = self.broker.tables.kept_revisions();
             let ages =
                 kept.iter().map(|it| Duration::from_millis(clock::cluster_ms().saturating_sub(it.at_ms)));
             let before = kept.iter().skip(1).map(|it| &*it.text).chain([""]);
@@ -85,7 +85,7 @@ impl Configuration {
         let histories =
             broker.histories.sizes().into_keys().map(|name| ((KeptBy::History, name), Retention::ALL));
         let queues = broker
-            .permissions
+            .tables
             .queues()
             .into_iter()
             .map(|(name, (it, _))| ((KeptBy::Queue, name), it.limits.retention(budget)));

@@ -105,7 +105,7 @@ impl Configuration {
         warn_of_futile_rules(&own);
         broker.queues.declare(&own.queue);
         broker.histories.declare(&own.history);
-        broker.permissions.replace_grants(&own.grant);
+        broker.tables.replace_grants(&own.grant);
         let in_force = watch::Sender::new(Arc::new(InForce::of(own, None)));
         Arc::new(Configuration {
             broker,
@@ -171,9 +171,9 @@ impl Configuration {
     pub fn update(&self, own: Option<Config>) {
         let mut services = self.authentication.lock();
         while let Some(joined) = self.next_to_join() {
-            self.broker.permissions.write_revision(&joined);
+            self.broker.tables.write_revision(&joined);
         }
-        let (former, revision) = (self.in_force(), self.broker.permissions.revisions().into_iter().next());
+        let (former, revision) = (self.in_force(), self.broker.tables.revisions().into_iter().next());
         if own.is_none() && revision == former.revision {
             return;
         }
@@ -185,7 +185,7 @@ impl Configuration {
         self.sinks.get().inspect(|sinks| sinks.replace(&config.rule, &config.sink));
         self.broker.queues.declare(&config.queue);
         self.broker.histories.declare(&config.history);
-        self.broker.permissions.replace_grants(&config.grant);
+        self.broker.tables.replace_grants(&config.grant);
         self.broker.context.replace_limits(config.limits.clone());
         self.broker.context.replace_listener_limits(listeners::limits(config));
         let former_access = services.access(&former.config);
@@ -205,22 +205,22 @@ impl Configuration {
         }
         self.in_force.send_replace(next);
         // Before the sinks start, the node is still reading its disk.
-        self.sinks.get().inspect(|_| self.broker.permissions.remember_queues());
+        self.sinks.get().inspect(|_| self.broker.tables.remember_queues());
         if has_other_rules && let ended @ 1.. = self.broker.subscriptions.apply_rules() {
             tracing::info!(ended, "subscriptions that the access rules do not allow any more have ended");
         }
     }
 
     fn next_to_join(&self) -> Option<Revision> {
-        let (permissions, _) = (&self.broker.permissions, self.sinks.get()?);
-        let kept = permissions.kept_revisions();
-        joining::next(&permissions.revisions(), &kept)
+        let (tables, _) = (&self.broker.tables, self.sinks.get()?);
+        let kept = tables.kept_revisions();
+        joining::next(&tables.revisions(), &kept)
             .filter(|joined| kept.iter().all(|it| it.id() != joined.id()))
     }
 
     /// Like [`Configuration::update`], on a thread that may block.
     pub async fn catch_up(self: &Arc<Self>) {
-        let current = self.broker.permissions.revisions();
+        let current = self.broker.tables.revisions();
         if current.len() > 1 || current.first() != self.in_force().revision.as_ref() {
             let configuration = self.clone();
             // If the task panics, the next change tries again.
@@ -232,9 +232,9 @@ impl Configuration {
     pub async fn follow(self: Arc<Self>) {
         let mut reported = Vec::new();
         loop {
-            self.broker.permissions.revisions_changed().await;
+            self.broker.tables.revisions_changed().await;
             self.catch_up().await;
-            let lost: Vec<_> = self.broker.permissions.revisions().into_iter().skip(1).collect();
+            let lost: Vec<_> = self.broker.tables.revisions().into_iter().skip(1).collect();
             for revision in lost.iter().filter(|revision| !reported.contains(*revision)) {
                 tracing::warn!(
                     revision = revision.id(),

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use parking_lot::Mutex;
 
-use crate::broker::Permissions;
+use crate::broker::ClusterTables;
 use crate::machine::clock;
 use crate::team::{AuditEntry, AuditThrottle};
 
@@ -13,13 +13,13 @@ pub(crate) const AUDIT_TARGET: &str = "rumormq::audit";
 
 /// The writer of one node's entries.
 pub(in crate::node) struct AuditWriter {
-    permissions: Arc<Permissions>,
+    tables: Arc<ClusterTables>,
     throttle: Mutex<AuditThrottle>,
 }
 
 impl AuditWriter {
-    pub fn new(permissions: Arc<Permissions>) -> AuditWriter {
-        AuditWriter { permissions, throttle: Mutex::default() }
+    pub fn new(tables: Arc<ClusterTables>) -> AuditWriter {
+        AuditWriter { tables, throttle: Mutex::default() }
     }
 
     /// Writes an entry, or adds it to a sum.
@@ -42,7 +42,7 @@ impl AuditWriter {
 
     fn write(&self, entries: impl IntoIterator<Item = AuditEntry>) {
         for entry in entries {
-            self.permissions.write_team(vec![entry.encoded()]);
+            self.tables.write_team(vec![entry.encoded()]);
             let AuditEntry { kind, operator, address, action, subject, result, status, count, .. } = entry;
             let (kind, result) = (kind.name(), result.name());
             tracing::info!(target: AUDIT_TARGET, kind, operator, address, action, subject, result, status, count, "audit");

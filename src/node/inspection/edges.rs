@@ -27,7 +27,7 @@ pub(in crate::node) fn sessions(broker: &Broker) -> EdgeSessions {
         Some((lane.session(name), EdgeSession(it.connected, since, (it.inflight + it.queued) as u64)))
     };
     broker
-        .permissions
+        .tables
         .edges()
         .iter()
         .flat_map(|edge| Lane::BOTH.map(|lane| session(&edge.name, lane)))
@@ -60,17 +60,17 @@ pub(in crate::node) fn list(broker: &Broker, nodes: &[(String, EdgeSessions)]) -
             fault: fault.map(str::to_owned),
         }
     };
-    broker.permissions.edges().into_iter().map(view).collect()
+    broker.tables.edges().into_iter().map(view).collect()
 }
 
 /// Adds an edge, and returns its token.
 pub(super) fn add(broker: &Broker, request: &EdgeRequest) -> Result<String, EdgeRefused> {
     let EdgeRequest { name, grant, addresses, authorities, replace } = request;
-    let topics = broker.permissions.topics_by_grant(name, grant)?;
+    let topics = broker.tables.topics_by_grant(name, grant)?;
     let authorities: Result<Vec<_>, _> = authorities.iter().map(|it| BASE64_STANDARD.decode(it)).collect();
     let authorities =
         authorities.map_err(|_| EdgeRefused::Invalid("authorities are not in Base64".to_owned()))?;
     let token = EdgeToken::new(name, addresses, &authorities, topics).map_err(EdgeRefused::Invalid)?;
-    broker.permissions.add_edge(name, grant, &token.secret, *replace)?;
+    broker.tables.add_edge(name, grant, &token.secret, *replace)?;
     Ok(token.to_text())
 }

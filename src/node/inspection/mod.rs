@@ -184,10 +184,8 @@ impl Inspection for Inspector {
 
     fn config(&self) -> ConfigView {
         let view = |revision: Arc<Revision>| RevisionView::of(&revision, revision.text.clone());
-        let (mut revisions, in_force) = (
-            self.node.broker.permissions.revisions().into_iter().map(view),
-            self.node.configuration.in_force(),
-        );
+        let (mut revisions, in_force) =
+            (self.node.broker.tables.revisions().into_iter().map(view), self.node.configuration.in_force());
         ConfigView {
             revision: revisions.next(),
             lost: revisions.collect(),
@@ -238,19 +236,20 @@ impl Inspection for Inspector {
     }
 
     fn revisions(&self) -> Vec<Arc<Revision>> {
-        self.node.broker.permissions.kept_revisions()
+        self.node.broker.tables.kept_revisions()
     }
 
     fn has_password(&self, user: &str) -> bool {
-        self.node.broker.permissions.has_password(user)
+        self.node.broker.tables.added_user(user).is_some()
+            || self.node.broker.permissions.is_in_password_file(user)
     }
 
     fn team(&self) -> &Team {
-        self.node.broker.permissions.team()
+        self.node.broker.tables.team()
     }
 
     fn write_team(&self, entries: Vec<TeamEntry>) {
-        self.node.broker.permissions.write_team(entries);
+        self.node.broker.tables.write_team(entries);
     }
 
     fn audit(&self, entry: AuditEntry) {
@@ -267,15 +266,20 @@ impl Inspection for Inspector {
     }
 
     fn users(&self, part: &PageRange) -> UserDetailsPage {
-        users::list(&self.node.broker.permissions, part)
+        users::list(&self.node.broker.tables, part)
     }
 
     fn user(&self, name: &str) -> Option<UserDetailsView> {
-        users::find(&self.node.broker.permissions, name)
+        users::find(&self.node.broker.tables, name)
     }
 
     fn change_users(&self, changes: Vec<UserEdit>) -> Result<Vec<String>, UsersRefused> {
-        self.node.broker.permissions.change_users(changes)
+        let broker = &self.node.broker;
+        if changes.iter().any(|it| !it.verifiers.is_empty()) {
+            broker.permissions.require_passwords()?;
+        }
+        let unknown = broker.permissions.unknown_roles(&changes);
+        broker.tables.change_users(changes).map(|()| unknown.into_iter().collect())
     }
 
     fn consumers(&self, topic: Topic<'_>) -> [Vec<ConsumerView>; 3] {
@@ -321,7 +325,7 @@ impl Inspection for Inspector {
     }
 
     fn revise(self: Arc<Self>, draft: Revision) -> Later<()> {
-        self.node.broker.permissions.revise(draft);
+        self.node.broker.tables.revise(draft);
         Box::pin(async move {
             self.node.configuration.catch_up().await;
             self.node.placement.review().await;
@@ -345,7 +349,7 @@ impl Inspection for Inspector {
     }
 
     fn revoke_edge(&self, name: &str) -> bool {
-        self.node.broker.permissions.revoke_edge(name)
+        self.node.broker.tables.revoke_edge(name)
     }
 
     fn invitations(&self) -> Vec<InvitationView> {

@@ -285,12 +285,12 @@ impl Inspector {
         view.stranded = cluster.transport.is_stranded();
         view.findings = findings::of(
             &view,
-            &self.node.broker.permissions.revisions(),
+            &self.node.broker.tables.revisions(),
             &in_force.common.literal_secrets(),
             &cluster.nodes_kept_apart(),
             &cluster.sets.members_of_release_before(),
         );
-        findings::add_edges(&mut view.findings, &self.node.broker.permissions.edges());
+        findings::add_edges(&mut view.findings, &self.node.broker.tables.edges());
         view.summary = findings::summary(&view);
         view
     }

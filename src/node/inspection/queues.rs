@@ -50,7 +50,7 @@ pub(in crate::node) fn of_node(broker: &Broker) -> Vec<QueuePart> {
         };
         QueuePart { state, unsent: numbers.unsent as u64 }
     };
-    broker.permissions.queues().into_iter().map(part).collect()
+    broker.tables.queues().into_iter().map(part).collect()
 }
 
 /// Returns the queues that need an operator, with the numbers of this node.
@@ -99,7 +99,7 @@ pub(super) async fn act(
     name: String,
     action: QueueAction,
 ) -> Option<QueueActedView> {
-    inspector.node.broker.permissions.queue(&name)?;
+    inspector.node.broker.tables.queue(&name)?;
     let (nodes, missing) = inspector.ask_all(ActOnQueue { name, action }).await;
     let count = nodes.iter().map(|(_, acted)| acted.count).fold(0, u64::saturating_add);
     let mut jobs: Vec<_> = nodes.into_iter().flat_map(|(_, acted)| acted.jobs).collect();
@@ -129,21 +129,21 @@ pub(in crate::node) fn act_here(inspector: &Inspector, name: &str, action: Queue
 
 /// Drops the jobs of a queue on all nodes. A queue that no node declares is forgotten, with its dead letters.
 pub(super) async fn purge(inspector: Arc<Inspector>, name: String) -> Option<PurgedQueueView> {
-    let permissions = &inspector.node.broker.permissions;
-    permissions.queue(&name)?;
+    let tables = &inspector.node.broker.tables;
+    tables.queue(&name)?;
     let ask = || inspector.ask_all(PurgeQueue { name: name.clone() });
     // The second round finds the jobs that were between two nodes during the first.
     let ((first, _), (second, missing)) = (ask().await, ask().await);
     let mut count = first.iter().chain(&second).map(|(_, (count, _))| *count).fold(0, u64::saturating_add);
     if missing.is_empty() && second.iter().all(|(_, (_, is_declared))| !is_declared) {
         count = count.saturating_add(act(inspector.clone(), name.clone(), QueueAction::Discard).await?.count);
-        permissions.forget_queue(&name);
+        tables.forget_queue(&name);
     }
     Some(PurgedQueueView { count, missing })
 }
 
 /// Drops this node's part of a queue. Returns the number of jobs, and whether the node declares the queue.
 pub(in crate::node) fn purge_here(broker: &Broker, name: &str) -> (u64, bool) {
-    let is_declared = broker.permissions.queues().get(name).is_some_and(|(_, declared)| *declared);
+    let is_declared = broker.tables.queues().get(name).is_some_and(|(_, declared)| *declared);
     (broker.queues.purge(name) as u64, is_declared)
 }

@@ -11,7 +11,7 @@ use crate::topic::{SubscriptionFilter, Topic, TopicFilter};
 const DENIED_MAX: usize = 10;
 
 pub(super) fn queues(broker: &Broker, topic: Topic<'_>) -> Vec<ConsumerView> {
-    let all = broker.permissions.queues().into_iter();
+    let all = broker.tables.queues().into_iter();
     let matching = all.filter(|(_, (terms, is_declared))| *is_declared && terms.filter.matches(topic));
     matching
         .map(|(name, (terms, _))| ConsumerView { name, filter: terms.filter.to_string(), to: Vec::new() })
@@ -44,7 +44,7 @@ pub(super) fn histories(broker: &Broker, topic: Topic<'_>) -> Vec<ConsumerView> 
 
 pub(super) fn denied_publishes(broker: &Broker, subscriptions: &[String]) -> Vec<DeniedPublishView> {
     let of_topics = |it: SubscriptionFilter| {
-        it.queue().map_or(Some(it.filter.clone()), |name| Some(broker.permissions.queue(name)?.filter))
+        it.queue().map_or(Some(it.filter.clone()), |name| Some(broker.tables.queue(name)?.filter))
     };
     let filters: Vec<TopicFilter> =
         subscriptions.iter().filter_map(|text| of_topics(SubscriptionFilter::parse(text).ok()?)).collect();

@@ -69,7 +69,7 @@ impl Inviter {
             JoinRefusal::Busy => "the cookie is being changed: try again in a moment",
             _ => "this node has no cookie as text to pass on: start it with --new-cluster, or with a file from `rumormq cookie`",
         })?;
-        if self.broker.permissions.invitations().len() >= INVITATIONS_MAX {
+        if self.broker.tables.invitations().len() >= INVITATIONS_MAX {
             return Err(format!(
                 "there can be {INVITATIONS_MAX} invitations: each counts until a day after its expiry"
             ));
@@ -79,7 +79,7 @@ impl Inviter {
         let invitation = Invitation::new(self.cluster.context.name().to_owned(), addresses)?;
         let (id, expires_ms) = (invitation.id(), clock::cluster_ms() + seconds * 1000);
         let record = InvitationRecord { secret: invitation.key(), nodes, expires_ms, is_revoked: false };
-        self.broker.permissions.write_invitation(&id, &record);
+        self.broker.tables.write_invitation(&id, &record);
         tracing::info!(id, nodes, seconds, "an invitation is made");
         Ok(NewInvitationView { id, invitation: invitation.to_text(), addresses: invitation.addresses })
     }
@@ -87,7 +87,7 @@ impl Inviter {
     /// Returns the invitations, without their secrets.
     pub fn list(&self) -> Vec<InvitationView> {
         let view = |(id, record): (String, InvitationRecord)| {
-            let used_by = Vec::from_iter(self.broker.permissions.invitation_uses(&id).into_values());
+            let used_by = Vec::from_iter(self.broker.tables.invitation_uses(&id).into_values());
             let state = match () {
                 () if used_by.len() >= record.nodes => InvitationState::Used,
                 () if record.is_revoked => InvitationState::Revoked,
@@ -96,21 +96,21 @@ impl Inviter {
             };
             InvitationView { id, state, expires_ms: record.expires_ms, nodes: record.nodes, used_by }
         };
-        self.broker.permissions.invitations().into_iter().map(view).collect()
+        self.broker.tables.invitations().into_iter().map(view).collect()
     }
 
     /// Revokes an invitation on all nodes. Returns false if there is none.
     pub fn revoke(&self, id: &str) -> bool {
-        let Some(record) = self.broker.permissions.invitation(id) else { return false };
+        let Some(record) = self.broker.tables.invitation(id) else { return false };
         if !record.is_revoked {
-            self.broker.permissions.write_invitation(id, &InvitationRecord { is_revoked: true, ..record });
+            self.broker.tables.write_invitation(id, &InvitationRecord { is_revoked: true, ..record });
             tracing::info!(id, "an invitation is revoked");
         }
         true
     }
 
     pub(super) async fn revoke_all(&self) {
-        self.broker.permissions.invitations().keys().for_each(|id| _ = self.revoke(id));
+        self.broker.tables.invitations().keys().for_each(|id| _ = self.revoke(id));
         self.settle().await;
     }
 
@@ -119,7 +119,7 @@ impl Inviter {
         // A claim is granted before it stops being pending, so this order misses none.
         let running = Vec::from_iter(self.pending.lock().iter().filter_map(Weak::upgrade));
         let pending = running.iter().filter(|it| it.0 == id).map(|it| it.1.clone()).collect();
-        Claims { pending, granted: self.broker.permissions.invitation_uses(id).into_keys().collect() }
+        Claims { pending, granted: self.broker.tables.invitation_uses(id).into_keys().collect() }
     }
 
     /// Returns the addresses of this node, and one of each member as far as there is room. Live members come first.
@@ -145,7 +145,7 @@ impl Inviter {
         if count >= GUESSES_MAX || !self.cluster.transport.is_ready() {
             return Err(JoinRefusal::Busy);
         }
-        let record = self.broker.permissions.invitation(&opening.id);
+        let record = self.broker.tables.invitation(&opening.id);
         record.and_then(|it| opening.verify(it.secret)).ok_or_else(|| {
             guesses.insert(network, count + 1, now + GUESS_PAUSE, now);
             tracing::warn!(%remote, "a node has shown an unknown invitation: give it a new one, if it is yours");
@@ -163,9 +163,9 @@ impl Inviter {
         let _pending = self.note_pending(id, &claim);
         let claims = self.claims_of_all(id).await?;
         let cookies = self.cookie_lines().await?;
-        let record = self.broker.permissions.invitation(id).ok_or(JoinRefusal::Expired)?;
+        let record = self.broker.tables.invitation(id).ok_or(JoinRefusal::Expired)?;
         claims.judge(&claim, &record, clock::cluster_ms())?;
-        self.broker.permissions.use_invitation(id, &claim, request.node.to_string(), record.expires_ms);
+        self.broker.tables.use_invitation(id, &claim, request.node.to_string(), record.expires_ms);
         self.settle().await;
         Ok(cookies)
     }

@@ -60,7 +60,7 @@ pub(super) fn render(
         cluster.context.site().name(),
         agreed,
         faults,
-        broker.permissions.revisions().len().saturating_sub(1),
+        broker.tables.revisions().len().saturating_sub(1),
     );
     page.gossip(cluster);
     page.clock_skews(cluster);

@@ -126,7 +126,7 @@ fn an_address_that_guesses_passwords_is_banned() {
     with("secret").gets("CONNACK 0x00");
     with("guess").gets("CONNACK 0x86");
     with("secret").gets("CONNACK 0x8a");
-    assert_eq!((reached(&node, "ban_after_failures"), node.broker.permissions.ban_count()), (1, 1));
+    assert_eq!((reached(&node, "ban_after_failures"), node.broker.tables.ban_count()), (1, 1));
 }
 
 #[test]
@@ -138,8 +138,6 @@ fn a_client_that_connects_again_and_again_is_banned() {
     node.start_connect(connect("c")).gets("CONNACK 0x8a");
     node.connect("d").waits();
     let mut reasons = Vec::new();
-    node.broker
-        .permissions
-        .for_each_ban(|target, ban| reasons.push((target.to_string(), ban.reason.clone())));
+    node.broker.tables.for_each_ban(|target, ban| reasons.push((target.to_string(), ban.reason.clone())));
     assert_eq!(reasons, [("client/c".to_owned(), Some("5 connects in a minute".to_owned()))]);
 }

@@ -11,7 +11,8 @@ use parking_lot::{Mutex, RwLock};
 use serde::{Deserialize, Serialize};
 use subtle::ConstantTimeEq;
 
-use super::Permissions;
+use super::ClusterTables;
+use super::catalog::Row;
 use crate::access::edge::{EDGE_CLIENTS, EdgeTopics, GrantConfig, edge_name};
 use crate::access::token_text::digest;
 use crate::codec::packet::Connect;
@@ -126,48 +127,50 @@ impl Entry {
     }
 }
 
-impl EdgeRegister {
-    /// Notes the value of a key. An empty one removes it.
-    pub fn show(&self, key: &str, value: &[u8]) {
-        let Some(key) = key.strip_prefix(EDGE) else { return };
+impl ClusterTables {
+    pub(super) fn apply_edge(&self, Row { name: key, value, .. }: Row<'_>) -> Option<u64> {
         let (name, secret) = key.split_once('/').map_or((key, None), |(name, secret)| (name, Some(secret)));
-        let mut edges = self.edges.write();
+        let mut edges = self.edges.edges.write();
         let entry = edges.entry(name.to_owned()).or_default();
         match secret.map(|secret| (secret.to_owned(), serde_json::from_slice(value))) {
             None => entry.record = serde_json::from_slice(value).unwrap_or_default(),
             Some((secret, Ok(enrolment))) => _ = entry.enrolments.insert(secret, enrolment),
             Some((secret, Err(_))) => _ = entry.enrolments.remove(&secret),
         }
-        self.version.fetch_add(1, Ordering::Release);
+        self.edges.version.fetch_add(1, Ordering::Release);
+        None
     }
 
-    pub fn keys(&self) -> Vec<String> {
-        let mut keys = Vec::new();
-        for (name, entry) in self.edges.read().iter().filter(|(_, entry)| entry.is_in_force()) {
-            keys.push(format!("{EDGE}{name}"));
-            keys.extend(entry.boxes().map(|(secret, _)| format!("{EDGE}{name}/{secret}")));
-        }
-        keys
+    /// Returns the row for a backup, unless its edge is revoked.
+    pub(super) fn export_edge(&self, row: Row<'_>) -> Option<String> {
+        row.text().filter(|_| row.name.split('/').next().is_some_and(|name| self.has_edge(name)))
     }
 
+    /// Returns whether there is such an edge, which is not revoked.
+    pub fn has_edge(&self, name: &str) -> bool {
+        self.edges.edges.read().get(name).is_some_and(Entry::is_in_force)
+    }
+}
+
+impl EdgeRegister {
     fn grant(&self, name: &str) -> Option<Arc<GrantConfig>> {
         self.grants.read().iter().find(|grant| grant.name == name).cloned()
     }
 }
 
-impl Permissions {
+impl ClusterTables {
     /// Puts these grants into force. With a mistake between them none is, because edges could reach each other's topics.
     pub fn replace_grants(&self, grants: &[GrantConfig]) {
         let grants = if GrantConfig::check_all(grants).is_ok() { grants } else { &[] };
         let grants: Vec<_> = grants.iter().cloned().map(Arc::new).collect();
-        if std::mem::replace(&mut *self.replicated.edges.grants.write(), grants.clone()) != grants {
-            self.replicated.edges.version.fetch_add(1, Ordering::Release);
+        if std::mem::replace(&mut *self.edges.grants.write(), grants.clone()) != grants {
+            self.edges.version.fetch_add(1, Ordering::Release);
         }
     }
 
     /// Returns a number that changes with the edges and the grants.
     pub fn edges_version(&self) -> u64 {
-        self.replicated.edges.version.load(Ordering::Acquire)
+        self.edges.version.load(Ordering::Acquire)
     }
 
     /// Returns the topics that an edge with this name would have by this grant.
@@ -179,7 +182,7 @@ impl Permissions {
         let unknown = || {
             EdgeRefused::Invalid(format!("there is no [[grant]] with the name {grant:?}: apply one first"))
         };
-        Ok(self.replicated.edges.grant(grant).ok_or_else(unknown)?.topics_of(name))
+        Ok(self.edges.grant(grant).ok_or_else(unknown)?.topics_of(name))
     }
 
     /// Adds an edge on all nodes. `token` is the secret with which one box may enrol.
@@ -188,7 +191,7 @@ impl Permissions {
     /// There is such an edge, unless it is to be replaced, or there are too many.
     pub fn add_edge(&self, name: &str, grant: &str, token: &str, replaces: bool) -> Result<(), EdgeRefused> {
         self.topics_by_grant(name, grant)?;
-        let register = &self.replicated.edges;
+        let register = &self.edges;
         let _deciding = register.deciding.lock();
         let edges = register.edges.read();
         let former = edges.get(name).filter(|it| it.is_in_force()).map(|it| it.record.generation);
@@ -211,8 +214,8 @@ impl Permissions {
 
     /// Revokes an edge on all nodes. Returns `false` if there is none.
     pub fn revoke_edge(&self, name: &str) -> bool {
-        let _deciding = self.replicated.edges.deciding.lock();
-        let is_known = self.replicated.edges.edges.read().get(name).is_some_and(Entry::is_in_force);
+        let _deciding = self.edges.deciding.lock();
+        let is_known = self.has_edge(name);
         if is_known {
             self.replace_edge(name, &EdgeRecord { added_ms: clock::cluster_ms(), ..EdgeRecord::default() });
             tracing::info!(edge = name, "an edge is revoked on all nodes");
@@ -222,16 +225,16 @@ impl Permissions {
 
     fn replace_edge(&self, name: &str, record: &EdgeRecord) {
         let secrets = |entry: &Entry| entry.enrolments.keys().cloned().collect::<Vec<_>>();
-        let former = self.replicated.edges.edges.read().get(name).map(secrets);
-        self.write_access(&format!("{EDGE}{name}"), Some(record));
+        let former = self.edges.edges.read().get(name).map(secrets);
+        self.write(&format!("{EDGE}{name}"), Some(record));
         for secret in former.into_iter().flatten() {
-            self.write_access(&format!("{EDGE}{name}/{secret}"), None::<&Enrolment>);
+            self.write(&format!("{EDGE}{name}/{secret}"), None::<&Enrolment>);
         }
     }
 
     /// Returns the rights of an edge, if it is enrolled and its grant is in force here.
     pub fn edge_rights(&self, name: &str) -> Option<EdgeRights> {
-        let register = &self.replicated.edges;
+        let register = &self.edges;
         let (secret, EdgeRecord { grant, generation, .. }) = {
             let edges = register.edges.read();
             edges.get(name).and_then(|entry| Some((entry.secret()?.clone(), entry.record.clone())))?
@@ -244,7 +247,7 @@ impl Permissions {
     /// Returns the rights of the edge that a CONNECT proves to be. Its password is the box's secret, followed by a dot and
     /// the secret of the token. The first such CONNECT enrols the box, and may be repeated.
     pub(crate) fn admit_edge(&self, connect: &Connect<'_>) -> Option<EdgeRights> {
-        let (name, register) = (edge_name(connect.client_id)?, &self.replicated.edges);
+        let (name, register) = (edge_name(connect.client_id)?, &self.edges);
         let password = std::str::from_utf8(connect.password?).ok()?;
         let (secret, token) = password.split_once('.').unwrap_or((password, ""));
         if connect.username != Some(connect.client_id) || secret.len() < SECRET_MIN {
@@ -256,7 +259,7 @@ impl Permissions {
         let is_unused = |entry: &Entry| entry.secret().is_none() && is_equal(&entry.record.token, &token);
         if register.edges.read().get(name).is_some_and(is_unused) {
             let enrolment = Enrolment { token, at_ms: clock::cluster_ms(), is_cloned: false };
-            self.write_access(&format!("{EDGE}{name}/{secret}"), Some(&enrolment));
+            self.write(&format!("{EDGE}{name}/{secret}"), Some(&enrolment));
             tracing::info!(edge = name, "an edge node has enrolled");
         }
         drop(deciding);
@@ -265,13 +268,9 @@ impl Permissions {
 
     /// Notes on all nodes that two boxes have the secret of an edge.
     pub fn note_cloned_edge(&self, EdgeRights { name, secret, .. }: &EdgeRights) {
-        let enrolment =
-            self.replicated.edges.edges.read().get(name).and_then(|it| it.enrolments.get(secret).cloned());
+        let enrolment = self.edges.edges.read().get(name).and_then(|it| it.enrolments.get(secret).cloned());
         if let Some(enrolment) = enrolment.filter(|it| !it.is_cloned) {
-            self.write_access(
-                &format!("{EDGE}{name}/{secret}"),
-                Some(&Enrolment { is_cloned: true, ..enrolment }),
-            );
+            self.write(&format!("{EDGE}{name}/{secret}"), Some(&Enrolment { is_cloned: true, ..enrolment }));
             tracing::error!(
                 edge = name,
                 "two edge nodes have the secret of this edge, or its disk is an older copy: give each edge node its own enrolment token"
@@ -281,7 +280,7 @@ impl Permissions {
 
     /// Returns the edges that are not revoked, by name.
     pub fn edges(&self) -> Vec<KnownEdge> {
-        let register = &self.replicated.edges;
+        let register = &self.edges;
         let grants = register.grants.read().clone();
         let known = |(name, entry): (&String, &Entry)| {
             let EdgeRecord { grant, added_ms, .. } = entry.record.clone();
@@ -298,7 +297,7 @@ impl Permissions {
 
     /// Returns the names of the edges that are revoked.
     pub fn revoked_edges(&self) -> Vec<String> {
-        let edges = self.replicated.edges.edges.read();
+        let edges = self.edges.edges.read();
         let revoked = edges.iter().filter(|(_, entry)| !entry.is_in_force() && entry.record.added_ms > 0);
         revoked.map(|(name, _)| name.clone()).collect()
     }

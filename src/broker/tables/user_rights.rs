@@ -2,18 +2,24 @@
 //!
 //! Each of the three has a key of its own in the replicated set, `rights/ASPECT/NAME`. So a change sends only that
 //! value, and new roles on one side of a partition do not enable a user that the other side has disabled.
+//!
+//! A removed user may still be connected, or log in with a certificate. So `rights/removed/NAME` keeps its [`Restrictions`].
 
 use std::collections::{HashMap, HashSet};
 use std::sync::Arc;
-use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 
 use parking_lot::{Mutex, RwLock};
 
-use super::replicated_access::UserRefused;
+use super::catalog::{Imported, Row};
+use super::{ClusterTables, UserRefused};
 use crate::access::Roles;
-use crate::access::acl::is_role_name;
+use crate::access::acl::{denials_of_role, is_role_name};
+use serde::{Deserialize, Serialize};
 
 pub(super) const RIGHTS: &str = "rights/";
+pub(super) const ROLES_OF: &str = "rights/roles/";
+const REMOVED: &str = "removed";
 const ROLES: &str = "roles";
 const DISABLED: &str = "disabled";
 const MAX_CONNECTIONS: &str = "max_connections";
@@ -22,7 +28,10 @@ const ROLES_MAX: usize = 32;
 
 /// The rights of all users that have any. No other lock is taken under its own.
 #[derive(Debug, Default)]
-pub(super) struct RightsRegister {
+pub(in crate::broker) struct RightsRegister {
+    /// The number of changes of rights. `Permissions` adds those of the access rules.
+    pub generation: Arc<AtomicU64>,
+    removed: RwLock<HashMap<Arc<str>, Restrictions>>,
     users: RwLock<HashMap<Arc<str>, UserRights>>,
     /// The users whose sessions do not have their present rights yet.
     changed: Mutex<HashSet<Arc<str>>>,
@@ -39,6 +48,14 @@ pub struct UserRights {
     pub is_disabled: bool,
     /// The most connections that it may have in the cluster.
     pub max_connections: Option<u32>,
+}
+
+/// The limits that outlive the removal of a user, until an operator gives the name a password or roles again.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+struct Restrictions {
+    /// The roles whose denials still apply.
+    roles: Roles,
+    max_connections: Option<u32>,
 }
 
 /// A change of one user. `None` and an empty list of verifiers change nothing.
@@ -72,12 +89,103 @@ pub enum UsersRefused {
     },
 }
 
+impl ClusterTables {
+    /// Returns the rights of a user, if it has any.
+    pub fn rights_of(&self, name: &str) -> Option<UserRights> {
+        self.rights.of(Some(name), UserRights::clone)
+    }
+
+    /// Calls `visit` with the name of each user that has rights, in no order.
+    pub fn for_each_user_with_rights(&self, visit: impl FnMut(&str)) {
+        self.rights.for_each(visit);
+    }
+
+    /// Returns whether there are sessions that may lack the present rights of their users.
+    pub fn has_changed_rights(&self) -> bool {
+        self.rights.has_changed()
+    }
+
+    /// Returns the users whose rights have changed since the last call.
+    pub(crate) fn take_changed_rights(&self) -> HashSet<Arc<str>> {
+        self.rights.take_changed()
+    }
+
+    /// Returns the roles whose access rules apply to a user.
+    pub fn roles_of(&self, user: Option<&str>) -> Roles {
+        let roles = self.rights.of(user, |rights| rights.roles.clone()).unwrap_or_default();
+        match user.and_then(|name| self.rights.restrictions(name)) {
+            Some(former) => {
+                roles.iter().cloned().chain(former.roles.iter().map(|role| denials_of_role(role))).collect()
+            }
+            None => roles,
+        }
+    }
+
+    /// Returns the most connections that a user may have in the cluster.
+    pub(crate) fn max_connections_of(&self, user: &str) -> Option<u32> {
+        self.rights
+            .of(Some(user), |it| it.max_connections)
+            .flatten()
+            .or_else(|| self.rights.restrictions(user)?.max_connections)
+    }
+
+    pub(super) fn write_rights(&self, edit: &UserEdit) {
+        for (key, value) in edit.entries() {
+            // The roles may have been given on the other side of a partition.
+            let withdraws_roles = key.starts_with(ROLES_OF) && edit.verifiers.is_empty();
+            if value.is_some() || withdraws_roles || self.stored(&key).is_some() {
+                self.write(&key, value.as_ref());
+            }
+        }
+        let is_granted =
+            !edit.verifiers.is_empty() || edit.roles.as_ref().is_some_and(|roles| !roles.is_empty());
+        if is_granted && self.rights.restrictions(&edit.name).is_some() {
+            self.write(&key(REMOVED, &edit.name), None::<&()>);
+        }
+    }
+
+    /// Takes the rights of a user away, and keeps its restrictions. A disabled name stays disabled.
+    pub(super) fn withdraw_rights(&self, name: &str, disables: bool) {
+        let roles = self.rights_of(name).map(|it| it.roles).filter(|it| !it.is_empty());
+        let roles = roles.or_else(|| Some(self.rights.restrictions(name)?.roles)).unwrap_or_default();
+        let restrictions = Restrictions { roles, max_connections: self.max_connections_of(name) };
+        if restrictions != Restrictions::default() {
+            self.write(&key(REMOVED, name), Some(&restrictions));
+        }
+        self.write_rights(&UserEdit {
+            name: name.to_owned(),
+            verifiers: Vec::new(),
+            roles: Some(Vec::new()),
+            disabled: disables.then_some(true),
+            max_connections: Some(0),
+        });
+    }
+
+    pub(super) fn apply_rights(&self, row: Row<'_>) -> Option<u64> {
+        let (aspect, name) = split(row.key)?;
+        if self.rights.apply(aspect, name, row.value) {
+            self.rights.changed.lock().insert(name.into());
+            self.rights.generation.fetch_add(1, Ordering::Release);
+        }
+        None
+    }
+
+    /// Leaves out the rights of a user that this cluster has already. In a backup, the rights precede their user.
+    pub(super) fn import_rights(&self, row: Row<'_>) -> Imported {
+        row.imported_if(split(row.key).is_some_and(|(_, name)| self.added_user(name).is_none()))
+    }
+}
+
 impl RightsRegister {
-    /// Notes the value of a key. An empty one removes it. Returns whether rights have changed.
-    pub fn show(&self, key: &str, value: &[u8]) -> bool {
-        let Some((aspect, name)) = key.strip_prefix(RIGHTS).and_then(|rest| rest.split_once('/')) else {
-            return false;
-        };
+    /// Sets one aspect of a user's rights. An empty value removes it. Returns whether the rights have changed.
+    fn apply(&self, aspect: &str, name: &str, value: &[u8]) -> bool {
+        if aspect == REMOVED {
+            let Ok(next) = serde_json::from_slice::<Restrictions>(value) else {
+                return self.removed.write().remove(name).is_some();
+            };
+            self.had_limit.fetch_or(next.max_connections.is_some(), Ordering::Release);
+            return self.removed.write().insert(name.into(), next.clone()) != Some(next);
+        }
         let mut users = self.users.write();
         let former = users.get(name).cloned().unwrap_or_default();
         let mut rights = former.clone();
@@ -91,15 +199,16 @@ impl RightsRegister {
             return false;
         }
         self.had_limit.fetch_or(rights.max_connections.is_some(), Ordering::Release);
-        let name: Arc<str> = name.into();
         if rights == UserRights::default() {
-            users.remove(&name);
+            users.remove(name);
         } else {
-            users.insert(name.clone(), rights);
+            users.insert(name.into(), rights);
         }
-        drop(users);
-        self.changed.lock().insert(name);
         true
+    }
+
+    fn restrictions(&self, name: &str) -> Option<Restrictions> {
+        self.removed.read().get(name).cloned()
     }
 
     /// Returns a part of a user's rights, if it has any.
@@ -126,42 +235,9 @@ impl RightsRegister {
     pub fn take_changed(&self) -> HashSet<Arc<str>> {
         std::mem::take(&mut self.changed.lock())
     }
-
-    /// Returns the keys that have a value.
-    pub fn keys(&self) -> Vec<String> {
-        let users = self.users.read();
-        users
-            .iter()
-            .flat_map(|(name, rights)| rights.aspects().map(move |aspect| key(aspect, name)))
-            .collect()
-    }
-}
-
-impl UserRights {
-    fn aspects(&self) -> impl Iterator<Item = &'static str> + use<> {
-        let all = [
-            (ROLES, !self.roles.is_empty()),
-            (DISABLED, self.is_disabled),
-            (MAX_CONNECTIONS, self.max_connections.is_some()),
-        ];
-        all.into_iter().filter_map(|(aspect, is_set)| is_set.then_some(aspect))
-    }
 }
 
 impl UserEdit {
-    /// Returns the change that takes the roles and the limit of a user away. A disabled name stays disabled, because
-    /// its clients may have another way to log in.
-    pub(super) fn without_rights(name: &str) -> UserEdit {
-        let name = name.to_owned();
-        UserEdit {
-            name,
-            verifiers: Vec::new(),
-            roles: Some(Vec::new()),
-            disabled: None,
-            max_connections: Some(0),
-        }
-    }
-
     /// Returns whether it changes more than a password.
     pub fn changes_rights(&self) -> bool {
         self.roles.is_some() || self.disabled.is_some() || self.max_connections.is_some()
@@ -209,4 +285,9 @@ impl UserEdit {
 
 fn key(aspect: &str, name: &str) -> String {
     format!("{RIGHTS}{aspect}/{name}")
+}
+
+/// Returns the aspect and the user name in a key.
+fn split(key: &str) -> Option<(&str, &str)> {
+    key.strip_prefix(RIGHTS)?.split_once('/')
 }

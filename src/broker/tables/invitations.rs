@@ -2,17 +2,20 @@
 //!
 //! `invitation/ID` has an [`InvitationRecord`], and `invitation/ID/CLAIM` a use of it. Each use has a key of its own, so
 //! the uses on both sides of a partition are all there afterwards.
+//! `invitation-unknown-to/ID` has the [`UninformedMembers`].
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 
 use parking_lot::RwLock;
 use serde::{Deserialize, Serialize};
 
-use super::Permissions;
+use super::ClusterTables;
+use super::catalog::Row;
 use crate::thin::ThinCollect;
 
-const INVITATION: &str = "invitation/";
+pub(super) const INVITATION: &str = "invitation/";
+pub(super) const UNINFORMED: &str = "invitation-unknown-to/";
 /// How long an invitation is remembered after it has expired, so that a refusal can name the reason.
 const EXPIRED_KEPT_MS: u64 = 24 * 3600 * 1000;
 
@@ -35,23 +38,19 @@ struct InvitationUse {
     expires_ms: u64,
 }
 
+/// The members that have been down or unreachable since an invitation was made. They cannot have revoked it.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+struct UninformedMembers {
+    names: BTreeSet<String>,
+    expires_ms: u64,
+}
+
 #[derive(Debug, Default)]
 pub(super) struct InvitationRegister {
+    uninformed: RwLock<BTreeMap<String, UninformedMembers>>,
     records: RwLock<BTreeMap<String, InvitationRecord>>,
     /// By `ID/CLAIM`.
     uses: RwLock<BTreeMap<String, InvitationUse>>,
-}
-
-impl InvitationRegister {
-    /// Notes the value of a key. An empty one removes it. Returns when to forget the value, in milliseconds since 1970.
-    pub fn show(&self, key: &[u8], value: &[u8]) -> Option<u64> {
-        let key = std::str::from_utf8(key).ok()?.strip_prefix(INVITATION)?;
-        let expires_ms = match key.contains('/') {
-            true => replace(&mut self.uses.write(), key, value)?.expires_ms,
-            false => replace(&mut self.records.write(), key, value)?.expires_ms,
-        };
-        Some(expires_ms.saturating_add(EXPIRED_KEPT_MS))
-    }
 }
 
 fn replace<'a, T: serde::de::DeserializeOwned>(
@@ -63,20 +62,55 @@ fn replace<'a, T: serde::de::DeserializeOwned>(
     Some(map.entry(key.to_owned()).or_insert(serde_json::from_slice(value).ok()?))
 }
 
-impl Permissions {
+impl ClusterTables {
+    pub(super) fn apply_invitation(&self, Row { name, value, .. }: Row<'_>) -> Option<u64> {
+        let expires_ms = match name.contains('/') {
+            true => replace(&mut self.invitations.uses.write(), name, value)?.expires_ms,
+            false => replace(&mut self.invitations.records.write(), name, value)?.expires_ms,
+        };
+        Some(expires_ms.saturating_add(EXPIRED_KEPT_MS))
+    }
+
+    pub(super) fn apply_uninformed(&self, row: Row<'_>) -> Option<u64> {
+        Some(replace(&mut self.invitations.uninformed.write(), row.name, row.value)?.expires_ms)
+    }
+
+    /// Notes on all nodes which members do not know an invitation.
+    pub fn write_uninformed(&self, id: &str, names: BTreeSet<String>, expires_ms: u64) {
+        self.write(&format!("{UNINFORMED}{id}"), Some(&UninformedMembers { names, expires_ms }));
+    }
+
+    /// Returns whether a member may know an invitation, and so may have revoked it.
+    pub fn may_know_invitation(&self, member: &str, id: &str) -> bool {
+        self.invitations.uninformed.read().get(id).is_none_or(|it| !it.names.contains(member))
+    }
+
+    /// Tells all nodes that this one now knows the invitations that were made without it.
+    pub(super) fn confirm_invitations(&self) {
+        let (me, all) = (self.context.node_name(), self.invitations.uninformed.read());
+        let missed = Vec::from_iter(
+            all.iter().filter(|(_, it)| it.names.contains(me)).map(|(id, it)| (id.clone(), it.clone())),
+        );
+        drop(all);
+        for (id, UninformedMembers { mut names, expires_ms }) in missed {
+            names.remove(me);
+            self.write_uninformed(&id, names, expires_ms);
+        }
+    }
+
     /// Returns all invitations by their identifiers.
     pub fn invitations(&self) -> BTreeMap<String, InvitationRecord> {
-        self.replicated.invitations.records.read().clone()
+        self.invitations.records.read().clone()
     }
 
     /// Returns one invitation.
     pub fn invitation(&self, id: &str) -> Option<InvitationRecord> {
-        self.replicated.invitations.records.read().get(id).cloned()
+        self.invitations.records.read().get(id).cloned()
     }
 
     /// Returns the names of the nodes that have used an invitation, by their claims.
     pub fn invitation_uses(&self, id: &str) -> BTreeMap<String, String> {
-        let (uses, prefix) = (self.replicated.invitations.uses.read(), format!("{id}/"));
+        let (uses, prefix) = (self.invitations.uses.read(), format!("{id}/"));
         uses.range(prefix.clone()..)
             .map_while(|(key, it)| Some((key.strip_prefix(&prefix)?.to_owned(), it.node.clone())))
             .collect_map()
@@ -84,12 +118,12 @@ impl Permissions {
 
     /// Adds or replaces an invitation on all nodes.
     pub fn write_invitation(&self, id: &str, record: &InvitationRecord) {
-        self.write_access(&format!("{INVITATION}{id}"), Some(record));
+        self.write(&format!("{INVITATION}{id}"), Some(record));
     }
 
     /// Notes on all nodes that a node has used an invitation, which expires at `expires_ms`.
     pub fn use_invitation(&self, id: &str, claim: &str, node: String, expires_ms: u64) {
-        self.write_access(&format!("{INVITATION}{id}/{claim}"), Some(&InvitationUse { node, expires_ms }));
+        self.write(&format!("{INVITATION}{id}/{claim}"), Some(&InvitationUse { node, expires_ms }));
     }
 }
 

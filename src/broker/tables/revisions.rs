@@ -14,13 +14,14 @@ use parking_lot::Mutex;
 use serde::{Deserialize, Serialize};
 use tokio::sync::Notify;
 
-use super::Permissions;
+use super::ClusterTables;
+use super::catalog::{Imported, Row};
 use crate::machine::clock;
 
 /// The prefix of the keys of revisions.
 pub(super) const REVISION: &str = "config/";
 /// The prefix of the keys of replaced revisions.
-const REPLACED: &str = "revision/";
+pub(super) const REPLACED: &str = "revision/";
 /// The most revisions that are kept, with the one in force.
 const KEPT: usize = 50;
 
@@ -58,11 +59,6 @@ pub(super) struct Revisions {
 }
 
 impl Revision {
-    /// Returns whether this key of the replicated set, or of a backup, is that of a revision.
-    pub fn is_key(key: &str) -> bool {
-        key.starts_with(REVISION)
-    }
-
     /// Returns the identifier of the revision that was in force before it.
     pub fn previous(&self) -> Option<&str> {
         self.replaces.iter().max().map(String::as_str)
@@ -97,27 +93,52 @@ impl Revisions {
     }
 }
 
-impl Permissions {
+impl ClusterTables {
+    pub(super) fn apply_revision(&self, row: Row<'_>) -> Option<u64> {
+        self.revisions.show(row.key.as_bytes(), row.value);
+        None
+    }
+
+    /// Returns the row for a backup, if its revision is in force.
+    pub(super) fn export_revision(&self, row: Row<'_>) -> Option<String> {
+        row.text().filter(|_| self.revisions().first().is_some_and(|it| it.id() == row.name))
+    }
+
+    /// Imports a revision into a cluster that has none. It keeps its identifier, so any revision that has replaced it still wins.
+    pub(super) fn import_revision(&self, row: Row<'_>) -> Imported {
+        let Revision { text, by, at_ms, node, .. } = serde_json::from_slice(row.value)?;
+        let revision = Revision {
+            text,
+            by,
+            at_ms,
+            node,
+            changes: "imported from a backup".to_owned(),
+            ..Revision::default()
+        };
+        let key = &format!("{REVISION}{}", revision.id());
+        Row { key, value: &super::to_json(&revision), ..row }.imported_if(self.revisions().is_empty())
+    }
+
     /// Returns the revision in force, followed by those that have lost against it.
     pub fn revisions(&self) -> Vec<Arc<Revision>> {
-        self.replicated.revisions.current()
+        self.revisions.current()
     }
 
     /// Resolves when the revisions may have changed. Only one task waits for this.
     pub async fn revisions_changed(&self) {
-        self.replicated.revisions.changed.notified().await;
+        self.revisions.changed.notified().await;
     }
 
     /// Returns the revisions that are kept, the latest first.
     pub fn kept_revisions(&self) -> Vec<Arc<Revision>> {
-        let mut all = self.replicated.revisions.replaced.lock().clone();
-        all.extend(self.replicated.revisions.all.lock().clone());
+        let mut all = self.revisions.replaced.lock().clone();
+        all.extend(self.revisions.all.lock().clone());
         all.into_values().rev().collect()
     }
 
     /// Replaces all revisions by a new one, on all nodes. The draft gets its time, its node and its predecessors here.
     pub fn revise(&self, draft: Revision) {
-        let known = self.replicated.revisions.all.lock().clone();
+        let known = self.revisions.all.lock().clone();
         let at_ms = known
             .values()
             .map(|revision| revision.at_ms.saturating_add(1))
@@ -129,16 +150,15 @@ impl Permissions {
 
     /// Adds a revision on all nodes, in place of those that it replaces.
     pub fn write_revision(&self, revision: &Revision) {
-        let mut known = self.replicated.revisions.all.lock().clone();
+        let mut known = self.revisions.all.lock().clone();
         known.retain(|id, _| revision.replaces.contains(id));
-        self.write_access(&format!("{REVISION}{}", revision.id()), Some(&revision));
+        self.write(&format!("{REVISION}{}", revision.id()), Some(&revision));
         for (id, former) in known {
-            self.write_access(&format!("{REPLACED}{id}"), Some(&former));
-            self.write_access(&format!("{REVISION}{id}"), None::<&()>);
+            self.write(&format!("{REPLACED}{id}"), Some(&former));
+            self.write(&format!("{REVISION}{id}"), None::<&()>);
         }
-        let oldest: Vec<_> =
-            self.replicated.revisions.replaced.lock().keys().rev().skip(KEPT - 1).cloned().collect();
-        oldest.iter().for_each(|id| self.write_access(&format!("{REPLACED}{id}"), None::<&()>));
+        let oldest: Vec<_> = self.revisions.replaced.lock().keys().rev().skip(KEPT - 1).cloned().collect();
+        oldest.iter().for_each(|id| self.write(&format!("{REPLACED}{id}"), None::<&()>));
     }
 }
 

@@ -1,0 +1,123 @@
+//! Exports and imports the replicated tables, as `catalog` declares them.
+
+use rumormq_gossip::Stamp;
+
+use super::catalog::{Imported, Row, TableSpec, Winner};
+use super::revisions::REVISION;
+use super::users::USER;
+use super::{BansFull, ClusterTables, UserRefused};
+use crate::team::{OPERATOR, OperatorRefused, REMOVAL};
+
+/// The kind of a key in a backup.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum BackupKey {
+    /// The cluster's configuration.
+    Revision,
+    /// A right that was taken away. Only backups of format 4 have these.
+    Withdrawal,
+    /// A user with a password.
+    User,
+    /// Any other row, such as a ban.
+    Other,
+}
+
+/// The reason why a user or a ban is not taken from a backup.
+#[derive(Debug, thiserror::Error)]
+pub enum AccessNotRestored {
+    /// It is neither a user, a ban nor a configuration.
+    #[error("the backup has something that this version does not know: upgrade the nodes first")]
+    Unknown,
+    /// The value cannot be read.
+    #[error("a user or a ban in the backup cannot be read: {0}")]
+    Malformed(#[from] serde_json::Error),
+    /// The ban is refused.
+    #[error(transparent)]
+    Ban(#[from] BansFull),
+    /// The user is refused.
+    #[error(transparent)]
+    User(#[from] UserRefused),
+    /// The operator is refused.
+    #[error(transparent)]
+    Operator(#[from] OperatorRefused),
+}
+
+impl BackupKey {
+    /// Returns the kind of a key with this value.
+    pub fn of(key: &str, value: &str) -> BackupKey {
+        match key {
+            _ if value.is_empty() || key.starts_with(REMOVAL) => BackupKey::Withdrawal,
+            _ if key.starts_with(REVISION) => BackupKey::Revision,
+            _ if key.starts_with(USER) => BackupKey::User,
+            _ => BackupKey::Other,
+        }
+    }
+
+    /// Returns whether the summary of a backup counts the key among "users and bans".
+    pub fn is_counted(self) -> bool {
+        matches!(self, BackupKey::User | BackupKey::Other)
+    }
+}
+
+impl ClusterTables {
+    /// Returns the keys that a backup may have, in no order.
+    pub fn backup_keys(&self) -> Vec<String> {
+        self.lifetimes.lock().lasting_keys().map(str::to_owned).collect()
+    }
+
+    /// Returns the value of a key for a backup, if backups have it. The value of a withdrawal is empty.
+    pub fn export(&self, key: &str) -> Option<String> {
+        let ((table, name), (value, stamp)) = (TableSpec::of(key)?, self.stored(key)?);
+        let exported = (table.backup?.export)(self, Row { key, name, value: &value, stamp });
+        exported
+            .filter(|it| !it.is_empty())
+            .or((table.winner == Winner::LaterChangeOrWithdrawal).then(String::new))
+    }
+
+    /// Imports a row of a backup, unless the cluster has or has withdrawn its key. Returns whether it is imported.
+    ///
+    /// # Errors
+    /// The row cannot be read, or its table is full.
+    pub fn import(&self, key: &str, value: &str) -> Result<bool, AccessNotRestored> {
+        let (table, name) = TableSpec::of(key).ok_or(AccessNotRestored::Unknown)?;
+        let import = table.backup.ok_or(AccessNotRestored::Unknown)?.import;
+        let is_vacant =
+            self.stored(key).is_none_or(|(own, _)| own.is_empty() && table.winner == Winner::LaterWrite);
+        let entries = match value {
+            "" if table.winner == Winner::LaterChangeOrWithdrawal && !self.is_changed_here(key) => {
+                vec![(key.to_owned(), Vec::new())]
+            }
+            _ if is_vacant => {
+                import(self, Row { key, name, value: value.as_bytes(), stamp: Stamp::default() })?
+            }
+            _ => Vec::new(),
+        };
+        let write = if table.winner == Winner::LaterWrite {
+            ClusterTables::write_encoded
+        } else {
+            ClusterTables::write_weakly
+        };
+        entries.iter().for_each(|(key, value)| write(self, key, value));
+        Ok(!entries.is_empty())
+    }
+
+    /// Returns the value of a key in the replicated set, with its stamp.
+    pub(super) fn stored(&self, key: &str) -> Option<(Vec<u8>, Stamp)> {
+        self.context.cluster()?.sets.access_entry(key.as_bytes())
+    }
+
+    /// Returns whether an operator of this cluster has written a key. The stamp of an imported key has no time.
+    fn is_changed_here(&self, key: &str) -> bool {
+        self.stored(key).is_some_and(|(_, stamp)| stamp.ms() > 0)
+    }
+
+    pub(super) fn import_operator(&self, row: Row<'_>) -> Imported {
+        let entries = row.text().and_then(|value| self.team.operators.restore(row.key, &value));
+        Ok(entries.ok_or(AccessNotRestored::Unknown)??)
+    }
+
+    /// Leaves out a removal that would hit this cluster's own operator of the same name.
+    pub(super) fn import_operator_removal(&self, row: Row<'_>) -> Imported {
+        let (name, _) = row.name.split_once('/').ok_or(AccessNotRestored::Unknown)?;
+        row.imported_if(!self.is_changed_here(&format!("{OPERATOR}{name}")))
+    }
+}

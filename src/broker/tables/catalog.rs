@@ -1,0 +1,144 @@
+//! Declares each replicated table: its keys, its conflicts, its withdrawals and its place in backups.
+
+use rumormq_gossip::Stamp;
+
+use super::{
+    AccessNotRestored, ClusterTables, bans, edges, invitations, queues, revisions, user_rights, users,
+};
+use crate::backlog::LossReport;
+use crate::cluster::sets::TAKEN;
+use crate::team::{self, TeamEntry};
+
+/// The time for which [`Withdrawal::Month`] keeps a key, in milliseconds.
+pub(super) const MONTH_MS: u64 = 30 * 24 * 3600 * 1000;
+
+/// The rules of one table.
+pub(super) struct TableSpec {
+    /// The beginning of the table's keys.
+    pub prefix: &'static str,
+    pub winner: Winner,
+    pub withdrawal: Withdrawal,
+    /// `None` if backups leave the table out.
+    pub backup: Option<BackupSpec>,
+    /// Applies a row to the table. Returns when the row expires, in milliseconds since 1970.
+    pub apply: fn(&ClusterTables, Row<'_>) -> Option<u64>,
+}
+
+/// The latest entry of a key.
+#[derive(Clone, Copy)]
+pub(super) struct Row<'a> {
+    pub key: &'a str,
+    /// The key without the table's prefix.
+    pub name: &'a str,
+    /// Empty if the key is withdrawn or has expired.
+    pub value: &'a [u8],
+    pub stamp: Stamp,
+}
+
+/// The entry that counts when a key has several. Of two changes by operators, that is always the later one. A decision that must
+/// also beat later changes has a key of its own, as the removal of an operator has.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Winner {
+    /// The later write, even if it is an import.
+    LaterWrite,
+    /// The later change by an operator. An import never replaces one.
+    LaterChange,
+    /// Like `LaterChange`. A value grants a right, so backups also have the withdrawals, which beat the values of other backups.
+    LaterChangeOrWithdrawal,
+}
+
+/// The time for which a withdrawal is kept.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Withdrawal {
+    Forever,
+    /// 30 days. A value that returns afterwards grants nothing.
+    Month,
+}
+
+/// The entries to write for a row of a backup.
+pub(super) type Imported = Result<Vec<TeamEntry>, AccessNotRestored>;
+
+/// The way of a table's rows into a backup and back.
+#[derive(Clone, Copy)]
+pub(super) struct BackupSpec {
+    /// Returns a row's value for a backup, or `None` if the row no longer counts.
+    pub export: fn(&ClusterTables, Row<'_>) -> Option<String>,
+    /// Checks a row of a backup whose key this cluster lacks.
+    pub import: fn(&ClusterTables, Row<'_>) -> Imported,
+}
+
+const VERBATIM: BackupSpec =
+    BackupSpec { export: |_, row| row.text(), import: |_, row| row.imported_if(true) };
+const OF_RIGHTS: BackupSpec = BackupSpec { import: ClusterTables::import_rights, ..VERBATIM };
+
+/// All tables. The first prefix that fits a key counts.
+#[rustfmt::skip]
+const TABLES: &[TableSpec] = {
+    use {ClusterTables as T, Winner::*, Withdrawal::*};
+    &[
+        table(users::USER, LaterChangeOrWithdrawal, Forever, T::apply_user)
+            .in_backups(BackupSpec { import: T::import_user, ..VERBATIM }),
+        table(user_rights::ROLES_OF, LaterChangeOrWithdrawal, Forever, T::apply_rights).in_backups(OF_RIGHTS),
+        table(user_rights::RIGHTS, LaterChange, Forever, T::apply_rights).in_backups(OF_RIGHTS),
+        table(bans::BAN, LaterChange, Forever, T::apply_ban).in_backups(BackupSpec { import: T::import_ban, ..VERBATIM }),
+        table(edges::EDGE, LaterChangeOrWithdrawal, Forever, T::apply_edge)
+            .in_backups(BackupSpec { export: T::export_edge, ..VERBATIM }),
+        table(team::OPERATOR, LaterChange, Forever, apply_to_team)
+            .in_backups(BackupSpec { export: |it, row| it.team.operators.back_up(row.key), import: T::import_operator }),
+        table(team::REMOVAL, LaterChange, Forever, apply_to_team)
+            .in_backups(BackupSpec { import: T::import_operator_removal, ..VERBATIM }),
+        table(team::PASSWORD, LaterChange, Month, apply_to_team),
+        table(team::LOGOUT, LaterWrite, Month, apply_to_team),
+        table(team::AUDIT, LaterWrite, Month, apply_to_team),
+        table(revisions::REVISION, LaterChange, Forever, T::apply_revision)
+            .in_backups(BackupSpec { export: T::export_revision, import: T::import_revision }),
+        table(revisions::REPLACED, LaterWrite, Month, T::apply_revision),
+        // Imported jobs need their queue, even after a purge.
+        table(queues::QUEUE, LaterWrite, Month, T::apply_queue).in_backups(VERBATIM),
+        table(invitations::INVITATION, LaterWrite, Month, T::apply_invitation),
+        table(invitations::UNINFORMED, LaterWrite, Month, T::apply_uninformed),
+        table(LossReport::PREFIX, LaterWrite, Month, apply_loss_report),
+        table(TAKEN, LaterWrite, Month, |_, row| Some(row.stamp.ms().saturating_add(MONTH_MS))),
+    ]
+};
+
+const fn table(
+    prefix: &'static str,
+    winner: Winner,
+    withdrawal: Withdrawal,
+    apply: fn(&ClusterTables, Row<'_>) -> Option<u64>,
+) -> TableSpec {
+    TableSpec { prefix, winner, withdrawal, backup: None, apply }
+}
+
+impl TableSpec {
+    /// Returns the table of a key, and the key without its prefix.
+    pub fn of(key: &str) -> Option<(&'static TableSpec, &str)> {
+        TABLES.iter().find_map(|table| Some((table, key.strip_prefix(table.prefix)?)))
+    }
+
+    const fn in_backups(self, backup: BackupSpec) -> TableSpec {
+        TableSpec { backup: Some(backup), ..self }
+    }
+}
+
+impl Row<'_> {
+    pub fn text(self) -> Option<String> {
+        String::from_utf8(self.value.to_vec()).ok()
+    }
+
+    /// Returns the unchanged row as the entry to import, or no entry.
+    pub fn imported_if(self, is_wanted: bool) -> Imported {
+        serde_json::from_slice::<serde::de::IgnoredAny>(self.value)?;
+        Ok(Vec::from_iter(is_wanted.then(|| (self.key.to_owned(), self.value.to_vec()))))
+    }
+}
+
+fn apply_to_team(tables: &ClusterTables, row: Row<'_>) -> Option<u64> {
+    tables.team.show(row.key, row.value, row.stamp)
+}
+
+fn apply_loss_report(tables: &ClusterTables, row: Row<'_>) -> Option<u64> {
+    tables.context.blocks.losses.show(row.key.as_bytes(), row.value);
+    None
+}

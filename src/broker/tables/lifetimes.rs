@@ -1,0 +1,125 @@
+//! Knows which keys of the replicated tables are withdrawn, and when keys expire. This module is pure.
+
+use std::collections::{HashMap, HashSet};
+use std::time::{Duration, Instant};
+
+use rumormq_gossip::Stamp;
+
+use super::catalog::{MONTH_MS, Row, TableSpec, Withdrawal};
+
+/// The most withdrawals that are kept for ever. Beyond it, the oldest are forgotten.
+const WITHDRAWALS_MAX: usize = 1_000_000;
+/// The time between two searches for expired entries.
+const TIDY_EVERY: Duration = Duration::from_secs(1);
+/// The time until an expired entry is tried again. Another node has to remove it, and may be down.
+const AGAIN_MS: u64 = 60_000;
+
+#[derive(Debug, Default)]
+pub(super) struct Lifetimes {
+    /// The stamp of each entry that expires, and when it does, in milliseconds since 1970.
+    expiring: HashMap<Box<str>, (Stamp, u64)>,
+    /// The withdrawals that are kept for ever.
+    withdrawals: HashMap<Box<str>, Stamp>,
+    /// The keys with a value, of the tables that backups have.
+    backed_up: HashSet<Box<str>>,
+    tidied: Option<Instant>,
+}
+
+impl Lifetimes {
+    pub fn insert(
+        &mut self,
+        table: &TableSpec,
+        Row { key, value, stamp, .. }: Row<'_>,
+        mut expires_ms: Option<u64>,
+    ) {
+        match (value, table.withdrawal) {
+            ([], Withdrawal::Forever) => _ = self.withdrawals.insert(key.into(), stamp),
+            ([], Withdrawal::Month) => expires_ms = Some(stamp.ms().saturating_add(MONTH_MS)),
+            _ => self.backed_up.extend(table.backup.map(|_| key.into())),
+        }
+        self.expiring.extend(expires_ms.map(|at| (key.into(), (stamp, at))));
+    }
+
+    pub fn remove(&mut self, key: &str) {
+        self.expiring.remove(key);
+        self.withdrawals.remove(key);
+        self.backed_up.remove(key);
+    }
+
+    /// Returns the keys that a backup may have, with or without a value.
+    pub fn lasting_keys(&self) -> impl Iterator<Item = &str> {
+        self.backed_up.iter().chain(self.withdrawals.keys()).map(|key| &**key)
+    }
+
+    /// Returns the expired entries, or `None` if the last search was a moment ago.
+    pub fn poll_expired(&mut self, now: Instant, now_ms: u64) -> Option<Vec<(String, Stamp)>> {
+        if self.tidied.is_some_and(|at| now < at + TIDY_EVERY) {
+            return None;
+        }
+        self.tidied = Some(now);
+        self.limit_withdrawals(WITHDRAWALS_MAX);
+        let expired =
+            self.expiring.iter_mut().filter(|(_, (_, at))| *at <= now_ms).map(|(key, (stamp, at))| {
+                *at = now_ms + AGAIN_MS;
+                (key.to_string(), *stamp)
+            });
+        Some(expired.collect())
+    }
+
+    fn limit_withdrawals(&mut self, max: usize) {
+        let surplus @ 1.. = self.withdrawals.len().saturating_sub(max) else { return };
+        let last = *Vec::from_iter(self.withdrawals.values().copied()).select_nth_unstable(surplus - 1).1;
+        let oldest = self.withdrawals.extract_if(|_, stamp| *stamp <= last);
+        self.expiring.extend(oldest.map(|(key, stamp)| (key, (stamp, 0))));
+        tracing::warn!(
+            until_ms = last.ms(),
+            "the cluster forgets its oldest withdrawals of rights: delete the backups and the disks of stopped nodes from before that time"
+        );
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn with(entries: &[(&str, &str, Option<u64>)]) -> Lifetimes {
+        let mut lifetimes = Lifetimes::default();
+        for ((key, value, expires_ms), at_ms) in entries.iter().zip(1..) {
+            let (table, name) = TableSpec::of(key).unwrap();
+            lifetimes.insert(
+                table,
+                Row { key, name, value: value.as_bytes(), stamp: Stamp::at_ms(at_ms) },
+                *expires_ms,
+            );
+        }
+        lifetimes
+    }
+
+    fn expired(lifetimes: &mut Lifetimes, now_ms: u64) -> Vec<String> {
+        let expired = lifetimes.poll_expired(Instant::now() + Duration::from_millis(now_ms), now_ms);
+        expired.unwrap().into_iter().map(|(key, _)| key).collect()
+    }
+
+    #[test]
+    fn entries_expire_and_withdrawn_rights_do_not() {
+        let all = &mut with(&[
+            ("queue/q", "", None),
+            ("ban/client/a", "{}", Some(5000)),
+            ("rights/roles/ann", "", None),
+        ]);
+        assert_eq!(expired(all, 4000), [""; 0]);
+        assert_eq!(expired(all, 5000), ["ban/client/a"]);
+        assert_eq!(expired(all, 6000), [""; 0], "another node may remove it first");
+        assert_eq!(expired(all, 5000 + AGAIN_MS), ["ban/client/a"]);
+        all.remove("ban/client/a");
+        assert_eq!(expired(all, MONTH_MS), [""; 0]);
+        assert_eq!(expired(all, 1200 * MONTH_MS), ["queue/q"]);
+    }
+
+    #[test]
+    fn beyond_the_limit_the_oldest_withdrawal_goes() {
+        let all = &mut with(&[("user/a", "", None), ("user/b", "", None), ("user/c", "", None)]);
+        all.limit_withdrawals(2);
+        assert_eq!(expired(all, 10), ["user/a"]);
+    }
+}
