@@ -4,6 +4,7 @@
 pub mod actions;
 mod breaker;
 mod cache;
+pub mod reads;
 mod reply;
 mod service;
 #[cfg(test)]

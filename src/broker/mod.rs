@@ -296,6 +296,7 @@ impl Broker {
         ));
         let subscriptions = Arc::new(Subscriptions::new(
             context.clone(),
+            topics.clone(),
             sessions.clone(),
             permissions.clone(),
             routing.clone(),

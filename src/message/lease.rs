@@ -29,6 +29,11 @@ pub enum JobFailure {
     Interrupted,
 }
 
+impl JobFailure {
+    /// No worker with room may read the job. No refusal has the code 0, and link protocol 7 knows no further variant.
+    pub const DENIED: JobFailure = JobFailure::Refused(0);
+}
+
 impl LeaseId {
     /// The highest round. Round 0 says that the origin has heard of none.
     pub const LAST_ROUND: u8 = (1 << ROUND_BITS) - 1;

@@ -28,6 +28,9 @@ pub struct QueueStateView {
     /// The jobs that have failed `max_deliveries` times.
     #[serde(default)]
     pub dead_letters: u64,
+    /// The waiting jobs whose topics no idle worker may read.
+    #[serde(default)]
+    pub denied: u64,
     /// For how many milliseconds no job was done, or a worker has held one job. Null within a minute and the queue's `ack_wait`.
     pub stuck_ms: Option<u64>,
     /// The client identifier of that worker.

@@ -15,6 +15,7 @@ use crate::access::Identity;
 use crate::access::acl::Refusal;
 use crate::access::actions::Actions;
 use crate::access::callout::actions::{Action, ActionService, Actor, ServiceVerdict};
+use crate::access::callout::reads::ServiceReads;
 use crate::access::edge::edge_name;
 use crate::access::rules::Rules;
 use crate::broker::client::{Attachment, Client};
@@ -167,6 +168,16 @@ impl CachedVerdicts {
 }
 
 impl Permissions {
+    /// Returns the means to ask the service about the stored messages for a client, unless the service has no say about it.
+    pub(crate) fn service_reads(
+        &self,
+        client: &Client,
+        answered: &Arc<tokio::sync::Notify>,
+    ) -> Option<Arc<ServiceReads>> {
+        let AuthzCallout { service, actor, .. } = *AuthzCallout::of(self, client)?;
+        Some(ServiceReads::new(service, actor, answered.clone()))
+    }
+
     /// Returns the service's decision about the will of a client that connects, if it has to be asked. The error is the
     /// reason code for CONNACK.
     pub(crate) fn ask_about_will(

@@ -1,7 +1,6 @@
 //! Checks the will of a CONNECT.
 
 use crate::broker::client::Attachment;
-use std::sync::Arc;
 
 use super::Connector;
 use crate::access::Identity;
@@ -9,15 +8,14 @@ use crate::access::acl::Refusal;
 use crate::access::actions::Actions;
 use crate::access::edge::edge_name;
 use crate::access::lane::Lane;
-use crate::access::rules::Rules;
-use crate::broker::auth::{Operation, Refused};
-use crate::broker::naming::{Names, Rewritten, edge_topic};
+use crate::broker::auth::Refused;
+use crate::broker::naming::edge_topic;
 use crate::broker::record::PendingWill;
 use crate::codec::packet::{Connect, Properties, ProtocolVersion, QoS, ReasonCode, Will};
 use crate::topic::{Topic, discouraged_character};
 
 impl Connector {
-    /// Checks the client's will. Later it is published without a check.
+    /// Checks the client's will.
     pub(super) fn check_will(
         &self,
         connect: &Connect<'_>,
@@ -46,7 +44,7 @@ impl Connector {
         let publish = Actions::publish(will.qos as u8, will.retain);
         let check = |topic: Option<Topic<'_>>, _: Properties<'_>| {
             let topic = topic.unwrap_or(will.topic);
-            self.check_will_topic(identity, id, topic, publish).map_err(|refusal| {
+            self.subscriptions.check_will_topic(identity, id, topic, publish).map_err(|refusal| {
                 self.permissions.report_will_denied(id, identity, peer, topic.as_str(), refusal);
                 Refused(ReasonCode::NotAuthorized)
             })
@@ -72,30 +70,6 @@ impl Connector {
         let pending =
             self.topics.with_mounted(identity.mountpoint(), Some(will.topic), &will.properties, pending);
         pending.ok().flatten().map(Box::new)
-    }
-
-    /// Checks that a client may have a will with this topic, published in this way. It is called when the client
-    /// connects. Rules that rename topics are applied first. The error is [`Refusal::NotAllowed`] if no valid topic
-    /// results.
-    pub(crate) fn check_will_topic(
-        &self,
-        identity: &Identity,
-        client_id: &str,
-        topic: Topic<'_>,
-        publish: Actions,
-    ) -> Result<(), Refusal> {
-        let check = |topic| self.permissions.check(identity, client_id, Operation::Publish(topic, publish));
-        let access = self.permissions.access_of(identity);
-        if Rules::of(access.acl().map(Arc::as_ref), identity).is_none() {
-            return Ok(());
-        }
-        let (topic, renamed) =
-            self.topics.rename_will(topic, Names { client_id, user_name: identity.username() });
-        match &renamed {
-            Rewritten::Same => check(topic),
-            Rewritten::To(text) => check(Topic::new(text).map_err(|_| Refusal::NotAllowed)?),
-            Rewritten::Unfit => Err(Refusal::NotAllowed),
-        }
     }
 }
 
@@ -125,7 +99,10 @@ mod tests {
         ] {
             let topic = Topic::new(topic).expect("a topic");
             assert_eq!(
-                broker.connector.check_will_topic(&Identity::ANONYMOUS, "c", topic, Actions::PUBLISH).is_ok(),
+                broker
+                    .subscriptions
+                    .check_will_topic(&Identity::ANONYMOUS, "c", topic, Actions::PUBLISH)
+                    .is_ok(),
                 expected,
                 "{topic:?}"
             );

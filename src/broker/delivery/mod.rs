@@ -7,6 +7,7 @@ mod corrector;
 mod last_publishes;
 mod late;
 mod retained;
+mod stored;
 
 use std::num::NonZeroU32;
 use std::sync::Arc;
@@ -29,6 +30,7 @@ use crate::session::{Delivered, Delivery, DropReason, MessageSource, Session};
 pub use corrector::Corrector;
 pub(super) use late::exit_of_unreadable;
 use late::note_passed;
+pub(super) use stored::{ReadRights, StoredAccess, StoredSource};
 
 /// The reason why a client gets a message.
 #[derive(Clone, Copy)]

@@ -11,6 +11,7 @@ use super::Histories;
 use crate::broker::client::{Client, ClientGuard, ClientState};
 use crate::broker::context::Batch;
 use crate::broker::delivery::Occasion;
+use crate::broker::delivery::{ReadRights, StoredAccess, StoredSource};
 use crate::broker::record::Reading;
 use crate::codec::packet::{PropertySet, ProtocolVersion, QoS, ReasonCode};
 use crate::history::POSSIBLY_LOST;
@@ -39,6 +40,9 @@ pub struct Reader {
     client: Arc<Client>,
     subscription: SubscriptionFilter,
     epoch: u64,
+    /// Whether the subscription has no filter of its own, and so reads all that the history has ever recorded.
+    reads_all: bool,
+    rights: Option<ReadRights>,
     /// Whether the client was told of a gap, and has got no record since.
     is_in_gap: bool,
     /// Whether the client has got any record.
@@ -137,6 +141,8 @@ impl Histories {
                     client,
                     subscription,
                     epoch,
+                    reads_all: request.filter.is_none(),
+                    rights: None,
                     is_in_gap: false,
                     has_begun: false,
                     stored_at,
@@ -151,6 +157,25 @@ impl Histories {
     pub async fn next_readers(&self) -> Vec<Reader> {
         self.has_new_readers.notified().await;
         std::mem::take(&mut *self.new_readers.lock())
+    }
+
+    /// Removes a record that a reader may not get. Returns `false` if that is not known until [`Reader::room`] is notified. A filter in
+    /// the subscription was checked with it, and the access rules apply to each record in [`Histories::deliver`].
+    pub fn screen(&self, reader: &mut Reader, history: &History, found: &mut Found) -> bool {
+        let (true, Content::Record(body)) = (reader.reads_all, &found.content) else { return true };
+        let Some(record) = Record::read(body) else { return true };
+        let source = StoredSource {
+            subscription: &reader.subscription,
+            qos: QoS::AtLeastOnce,
+            filter: &history.config.filter,
+            answered: &reader.room,
+        };
+        let access = self.delivery.check_stored(&reader.client, source, &mut reader.rights, record.topic);
+        drop(record);
+        if access == StoredAccess::Denied {
+            found.content = Content::Nothing;
+        }
+        !matches!(access, StoredAccess::Unknown | StoredAccess::Unanswered)
     }
 
     /// Gives a reader's session the records from `next`, for one turn.

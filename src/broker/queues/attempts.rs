@@ -87,6 +87,7 @@ impl Attempts {
         self.breaks = self.breaks.saturating_add(is_break.into());
         let pause = match failure {
             JobFailure::Interrupted => return Ruling::Return,
+            JobFailure::DENIED => return Ruling::DeadLetter,
             JobFailure::LostInCompany => {
                 self.in_company.handle_failure(SUSPICIOUS_BREAKS - 1, ISOLATION);
                 return Ruling::Return;
@@ -120,6 +121,7 @@ impl Attempts {
     /// Describes the last failure for an operator.
     pub fn reason(&self) -> Option<String> {
         Some(match self.last? {
+            JobFailure::DENIED => "no idle worker may read its topic, and too many such jobs wait".to_owned(),
             JobFailure::Refused(code) => format!("the worker refused it with reason code {code:#04X}"),
             JobFailure::TooLarge => "it exceeds the worker's Maximum Packet Size".to_owned(),
             JobFailure::Overdue => "the worker did not acknowledge it within ack_wait".to_owned(),

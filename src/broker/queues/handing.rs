@@ -1,6 +1,6 @@
 //! The workers' side: follows their connections, sends them jobs, and acts on their answers.
 
-use std::collections::{HashMap, HashSet};
+use std::collections::{BTreeMap, HashMap, HashSet};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
@@ -14,6 +14,7 @@ use super::worker::{Worker, WorkerId};
 use crate::broker::client::{Client, Close};
 use crate::broker::context::Batch;
 use crate::broker::delivery::Occasion;
+use crate::broker::delivery::{ReadRights, Skipped, StoredAccess, StoredSource};
 use crate::cluster::Cluster;
 use crate::cluster::wire::{MemberLoad, Rebalance};
 use crate::codec::packet::QoS;
@@ -21,20 +22,26 @@ use crate::message::{DeliveryToken, JobFailure, LeaseId, ShareOutcome, TokenOrig
 use crate::router::{Choice, MatchOptions};
 use crate::session::frames::Frames;
 use crate::session::{Delivered, DropReason, Session};
+use crate::topic::Topic;
 
 /// The connection of a worker.
 pub(super) struct WorkerConnection {
     pub client: Arc<Client>,
     epoch: u64,
     reporter: Arc<dyn TokenOrigin>,
+    rights: BTreeMap<QueueId, Option<ReadRights>>,
 }
 
 impl Queues {
     /// Reads the present limits and workers of a queue.
     pub(super) fn refresh(&self, table: &mut Table, id: QueueId, cluster: &Cluster, now: Instant) {
         let (queue, workers) = (&mut table.queues[usize::from(id)], &mut table.workers);
-        queue.limits =
-            self.permissions.tables.queue(queue.name()).map(|terms| terms.limits).unwrap_or_default();
+        (queue.filter, queue.limits) = self
+            .permissions
+            .tables
+            .queue(queue.name())
+            .map(|it| (Some(it.filter), it.limits))
+            .unwrap_or_default();
         let former = std::mem::replace(&mut queue.group, self.group(&queue.share));
         let is_same = Arc::ptr_eq(&former, &queue.group) || former.connected == queue.group.connected;
         if !std::mem::take(&mut queue.is_crew_stale) && is_same {
@@ -53,7 +60,7 @@ impl Queues {
                     let (mailbox, name) = (self.mailbox.clone(), Choice::key_of(client.id()) as u32);
                     let reporter = Arc::new(Reporter { mailbox, worker: Some(id), me: cluster.context.me() });
                     Worker::new(
-                        WorkerConnection { client, epoch, reporter },
+                        WorkerConnection { client, epoch, reporter, rights: BTreeMap::new() },
                         name,
                         negotiated.receive_maximum,
                         now,
@@ -67,15 +74,28 @@ impl Queues {
 
     /// Sends the jobs of a queue's inbox to its workers.
     pub(super) fn hand_out(&self, table: &mut Table, id: QueueId, cluster: &Cluster, batch: &mut Batch) {
-        let (Queue { share, group, inbox, limits, .. }, now) =
+        let (Queue { share, group, inbox, filter, limits, .. }, now) =
             (&mut table.queues[usize::from(id)], batch.now);
         let named = |job: &Offered| {
             let choice = self.choice(job.key, cluster);
             choice.is_firm().then(|| group.choose_member(choice, &group.connected))
         };
-        let send = |to: &WorkerConnection, member: usize, job: &Offered, delivery: LeaseId| {
+        let send = |to: &mut WorkerConnection, member: usize, job: &Offered, delivery: LeaseId| {
+            let options = group.connected[member].subscription;
+            let (Some(filter), Ok(topic)) = (&*filter, Topic::new(job.message.topic())) else {
+                return Sending::Denied;
+            };
+            let source =
+                StoredSource { subscription: share, qos: options.qos, filter, answered: &self.mailbox.wake };
+            let restricted =
+                match self.delivery.check_stored(&to.client, source, to.rights.entry(id).or_default(), topic)
+                {
+                    StoredAccess::Unknown => return Sending::Blocked,
+                    StoredAccess::Denied | StoredAccess::Unanswered => return Sending::Denied,
+                    access => access == StoredAccess::ByRules,
+                };
             let token = Arc::new(DeliveryToken::of_copy(share.clone(), to.reporter.clone(), delivery.copy()));
-            let sending = self.send(to, group.connected[member].subscription, job, &token, batch);
+            let sending = self.send(to, MatchOptions { restricted, ..options }, job, &token, batch);
             if !matches!(sending, Sending::Sent) {
                 token.release();
             }
@@ -108,6 +128,7 @@ impl Queues {
         match delivered {
             Some(Ok(Delivered::Sent)) => Sending::Sent,
             Some(Ok(Delivered::Dropped(DropReason::PacketTooLarge))) => Sending::TooLarge,
+            Some(Err(Skipped::Denied)) => Sending::Denied,
             _ => Sending::Blocked,
         }
     }

@@ -36,6 +36,8 @@ pub(super) struct Offered {
     pub key: u64,
     isolation: Duration,
     avoided: Option<u32>,
+    /// The workers that may not read it.
+    denied_to: Vec<WorkerId>,
     since: Instant,
 }
 
@@ -55,6 +57,8 @@ pub(super) enum Sending {
     /// The session takes no message at the moment.
     Blocked,
     TooLarge,
+    /// The worker may not read the job.
+    Denied,
 }
 
 impl Offered {
@@ -67,7 +71,16 @@ impl Offered {
     ) -> Offered {
         let attempts = Attempts::of(&message);
         let (isolation, avoided) = (attempts.isolation(), attempts.avoided());
-        Offered { origin, lease, message: attempts.for_worker(message), key, isolation, avoided, since }
+        Offered {
+            origin,
+            lease,
+            message: attempts.for_worker(message),
+            key,
+            isolation,
+            avoided,
+            denied_to: Vec::new(),
+            since,
+        }
     }
 
     fn report(self, outcome: ShareOutcome) {
@@ -153,7 +166,7 @@ impl Inbox {
         workers: &mut Workers<C>,
         prefetch: Option<u16>,
         named: impl Fn(&Offered) -> Option<usize>,
-        mut send: impl FnMut(&C, usize, &Offered, LeaseId) -> Sending,
+        mut send: impl FnMut(&mut C, usize, &Offered, LeaseId) -> Sending,
         now: Instant,
     ) {
         let queue = self.queue;
@@ -172,17 +185,25 @@ impl Inbox {
             }
             let is_other =
                 |id: WorkerId, name: u32| workers[id].name != name && !workers[id].has_stalled(now);
-            let avoided = job.avoided.filter(|name| self.crew.iter().any(|(id, _)| is_other(*id, *name)));
-            let member = named(job).filter(|_| avoided.is_none());
+            let avoided = job.avoided.filter(|name| {
+                job.denied_to.is_empty() && self.crew.iter().any(|(id, _)| is_other(*id, *name))
+            });
+            let member = named(job).filter(|_| avoided.is_none() && job.denied_to.is_empty());
             let fits = |at: &usize| {
                 let (id, index) = open[*at];
                 workers[id].admits(queue, job.isolation, now)
+                    && !job.denied_to.contains(&id)
                     && avoided.is_none_or(|name| is_other(id, name))
                     && member.is_none_or(|member| member == index)
             };
             let first = self.turn % open.len();
             let in_turn = (first..open.len()).chain(0..first).filter(fits);
             let Some(at) = least_loaded(in_turn, |at| workers[open[at].0].load()) else {
+                // Here it would take the room of jobs that the idle workers may read.
+                if !job.denied_to.is_empty() {
+                    self.take(next).report(ShareOutcome::Failed { failure: JobFailure::DENIED, worker: 0 });
+                    continue;
+                }
                 if avoided.is_none() && (member.is_none() || !job.isolation.is_zero()) {
                     if !job.isolation.is_zero() {
                         open.iter().for_each(|(id, _)| workers[*id].drains_for = Some(queue));
@@ -195,7 +216,7 @@ impl Inbox {
             };
             let ((id, index), delivery) = (open[at], workers.next_delivery(queue));
             let worker = &mut workers[id];
-            match send(&worker.connection, index, job, delivery) {
+            match send(&mut worker.connection, index, job, delivery) {
                 Sending::Sent => {
                     let Offered { origin, lease, isolation, .. } = self.take(next);
                     worker.handle_sent(SentJob { delivery, origin, lease }, isolation, now);
@@ -208,6 +229,7 @@ impl Inbox {
                     self.take(next)
                         .report(ShareOutcome::Failed { failure: JobFailure::TooLarge, worker: worker.name });
                 }
+                Sending::Denied => self.jobs[next].denied_to.push(id),
                 Sending::Blocked => _ = open.remove(at),
             }
         }

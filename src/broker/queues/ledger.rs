@@ -7,12 +7,15 @@ use std::time::{Duration, Instant};
 use rumormq_gossip::ReplicaId;
 
 use super::table::QueueId;
+use crate::backoff::Backoff;
 use crate::message::{JobFailure, LeaseId, ShareOutcome};
 
 /// The most bytes that are lent for each worker.
 const BYTES_A_WORKER: usize = 16 << 20;
 /// While the jobs that pause have more bytes than this, the backlog gives out no further job.
 const PAUSED_BYTES_MAX: usize = 16 << 20;
+/// The pauses of a job that no worker may read. Each try may cross the network.
+const DENIED_PAUSES: Backoff = Backoff::from_millis(1000, 3_600_000);
 /// The time over which a node's rate is measured.
 const RATE_PERIOD: Duration = Duration::from_secs(1);
 /// The round trips from a worker's answer until its next job arrives. On a long path, a report waits for the confirmation of the last.
@@ -32,6 +35,10 @@ pub(super) struct Ledger {
     /// The jobs whose pauses begin when another job has passed.
     held: Vec<(Duration, PausedJob)>,
     paused_bytes: usize,
+    /// How often each job was denied since the workers or their rights have changed, by its place.
+    denials: BTreeMap<u64, u32>,
+    /// The generation of the access rules, and the number of workers on each node.
+    readers: (u64, Vec<usize>),
     /// When a job has last passed, or there was none to do.
     progress_at: Instant,
     period_began: Instant,
@@ -58,6 +65,8 @@ pub(super) struct PausedJob {
     pub bytes: usize,
     /// The node on which it has failed; `None` for this one.
     pub node: Option<ReplicaId>,
+    /// Whether the workers of that node may not read it.
+    pub is_denied: bool,
 }
 
 /// The jobs whose leases have ended.
@@ -80,6 +89,8 @@ impl Ledger {
             paused: BTreeMap::new(),
             held: Vec::new(),
             paused_bytes: 0,
+            denials: BTreeMap::new(),
+            readers: Default::default(),
             progress_at: now,
             period_began: now,
         }
@@ -129,6 +140,10 @@ impl Ledger {
             }
         }
         if !ended.done.is_empty() {
+            // A worker may read such jobs, and was only busy.
+            if !self.denials.is_empty() && ended.done.iter().any(|place| self.denials.contains_key(place)) {
+                self.retry_denied(now + DENIED_PAUSES.first);
+            }
             self.borrowers[index].done.1 += ended.done.len() as u32;
             self.progress_at = now;
             self.release_held(now);
@@ -165,6 +180,40 @@ impl Ledger {
             true => self.held.push((pause, job)),
             false => _ = self.paused.insert((now + pause, job.place), job),
         }
+    }
+
+    /// Returns the pause for a job that no worker may read, or `None` if such jobs would soon hold up the others.
+    pub fn handle_denied(&mut self, place: u64) -> Option<Duration> {
+        let count = self.denials.remove(&place).unwrap_or(0) + 1;
+        (self.paused_bytes < PAUSED_BYTES_MAX / 2).then(|| {
+            self.denials.insert(place, count);
+            // The job visits all nodes with workers between two pauses.
+            let nodes = self.readers.1.len().max(1) as u32;
+            if count.is_multiple_of(nodes) {
+                DENIED_PAUSES.pause(3 * (count / nodes) - 2)
+            } else {
+                Duration::ZERO
+            }
+        })
+    }
+
+    /// Ends the pauses of the denied jobs if the access rules or the workers of the nodes have changed.
+    pub fn handle_readers(
+        &mut self,
+        generation: u64,
+        workers: impl Iterator<Item = usize> + Clone,
+        now: Instant,
+    ) {
+        if generation != self.readers.0 || !workers.clone().eq(self.readers.1.iter().copied()) {
+            self.readers = (generation, workers.collect());
+            self.retry_denied(now);
+        }
+    }
+
+    fn retry_denied(&mut self, at: Instant) {
+        self.denials.clear();
+        let denied = Vec::from_iter(self.paused.extract_if((at, 0).., |_, job| job.is_denied));
+        self.paused.extend(denied.into_iter().map(|(_, job)| ((at, job.place), job)));
     }
 
     /// Notes whether jobs wait in the backlog.

@@ -46,6 +46,11 @@ impl Queues {
             return;
         }
         let candidates = candidates(queue, cluster);
+        queue.ledger.handle_readers(
+            self.permissions.generation(),
+            candidates.iter().map(|it| it.workers),
+            now,
+        );
         let (loans, first_open) = cluster.shared.with_backlogs(|jobs| {
             let is_within_limits = self.limit(queue, jobs, now);
             self.move_retried_letters(queue, jobs, wanted, now);
@@ -81,38 +86,45 @@ impl Queues {
         now: Instant,
     ) -> Vec<Loan<'a>> {
         let (mut loans, mut expired) = (Vec::new(), Vec::new());
-        let mut takes = |ledger: &mut Ledger, job: &GroupEntry, avoided: Option<ShareTarget>| {
-            if loans.len() + expired.len() >= TURN {
-                self.note_jobs(share);
-                return false;
-            }
-            if job.message.is_expired(now) {
-                expired.push(job.place);
-                return true;
-            }
-            let Some(to) = self.choose_node(group, ledger, candidates, job, avoided, cluster) else {
-                return false;
+        let mut takes =
+            |ledger: &mut Ledger, job: &GroupEntry, avoided: Option<ShareTarget>, is_denied: bool| {
+                if loans.len() + expired.len() >= TURN {
+                    self.note_jobs(share);
+                    return false;
+                }
+                if job.message.is_expired(now) {
+                    expired.push(job.place);
+                    return true;
+                }
+                let chosen = match is_denied {
+                    true => next_in_turn(candidates, avoided, job, cluster)
+                        .filter(|it| ledger.borrower(it.borrower).has_room(it.limit, it.workers)),
+                    false => self.choose_node(group, ledger, candidates, job, avoided, cluster),
+                };
+                let Some(to) = chosen else {
+                    return false;
+                };
+                loans.push(Loan(
+                    to,
+                    ledger.handle_lent(to.borrower, job.place, job.size()),
+                    job.message.clone(),
+                    job.key,
+                ));
+                true
             };
-            loans.push(Loan(
-                to,
-                ledger.handle_lent(to.borrower, job.place, job.size()),
-                job.message.clone(),
-                job.key,
-            ));
-            true
-        };
-        while let Some(PausedJob { place, node, .. }) = ledger.poll_retry(now) {
+        while let Some(&PausedJob { place, ref node, is_denied, .. }) = ledger.poll_retry(now) {
             // A node with several workers chooses another one itself.
-            let has_failed =
-                |it: &&Candidate| it.workers == 1 && it.peer.as_ref().map(|it| &it.0) == node.as_ref();
+            let has_failed = |it: &&Candidate| {
+                (it.workers == 1 || is_denied) && it.peer.as_ref().map(|it| &it.0) == node.as_ref()
+            };
             let avoided = candidates.iter().find(has_failed).map(|it| it.target);
-            if jobs.lent(share, *place).is_some_and(|job| !takes(ledger, job, avoided)) {
+            if jobs.lent(share, place).is_some_and(|job| !takes(ledger, job, avoided, is_denied)) {
                 break;
             }
             ledger.handle_retried();
         }
         if !ledger.is_congested() {
-            jobs.lend(share, |job| takes(ledger, job, None));
+            jobs.lend(share, |job| takes(ledger, job, None, false));
         }
         if !expired.is_empty() {
             self.context
@@ -184,14 +196,25 @@ impl Queues {
         now: Instant,
     ) {
         let EndedLeases { done, unsent: mut back, failed } = queue.ledger.handle_reports(from, reports, now);
-        let has_failures = !failed.is_empty();
+        let has_failures = failed.iter().any(|(_, failure, _)| *failure != JobFailure::DENIED);
         cluster.shared.with_backlogs(|jobs| {
             jobs.settle(&queue.share, done);
             for (place, failure, worker) in failed {
                 let Some(job) = jobs.lent(&queue.share, place) else { continue };
                 let mut attempts = Attempts::of(&job.message);
+                let paused = PausedJob {
+                    place,
+                    bytes: job.size(),
+                    node: from.cloned(),
+                    is_denied: failure == JobFailure::DENIED,
+                };
+                if paused.is_denied
+                    && let Some(pause) = queue.ledger.handle_denied(place)
+                {
+                    queue.ledger.handle_paused(paused, pause, false, now);
+                    continue;
+                }
                 let ruling = attempts.handle_failure(failure, worker, queue.limits.max_deliveries);
-                let paused = PausedJob { place, bytes: job.size(), node: from.cloned() };
                 let mut message = attempts.write(&job.message);
                 match ruling {
                     Ruling::Return => back.push(place),
@@ -243,6 +266,21 @@ fn candidates(Queue { group, ledger, .. }: &mut Queue, cluster: &Cluster) -> Vec
     };
     let all = [(ShareTarget::Here, group.connected.len(), None)].into_iter().chain(others);
     all.filter(|(_, workers, _)| *workers > 0).map(candidate).collect()
+}
+
+/// Returns the node that follows `last`. A job visits all nodes in this way, until it finds a worker that may read it.
+fn next_in_turn<'a>(
+    candidates: &'a [Candidate],
+    last: Option<ShareTarget>,
+    job: &GroupEntry,
+    cluster: &Cluster,
+) -> Option<&'a Candidate> {
+    let (tried, further) =
+        candidates.split_at(candidates.iter().position(|it| Some(it.target) == last).map_or(0, |at| at + 1));
+    further
+        .iter()
+        .chain(tried)
+        .find(|it| it.limit > 0 && (it.is_near || !cluster.context.site().is_local(job.message.topic())))
 }
 
 fn note_dead_letter(queue: &mut Queue, message: &Message, attempts: Attempts, now: Instant) {

@@ -35,7 +35,7 @@ pub(super) enum Event {
 #[derive(Default)]
 pub(super) struct Mailbox {
     events: Mutex<Vec<Event>>,
-    wake: Notify,
+    pub wake: Arc<Notify>,
 }
 
 /// Posts the outcomes of a worker's deliveries, or without a worker those of this node's leases to itself.

@@ -33,6 +33,8 @@ pub struct QueueNumbers {
     pub lent: usize,
     /// The jobs of any node that are lent to this one, and that no worker was sent.
     pub unsent: usize,
+    /// The waiting jobs that no worker may read.
+    pub denied: usize,
     /// This node's dead letters.
     pub dead: usize,
     /// For how long this node's jobs have made no progress, or a worker here has owed one answer, if that is too long.
@@ -79,6 +81,7 @@ impl Queues {
                 workers: self.group(&queue.share).connected.len(),
                 waiting,
                 lent: queue.ledger.lent(),
+                denied: queue.ledger.paused().filter(|it| it.is_denied).count(),
                 unsent: queue.inbox.messages().count(),
                 dead,
                 stuck_for: own.max(worker.map(|(time, _)| time)),

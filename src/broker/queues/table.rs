@@ -14,6 +14,7 @@ use crate::broker::settings::QueueLimits;
 use crate::log_throttle::LogThrottle;
 use crate::router::ShareGroup;
 use crate::topic::SubscriptionFilter;
+use crate::topic::TopicFilter;
 
 /// The dead letters of a queue are the backlog of a queue whose name has this end. No queue can be declared with such a name,
 /// so no worker can read it.
@@ -36,7 +37,8 @@ pub(super) struct Queue {
     /// The keys of its jobs and of its dead letters.
     pub share: Arc<SubscriptionFilter>,
     pub dead: Arc<SubscriptionFilter>,
-    /// Its limits and its members, as of the last turn.
+    /// Its filter, its limits and its members, as of the last turn. A forgotten queue has no filter.
+    pub filter: Option<TopicFilter>,
     pub limits: QueueLimits,
     pub group: Arc<ShareGroup<Subscriber>>,
     /// Whether a member may have another connection than the inbox knows.
@@ -87,6 +89,7 @@ impl Queues {
             id,
             share: key(name),
             dead: key(&format!("{name}{DEAD}")),
+            filter: None,
             limits: QueueLimits::default(),
             group: self.group(share),
             is_crew_stale: true,

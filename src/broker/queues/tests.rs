@@ -56,7 +56,7 @@ impl Stand {
         self.now += Duration::from_millis(ms);
         self.workers[0].handle_tick(false, self.now);
         let mut sent = Vec::new();
-        let send = |(): &(), worker, job: &Offered, _| {
+        let send = |(): &mut (), worker, job: &Offered, _| {
             sent.push((worker, job.key));
             Sending::Sent
         };
@@ -156,7 +156,12 @@ fn only_a_failure_of_its_own_condemns_a_job() {
 #[test]
 fn a_job_that_ends_connections_waits_until_another_has_passed() {
     let mut stand = Stand::new(1);
-    stand.ledger.handle_paused(PausedJob { place: 1, bytes: 1, node: None }, Duration::ZERO, true, stand.now);
+    stand.ledger.handle_paused(
+        PausedJob { place: 1, bytes: 1, node: None, is_denied: false },
+        Duration::ZERO,
+        true,
+        stand.now,
+    );
     stand.offer([2], Attempts::default());
     stand.sent_after(60_000);
     stand.ledger.handle_backlog(true, stand.now);

@@ -23,6 +23,7 @@ impl Subscriptions {
         let ended = self.sessions.clients().map(|client| {
             let refuses = self.permissions.access().refuses_wide_subscriptions();
             let ended = self.apply_rules_to(&client, refuses, &mut batch);
+            self.drop_forbidden_will(&client);
             batch.flush();
             ended
         });
@@ -47,6 +48,7 @@ impl Subscriptions {
             self.permissions.end_if_banned(client.id(), &client.lock());
             self.permissions.count_connection(client.id());
             self.apply_rules_to(&client, refuses, &mut batch);
+            self.drop_forbidden_will(&client);
             batch.flush();
         }
         batch.report(&self.context.metrics);
@@ -58,7 +60,7 @@ impl Subscriptions {
         // A client that subscribes meanwhile has either finished with the former rules, or will be checked with the
         // current ones.
         let changing = client.change_subscriptions();
-        self.permissions.identity_for_rules(client);
+        let identity = self.permissions.identity_for_rules(client);
         let subscriptions = client.lock().record.subscriptions.clone();
         let (mut forbidden, mut changed, mut is_restricted) = (Vec::new(), Vec::new(), false);
         for (filter, subscription) in subscriptions {
@@ -74,7 +76,10 @@ impl Subscriptions {
         self.routing.change_restrictions(client, changed, batch.now);
         let ended =
             self.end_subscriptions(client, forbidden, changing, Some(Close::Forbidden), batch.now).len();
-        if is_restricted {
+        // A queued message may have come through a subscription that the client has ended since.
+        let has_rules =
+            || identity.rules().is_some() || self.permissions.access_of(&identity).acl().is_some();
+        if is_restricted || client.lock().session.queued() > 0 && has_rules() {
             self.remove_unreadable(client, batch);
         }
         ended

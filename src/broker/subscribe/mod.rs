@@ -7,12 +7,14 @@ mod lanes;
 mod long_request;
 mod subscription;
 mod unsubscription;
+mod wills;
 
 use std::sync::Arc;
 
 use crate::broker::auth::Permissions;
 use crate::broker::context::BrokerContext;
 use crate::broker::histories::Histories;
+use crate::broker::publish::TopicResolver;
 use crate::broker::retained::RetainedMessages;
 use crate::broker::routing::Routing;
 use crate::broker::sessions::Sessions;
@@ -23,6 +25,7 @@ pub(crate) use long_request::LongRequest;
 /// Adds and ends subscriptions.
 pub struct Subscriptions {
     context: Arc<BrokerContext>,
+    topics: Arc<TopicResolver>,
     sessions: Arc<Sessions>,
     permissions: Arc<Permissions>,
     routing: Arc<Routing>,
@@ -38,6 +41,7 @@ impl Subscriptions {
     #[expect(clippy::too_many_arguments, reason = "these are the parts that it uses")]
     pub(super) fn new(
         context: Arc<BrokerContext>,
+        topics: Arc<TopicResolver>,
         sessions: Arc<Sessions>,
         permissions: Arc<Permissions>,
         routing: Arc<Routing>,
@@ -48,6 +52,7 @@ impl Subscriptions {
     ) -> Subscriptions {
         Subscriptions {
             context,
+            topics,
             sessions,
             permissions,
             routing,

@@ -60,8 +60,8 @@ impl HistoryReading {
                 let (mut records, bytes) = search.next(&reader).await?;
                 drop(room.split(LAST_MAX.0 - bytes.div_ceil(1 << 10)));
                 records.iter_mut().for_each(|it| newest.drop_outdated(it));
-                let mut records = records.into_iter();
-                self.deliver(&mut reader, &history, || records.next()).await?;
+
+                self.deliver(&mut reader, &history, records).await?;
                 if last.take_if(|it| it.pull.is_complete()).is_some() {
                     self.broker.histories.end_last(&reader);
                 }
@@ -72,21 +72,23 @@ impl HistoryReading {
                 .position(self.broker.histories.max_age_us(&history.config), self.broker.histories.now())?;
             found.iter().for_each(|it| position.add(it.track, it.after, it.stamp));
             found.iter_mut().filter(|_| start == Start::Last).for_each(|it| newest.drop_outdated(it));
-            let mut records = std::mem::take(&mut found).into_iter();
-            tokio::join!(biased; pull.fetch(position), self.deliver(&mut reader, &history, || records.next())).1?;
+            let records = std::mem::take(&mut found);
+            tokio::join!(biased; pull.fetch(position), self.deliver(&mut reader, &history, records)).1?;
             found.extend(std::iter::from_fn(|| pull.merge.take()));
         }
     }
 
-    /// Gives a reader all that `next` has.
-    async fn deliver(
-        &self,
-        reader: &mut Reader,
-        history: &History,
-        mut next: impl FnMut() -> Option<Found>,
-    ) -> Option<()> {
+    /// Gives a reader those of the records that it may get.
+    async fn deliver(&self, reader: &mut Reader, history: &History, mut records: Vec<Found>) -> Option<()> {
+        for found in &mut records {
+            while !self.broker.histories.screen(reader, history, found) {
+                reader.room.notified().await;
+                reader.with_reading(|_| ())?;
+            }
+        }
+        let mut records = records.into_iter();
         loop {
-            match self.broker.histories.deliver(reader, history, &mut next) {
+            match self.broker.histories.deliver(reader, history, || records.next()) {
                 Turn::Done => return Some(()),
                 Turn::Ended => return None,
                 Turn::UsedUp => tokio::task::yield_now().await,

@@ -419,6 +419,13 @@ impl<'a> Findings<'a> {
                 }
                 (None, _) => {}
             }
+            if queue.denied > 0 {
+                let text = format!(
+                    "The queue {name} has {} that no idle worker may read.",
+                    counted(queue.denied, "job")
+                );
+                self.add(false, guide::QUEUE_STUCK, text, &format!("See the topics with `rumormq queues --peek {name}`, and start a worker that may read them."));
+            }
             if queue.dead_letters > 0 {
                 let text = format!("The queue {name} has {}.", counted(queue.dead_letters, "dead letter"));
                 self.add(

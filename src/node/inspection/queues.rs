@@ -45,6 +45,7 @@ pub(in crate::node) fn of_node(broker: &Broker) -> Vec<QueuePart> {
             queue,
             in_flight: numbers.lent as u64,
             dead_letters: numbers.dead as u64,
+            denied: numbers.denied as u64,
             stuck_ms: numbers.stuck_for.map(|time| time.as_millis() as u64),
             stuck_worker: numbers.stuck_worker,
         };
@@ -56,7 +57,7 @@ pub(in crate::node) fn of_node(broker: &Broker) -> Vec<QueuePart> {
 /// Returns the queues that need an operator, with the numbers of this node.
 pub(super) fn in_trouble(broker: &Broker) -> Vec<QueueStateView> {
     let states = of_node(broker).into_iter().map(|part| part.state);
-    states.filter(|it| it.stuck_ms.is_some() || it.dead_letters > 0).collect()
+    states.filter(|it| it.stuck_ms.is_some() || it.dead_letters > 0 || it.denied > 0).collect()
 }
 
 /// Returns the queues with the numbers of all nodes.
@@ -85,6 +86,7 @@ pub(super) fn sum<'a>(parts: impl Iterator<Item = &'a QueueStateView>) -> BTreeM
             sum.queue.oldest_ms = sum.queue.oldest_ms.max(part.queue.oldest_ms);
             sum.in_flight = sum.in_flight.saturating_add(part.in_flight);
             sum.dead_letters = sum.dead_letters.saturating_add(part.dead_letters);
+            sum.denied = sum.denied.saturating_add(part.denied);
             sum.stuck_ms = sum.stuck_ms.max(part.stuck_ms);
             sum.stuck_worker = sum.stuck_worker.take().or_else(|| part.stuck_worker.clone());
         };

@@ -1,0 +1,103 @@
+//! Decides whether a connection may get a job of a queue or a record of a history.
+//!
+//! A subscription names only the queue, and was checked with the filter that the queue had then. A queue of `+/jobs` that is narrowed
+//! to `bob/jobs` still has `ann/jobs`, and one that is widened gets it. So each message is checked by its own topic.
+
+use std::sync::Arc;
+
+use tokio::sync::Notify;
+
+use super::Deliverer;
+use crate::access::callout::reads::ServiceReads;
+use crate::broker::auth::Operation;
+use crate::broker::client::Client;
+use crate::codec::packet::QoS;
+use crate::topic::{SubscriptionFilter, Topic, TopicFilter};
+
+/// The rights of one subscription of one connection, as far as they are the same for all messages.
+pub(crate) struct ReadRights {
+    /// The generation of the access rules, and the filter of the queue or history, for which they were found.
+    generation: u64,
+    filter: TopicFilter,
+    /// Whether the access rules allow all of that filter.
+    covers_filter: bool,
+    mountpoint: Box<str>,
+    service: Option<Arc<ServiceReads>>,
+}
+
+/// A subscription to a queue or a history.
+#[derive(Clone, Copy)]
+pub(crate) struct StoredSource<'a> {
+    pub subscription: &'a SubscriptionFilter,
+    pub qos: QoS,
+    /// The present filter of the queue or history.
+    pub filter: &'a TopicFilter,
+    /// Notified when a check that has to wait can be repeated.
+    pub answered: &'a Arc<Notify>,
+}
+
+/// The result of [`Deliverer::check_stored`].
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum StoredAccess {
+    Allowed,
+    /// Deliver the message as one of a restricted subscription, so that the access rules decide about its topic.
+    ByRules,
+    Denied,
+    /// The service at `acl_url` has not answered yet.
+    Unknown,
+    /// The service fails, and the message is from a former filter. The service may have allowed the present one.
+    Unanswered,
+}
+
+impl Deliverer {
+    /// Checks a stored message. `known` keeps results from call to call. The client must not be locked.
+    #[inline]
+    pub(crate) fn check_stored(
+        &self,
+        client: &Client,
+        source: StoredSource<'_>,
+        known: &mut Option<ReadRights>,
+        topic: Topic<'_>,
+    ) -> StoredAccess {
+        known.take_if(|it| it.generation != self.permissions.generation() || it.filter != *source.filter);
+        let rights = known.get_or_insert_with(|| self.read_rights(client, source));
+        let Some(own_topic) = topic.as_str().strip_prefix(&*rights.mountpoint) else {
+            return StoredAccess::Denied;
+        };
+        let is_within = source.filter.matches(topic);
+        let by_service = rights.service.as_ref().map_or(Some(true), |service| {
+            let own_filter = source.filter.as_str().strip_prefix(&*rights.mountpoint).filter(|_| is_within);
+            Some(
+                own_filter.map_or(Some(false), |filter| service.allows(filter))?
+                    || service.allows(own_topic)?,
+            )
+        });
+        match by_service {
+            None if !is_within && rights.service.as_ref().is_some_and(|it| it.has_failed()) => {
+                StoredAccess::Unanswered
+            }
+            None => StoredAccess::Unknown,
+            Some(false) => StoredAccess::Denied,
+            Some(true) if is_within && rights.covers_filter => StoredAccess::Allowed,
+            Some(true) => StoredAccess::ByRules,
+        }
+    }
+
+    #[cold]
+    fn read_rights(&self, client: &Client, source: StoredSource<'_>) -> ReadRights {
+        let (generation, identity) =
+            (self.permissions.generation(), self.permissions.identity_for_rules(client));
+        let is_automatic = self.routing.automatic_filters(client).contains(source.subscription);
+        ReadRights {
+            generation,
+            filter: source.filter.clone(),
+            covers_filter: is_automatic
+                || self
+                    .permissions
+                    .check(&identity, client.own_id(), Operation::Subscribe(source.filter, source.qos))
+                    .is_ok(),
+            mountpoint: identity.mountpoint().into(),
+            service: self.permissions.service_reads(client, source.answered).filter(|_| !is_automatic),
+        }
+    }
+}

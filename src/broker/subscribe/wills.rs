@@ -1,0 +1,63 @@
+//! Applies the access rules to wills.
+
+use std::sync::Arc;
+
+use super::Subscriptions;
+use crate::access::Identity;
+use crate::access::acl::Refusal;
+use crate::access::actions::Actions;
+use crate::access::edge::edge_name;
+use crate::access::rules::Rules;
+use crate::broker::auth::Operation;
+use crate::broker::client::Client;
+use crate::broker::naming::{Names, Rewritten};
+use crate::topic::Topic;
+
+impl Subscriptions {
+    /// Checks that a client may have a will with this topic, published in this way.
+    /// Rules that rename topics are applied first. The error is [`Refusal::NotAllowed`] if no valid topic
+    /// results.
+    pub(crate) fn check_will_topic(
+        &self,
+        identity: &Identity,
+        client_id: &str,
+        topic: Topic<'_>,
+        publish: Actions,
+    ) -> Result<(), Refusal> {
+        let check = |topic| self.permissions.check(identity, client_id, Operation::Publish(topic, publish));
+        let access = self.permissions.access_of(identity);
+        if Rules::of(access.acl().map(Arc::as_ref), identity).is_none() {
+            return Ok(());
+        }
+        let (topic, renamed) =
+            self.topics.rename_will(topic, Names { client_id, user_name: identity.username() });
+        match &renamed {
+            Rewritten::Same => check(topic),
+            Rewritten::To(text) => check(Topic::new(text).map_err(|_| Refusal::NotAllowed)?),
+            Rewritten::Unfit => Err(Refusal::NotAllowed),
+        }
+    }
+
+    /// Drops the will of a connected client that may no longer publish it.
+    pub(super) fn drop_forbidden_will(&self, client: &Client) {
+        let mut state = client.lock();
+        let Some(will) = state
+            .record
+            .will
+            .as_ref()
+            .filter(|_| state.attachment.is_some() && edge_name(client.id()).is_none())
+        else {
+            return;
+        };
+        let (topic, publish) =
+            (will.message.topic().to_owned(), Actions::publish(will.message.qos as u8, will.message.retain));
+        if let Ok(Err(refusal)) = Topic::new(&topic)
+            .map(|it| self.check_will_topic(&state.record.identity, client.own_id(), it, publish))
+        {
+            state.record.will = None;
+            state.note_record_unsaved();
+            drop(state);
+            self.permissions.report_denied(client, "will", &topic, refusal);
+        }
+    }
+}
