@@ -72,9 +72,9 @@ requests! {
         |_, here| edges::sessions(&here.node.broker);
     GetClaims { invitation: String } as Json(&["claims"]) => Claims,
         |it, here| here.node.inviter.claims(&it.invitation);
-    /// `by` is the node that coordinates the change.
-    ChangeCookie { step: CookieStep, by: String } as Json(&["cookie"]) => Result<String, String>,
-        |it, here| here.node.cookies.take_step(&it.step, &it.by);
+    /// `by` is the node that coordinates the change. With the last step, `keeps` names the nodes that have the new cookie.
+    ChangeCookie { step: CookieStep, by: String, keeps: Option<Vec<String>> } as Json(&["cookie"]) => Result<String, String>,
+        |it, here| here.node.cookies.take_step(&it.step, &it.by, it.keeps.clone());
     GetQueues as Name("queues") => Vec<queues::QueuePart>,
         |_, here| queues::of_node(&here.node.broker);
     GetHistories as Name("histories") => Vec<RecordedHistoryView>,

@@ -169,6 +169,11 @@ impl Requests {
         .await
     }
 
+    /// Returns the members that are down or unreachable.
+    pub fn absent_members(&self) -> Vec<NodeName> {
+        self.members().into_iter().filter_map(|(name, start)| start.is_err().then_some(name)).collect()
+    }
+
     /// Returns the live start of each other member, or the reason why it has none.
     fn members(&self) -> BTreeMap<NodeName, Result<ReplicaId, Unanswered>> {
         let mut members = BTreeMap::new();

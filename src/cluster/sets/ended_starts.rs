@@ -74,6 +74,13 @@ impl Sets {
         starts.map(|start| (start.clone(), replication.evidence(&start, &self.context, now))).collect()
     }
 
+    /// Returns whether the last known start of a member has stopped or crashed while it was in contact with the running nodes.
+    pub fn has_seen_end_of(&self, name: &NodeName, now: Instant) -> bool {
+        let replication = self.replication.lock();
+        let last = replication.node.replicas().filter(|it| it.name == *name).max();
+        last.is_some_and(|start| replication.evidence(start, &self.context, now).end >= StartEnd::Crashed)
+    }
+
     /// Returns the last start of a node whose replica a keeper has taken over.
     pub(in crate::cluster) fn last_taken(&self, name: &NodeName) -> Option<Incarnation> {
         self.replication.lock().receipts(name).into_keys().max()

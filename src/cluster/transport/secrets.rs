@@ -64,6 +64,16 @@ impl ClusterTransport {
         Ok(())
     }
 
+    /// Ends the links to all other nodes than these. Those nodes have to prove a current cookie to link again.
+    pub fn end_links_except(&self, nodes: &[String]) {
+        for link in
+            self.context.connections().filter(|link| nodes.iter().all(|it| it != link.replica.name.as_str()))
+        {
+            tracing::info!(peer = %link.replica, "link ended: the peer does not have the new cookie");
+            link.closed.notify_one();
+        }
+    }
+
     /// Ends a link if the certificate of its peer is revoked.
     pub(crate) fn end_if_revoked(&self, link: &Link) {
         let credentials = self.credentials();

@@ -15,12 +15,16 @@ use crate::broker::InvitationRecord;
 pub(in crate::node) struct Claims {
     pub(super) granted: BTreeSet<String>,
     pub(super) pending: BTreeSet<String>,
+    /// Whether one of the members knows of a revocation.
+    #[serde(default)]
+    pub(super) is_revoked: bool,
 }
 
 impl Claims {
     pub(super) fn merge(&mut self, other: Claims) {
         self.granted.extend(other.granted);
         self.pending.extend(other.pending);
+        self.is_revoked |= other.is_revoked;
     }
 
     /// Decides about one claim.
@@ -32,7 +36,7 @@ impl Claims {
     ) -> Result<(), JoinRefusal> {
         let rivals = self.granted.union(&self.pending).filter(|it| *it != claim).count();
         match () {
-            () if record.is_revoked => Err(JoinRefusal::Revoked),
+            () if record.is_revoked || self.is_revoked => Err(JoinRefusal::Revoked),
             () if record.expires_ms <= now_ms => Err(JoinRefusal::Expired),
             () if self.granted.contains(claim) || rivals < record.nodes => Ok(()),
             () if self.granted.len() >= record.nodes => Err(JoinRefusal::Used),
@@ -56,7 +60,7 @@ mod tests {
             ("ab", "ac", 9, Ok(())),
             ("a", "a", 10, Err(JoinRefusal::Expired)),
         ] {
-            let claims = Claims { granted: set(granted), pending: set(pending) };
+            let claims = Claims { granted: set(granted), pending: set(pending), is_revoked: false };
             assert_eq!(claims.judge("a", &record, now_ms), expected, "{granted} {pending}");
         }
     }

@@ -8,10 +8,12 @@ use parking_lot::Mutex;
 use rumormq_gossip::seal::{ClusterKeys, Cookie, KeyError};
 use serde::{Deserialize, Serialize};
 
+use super::rotation::IN_FLIGHT;
 use crate::access::token_text::digest;
 use crate::cluster::Cluster;
 use crate::config::{Config, Sources, unquoted};
 use crate::machine::clock;
+use crate::machine::spawn;
 use crate::store::{COOKIE_FILE, DataDir, StoreError, StoredMembership};
 use crate::text_file::{self, Kind};
 
@@ -55,8 +57,13 @@ impl Cookies {
         })
     }
 
-    /// Takes a step for a coordinator. Returns the digest of the cookie in use.
-    pub fn take_step(&self, step: &CookieStep, by: &str) -> Result<String, String> {
+    /// Takes a step for a coordinator, and ends the links of all nodes but `keeps`. Returns the digest of the cookie in use.
+    pub fn take_step(
+        &self,
+        step: &CookieStep,
+        by: &str,
+        keeps: Option<Vec<String>>,
+    ) -> Result<String, String> {
         let (dir, list) = self
             .stored
             .as_ref()
@@ -64,6 +71,14 @@ impl Cookies {
         let mut list = list.lock();
         let next = list.after(step, by, clock::now())?;
         self.replace(&*dir.upgrade().ok_or("it has stopped")?, &mut list, next)?;
+        if let Some(keeps) = keeps {
+            let transport = self.cluster.transport.clone();
+            spawn(async move {
+                // A node that is locked out may still relay this step and its answers.
+                tokio::time::sleep(IN_FLIGHT).await;
+                transport.end_links_except(&keeps);
+            });
+        }
         Ok(digest(list.lines[0].as_bytes()))
     }
 

@@ -50,6 +50,10 @@ pub(super) enum JoinRefusal {
          --data-dir; `rumormq export` and `rumormq import backup` move the data"
     )]
     OtherCluster,
+    #[error(
+        "the member cannot reach another one, which may have revoked the invitation: wait for that node, or make a new invitation"
+    )]
+    MayBeRevoked,
     #[error("the member cannot read its cookie as text")]
     NoCookie,
     #[error("the member cannot decide now, or has had too many wrong invitations from this address")]

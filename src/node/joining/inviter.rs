@@ -7,6 +7,7 @@ use std::time::Duration;
 
 use ipnet::IpNet;
 use parking_lot::Mutex;
+use rumormq_gossip::NodeName;
 
 use super::Cookies;
 use super::claims::Claims;
@@ -79,6 +80,14 @@ impl Inviter {
         let invitation = Invitation::new(self.cluster.context.name().to_owned(), addresses)?;
         let (id, expires_ms) = (invitation.id(), clock::cluster_ms() + seconds * 1000);
         let record = InvitationRecord { secret: invitation.key(), nodes, expires_ms, is_revoked: false };
+        let absent = self.cluster.requests.absent_members();
+        if !absent.is_empty() {
+            self.broker.tables.write_uninformed(
+                &id,
+                absent.iter().map(ToString::to_string).collect(),
+                expires_ms,
+            );
+        }
         self.broker.tables.write_invitation(&id, &record);
         tracing::info!(id, nodes, seconds, "an invitation is made");
         Ok(NewInvitationView { id, invitation: invitation.to_text(), addresses: invitation.addresses })
@@ -119,7 +128,8 @@ impl Inviter {
         // A claim is granted before it stops being pending, so this order misses none.
         let running = Vec::from_iter(self.pending.lock().iter().filter_map(Weak::upgrade));
         let pending = running.iter().filter(|it| it.0 == id).map(|it| it.1.clone()).collect();
-        Claims { pending, granted: self.broker.tables.invitation_uses(id).into_keys().collect() }
+        let is_revoked = self.broker.tables.invitation(id).is_some_and(|it| it.is_revoked);
+        Claims { pending, is_revoked, granted: self.broker.tables.invitation_uses(id).into_keys().collect() }
     }
 
     /// Returns the addresses of this node, and one of each member as far as there is room. Live members come first.
@@ -161,13 +171,26 @@ impl Inviter {
         }
         let claim = digest(format!("{} {}", request.node, request.nonce).as_bytes());
         let _pending = self.note_pending(id, &claim);
-        let claims = self.claims_of_all(id).await?;
+        let (claims, silent) = self.claims_of_all(id).await?;
         let cookies = self.cookie_lines().await?;
         let record = self.broker.tables.invitation(id).ok_or(JoinRefusal::Expired)?;
         claims.judge(&claim, &record, clock::cluster_ms())?;
+        self.rule_out_revocation(id, &silent)?;
         self.broker.tables.use_invitation(id, &claim, request.node.to_string(), record.expires_ms);
         self.settle().await;
         Ok(cookies)
+    }
+
+    /// Refuses an invitation that one of these silent members may have revoked: it knows the invitation, and may have run on
+    /// after the last contact.
+    fn rule_out_revocation(&self, id: &str, silent: &[NodeName]) -> Result<(), JoinRefusal> {
+        let may_have_revoked = |it: &&NodeName| {
+            self.broker.tables.may_know_invitation(it.as_str(), id)
+                && !self.cluster.sets.has_seen_end_of(it, clock::now())
+        };
+        let Some(member) = silent.iter().find(may_have_revoked) else { return Ok(()) };
+        tracing::warn!(id, %member, "an invitation is not honoured, because a member that is down or unreachable may have revoked it: bring that member back, or make a new invitation");
+        Err(JoinRefusal::MayBeRevoked)
     }
 
     /// Notes a claim as pending until the result is dropped.
@@ -178,10 +201,10 @@ impl Inviter {
         entry
     }
 
-    /// Returns the claims that the reachable members know.
-    async fn claims_of_all(&self, id: &str) -> Result<Claims, JoinRefusal> {
-        let mut claims = self.claims(id);
-        for (_, answer) in
+    /// Returns the claims that the reachable members know, and the other members.
+    async fn claims_of_all(&self, id: &str) -> Result<(Claims, Vec<NodeName>), JoinRefusal> {
+        let (mut claims, mut silent) = (self.claims(id), Vec::new());
+        for (member, answer) in
             self.cluster.requests.ask(&GetClaims { invitation: id.to_owned() }, &|_| true).await
         {
             match answer {
@@ -189,10 +212,11 @@ impl Inviter {
                 Err(Unanswered::Late | Unanswered::Busy | Unanswered::Malformed) => {
                     return Err(JoinRefusal::Busy);
                 }
-                Err(Unanswered::Dead | Unanswered::Stopped | Unanswered::NoWay | Unanswered::Unknown) => {}
+                Err(Unanswered::Dead | Unanswered::Stopped | Unanswered::NoWay) => silent.push(member),
+                Err(Unanswered::Unknown) => {}
             }
         }
-        Ok(claims)
+        Ok((claims, silent))
     }
 
     async fn cookie_lines(&self) -> JoinAnswer {

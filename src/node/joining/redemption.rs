@@ -87,7 +87,7 @@ async fn ask_all(
             Ok(Ok(cookies)) => return Ok(Welcome { seed: address.clone(), cookies }),
             // The address may belong to another cluster by now.
             Ok(Err(JoinRefusal::Unknown)) => is_unknown = true,
-            Ok(Err(why @ (JoinRefusal::Busy | JoinRefusal::NoCookie))) => {
+            Ok(Err(why @ (JoinRefusal::Busy | JoinRefusal::NoCookie | JoinRefusal::MayBeRevoked))) => {
                 reasons.push(format!("{address}: {why}"))
             }
             Ok(Err(refusal)) => return Err(RedemptionError::Refused(refusal)),

@@ -15,7 +15,7 @@ use crate::node::requests::ChangeCookie;
 /// How often the nodes are asked to take a step.
 const ATTEMPTS: usize = 3;
 /// The time for datagrams and handshakes with the former cookie to arrive.
-const IN_FLIGHT: Duration = Duration::from_millis(250);
+pub(super) const IN_FLIGHT: Duration = Duration::from_millis(250);
 
 /// The coordinator of changes of the cookie.
 pub(in crate::node) struct Rotation {
@@ -32,7 +32,7 @@ impl Rotation {
     /// Changes the cookie. With `force`, running nodes that cannot take part are locked out like those that are down.
     pub async fn run(&self, inviter: &Inviter, force: bool) -> Result<RotatedCookieView, String> {
         let _running = self.running.try_lock().map_err(|_| "the cookie is being changed already")?;
-        let (able, mut unable) = self.ask(&CookieStep::Check, |_| true).await;
+        let (able, mut unable) = self.ask(&CookieStep::Check, &[], |_| true).await;
         let live = self.cluster.sets.live_names();
         unable.retain(|node, _| live.iter().any(|it| it.as_str() == node));
         if unable.contains_key(&self.name()) || !unable.is_empty() && !force {
@@ -52,6 +52,9 @@ impl Rotation {
         self.complete(CookieStep::Use(new.clone()), &nodes).await?;
         tokio::time::sleep(IN_FLIGHT).await;
         self.complete(CookieStep::DropOthers(new), &nodes).await?;
+        // The nodes end their other links meanwhile. Until then, a node that is locked out can make invitations.
+        tokio::time::sleep(2 * IN_FLIGHT).await;
+        inviter.revoke_all().await;
         let known = self.cluster.transport.known_peers().into_iter().map(|it| it.name.to_string());
         for node in known.filter(|it| !nodes.contains(it)) {
             unable.entry(node).or_insert_with(|| "it is down or unreachable".to_owned());
@@ -65,7 +68,7 @@ impl Rotation {
     async fn complete(&self, step: CookieStep, nodes: &[String]) -> Result<(), String> {
         let mut open = BTreeMap::from_iter(nodes.iter().map(|it| (it.clone(), "it has stopped".to_owned())));
         for _ in 0..ATTEMPTS {
-            let (done, failed) = self.ask(&step, |node| open.contains_key(node)).await;
+            let (done, failed) = self.ask(&step, nodes, |node| open.contains_key(node)).await;
             open.retain(|node, _| !done.contains_key(node));
             open.extend(failed);
             if open.is_empty() {
@@ -82,11 +85,13 @@ impl Rotation {
     async fn ask(
         &self,
         step: &CookieStep,
+        nodes: &[String],
         is_asked: impl Fn(&str) -> bool + Sync,
     ) -> (BTreeMap<String, String>, BTreeMap<String, String>) {
         let (cookies, step, by) = (self.cookies.clone(), step.clone(), self.name());
-        let question = ChangeCookie { step: step.clone(), by: by.clone() };
-        let own = blocking(move || cookies.take_step(&step, &by)).await;
+        let keeps = matches!(step, CookieStep::DropOthers(_)).then(|| nodes.to_vec());
+        let question = ChangeCookie { step: step.clone(), by: by.clone(), keeps: keeps.clone() };
+        let own = blocking(move || cookies.take_step(&step, &by, keeps)).await;
         let others = self.cluster.requests.ask(&question, &|it| is_asked(it.as_str())).await;
         let others = others
             .into_iter()
