@@ -8,6 +8,7 @@ use std::pin::Pin;
 use std::str::FromStr;
 use std::sync::Arc;
 use std::task::{Context, Poll};
+use std::time::SystemTime;
 
 use parking_lot::RwLock;
 use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
@@ -97,14 +98,7 @@ pub enum TlsError {
 }
 
 /// The configuration of handshakes, from the last time the files were read.
-pub struct Tls {
-    /// The files that are read next time.
-    files: RwLock<TlsFiles>,
-    /// The configuration for the next handshake.
-    config: RwLock<Arc<ServerConfig>>,
-    /// The client certificates that are revoked.
-    revoked: RwLock<Arc<Revoked>>,
-}
+pub struct Tls(RwLock<TlsConfig>);
 
 /// Files, and what was read from them.
 #[derive(Clone)]
@@ -112,6 +106,8 @@ pub(crate) struct TlsConfig {
     files: TlsFiles,
     config: Arc<ServerConfig>,
     revoked: Arc<Revoked>,
+    /// The end of the certificate's validity.
+    expires: Option<SystemTime>,
 }
 
 impl Tls {
@@ -122,8 +118,7 @@ impl Tls {
 
     /// Uses files that were read.
     pub(crate) fn new(read: TlsConfig) -> Tls {
-        let TlsConfig { files, config, revoked } = read;
-        Tls { files: RwLock::new(files), config: RwLock::new(config), revoked: RwLock::new(revoked) }
+        Tls(RwLock::new(read))
     }
 
     /// Reads the files again. Later connections use their contents. After an error nothing has changed.
@@ -134,25 +129,29 @@ impl Tls {
 
     /// Reads the files again for [`Tls::replace`].
     pub(crate) fn read_again(&self) -> Result<TlsConfig, TlsError> {
-        let files = self.files.read().clone();
-        TlsConfig::read(files)
+        let files = self.0.read().files.clone();
+        let next = TlsConfig::read(files)?;
+        self.check_renewal(&next).map(|()| next)
+    }
+
+    /// Checks that a configuration may replace the present one.
+    pub(crate) fn check_renewal(&self, next: &TlsConfig) -> Result<(), TlsError> {
+        Ok(files::check_renewal(&next.files.certificate, self.0.read().expires, next.expires)?)
     }
 
     /// Uses a configuration for all later connections.
     pub(crate) fn replace(&self, read: TlsConfig) {
-        *self.files.write() = read.files;
-        *self.config.write() = read.config;
-        *self.revoked.write() = read.revoked;
+        *self.0.write() = read;
     }
 
     /// Returns the client certificates that are revoked. New connections with them are refused.
     pub fn revoked(&self) -> Arc<Revoked> {
-        self.revoked.read().clone()
+        self.0.read().revoked.clone()
     }
 
     /// Returns the present configuration for a handshake.
     pub(crate) fn acceptor(&self) -> TlsAcceptor {
-        TlsAcceptor::from(self.config.read().clone())
+        TlsAcceptor::from(self.0.read().config.clone())
     }
 
     /// Runs the handshake with a client.
@@ -167,8 +166,7 @@ impl Tls {
 impl TlsConfig {
     /// Reads these files for [`Tls::replace`].
     pub(crate) fn read(files: TlsFiles) -> Result<TlsConfig, TlsError> {
-        let (config, revoked) = files.read()?;
-        Ok(TlsConfig { files, config, revoked: Arc::new(revoked) })
+        files.read()
     }
 
     /// Returns the files.
@@ -179,7 +177,7 @@ impl TlsConfig {
 
 impl TlsFiles {
     /// Reads the files into a configuration.
-    fn read(&self) -> Result<(Arc<ServerConfig>, Revoked), TlsError> {
+    fn read(&self) -> Result<TlsConfig, TlsError> {
         let mut chain = files::chain(&self.certificate, "--tls-certificate-file")?;
         if let Some(path) = &self.chain {
             let (pool, flag) = (files::certificates(path, "--tls-chain-file")?, "--tls-chain-file");
@@ -194,6 +192,7 @@ impl TlsFiles {
         if let Some(warning) = certificate::validity_warning(&chain[0], clock::wall()) {
             tracing::warn!("the certificate in {} {warning}: replace the file", self.certificate.display());
         }
+        let expires = certificate::expiry(&chain[0]).map(|it| it.at);
         let key = files::private_key(&self.key, "--tls-key-file")?;
         let provider = tls_cryptography();
         let pair =
@@ -211,7 +210,7 @@ impl TlsFiles {
             .map_err(pair)?;
         // Returning clients prove their identity with a ticket, which saves both sides a signature.
         config.ticketer = Ticketer::new().map_err(pair)?;
-        Ok((Arc::new(config), revoked))
+        Ok(TlsConfig { files: self.clone(), config: Arc::new(config), revoked: Arc::new(revoked), expires })
     }
 
     /// Returns the check of client certificates, with those that are revoked.

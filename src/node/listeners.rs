@@ -14,6 +14,7 @@ use crate::pki::revocation::Revoked;
 const API: &str = "http";
 
 /// The certificates and keys of the listeners with TLS, by the name of the listener.
+#[derive(Clone)]
 pub(super) struct ListenerTls(HashMap<&'static str, Arc<Tls>>);
 
 /// The certificates and keys that the files of these listeners have.
@@ -28,7 +29,7 @@ impl ListenerTls {
 
     /// Returns the files of the listeners that can use theirs, and the faults of the others. Files that several listeners have are
     /// read once.
-    pub fn read_usable(config: &Config) -> (ReadTls, Vec<StartError>) {
+    fn read_usable(config: &Config) -> (ReadTls, Vec<StartError>) {
         let (mut read, mut faults) = (ReadTls::new(), Vec::new());
         for listener in config.listeners_with_settings() {
             let of_files = |files| match read.iter().find(|(_, other)| *other.files() == files) {
@@ -49,6 +50,17 @@ impl ListenerTls {
             Ok(tls) => read.extend(tls.map(|tls| (API, tls))),
             Err(fault) => faults.push(fault),
         }
+        (read, faults)
+    }
+
+    /// Like [`ListenerTls::read_usable`], for the files that are to replace the present ones.
+    pub fn read_renewed(&self, config: &Config) -> (ReadTls, Vec<StartError>) {
+        let (mut read, mut faults) = ListenerTls::read_usable(config);
+        read.retain(|(name, next)| {
+            self.0
+                .get(name)
+                .is_none_or(|it| it.check_renewal(next).map_err(|error| faults.push(error.into())).is_ok())
+        });
         (read, faults)
     }
 

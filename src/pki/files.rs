@@ -1,6 +1,7 @@
 //! Reads certificates, keys and authorities from PEM files.
 
 use std::path::{Path, PathBuf};
+use std::time::SystemTime;
 
 use tokio_rustls::rustls::RootCertStore;
 use tokio_rustls::rustls::pki_types::pem::{Error as PemError, PemObject};
@@ -64,6 +65,12 @@ pub enum FileError {
         /// The flag that names the file.
         flag: &'static str,
     },
+    /// A renewed certificate would lock out the peers that the present one still admits.
+    #[error("the certificate in {} has expired, so the valid one stays in use: replace the file", path.display())]
+    Expired {
+        /// The file.
+        path: PathBuf,
+    },
     /// The certificates of the authorities cannot be used.
     #[error("the authorities in {} cannot be used: {reason}; give the right file with {flag}", path.display())]
     Authorities {
@@ -92,6 +99,20 @@ pub fn chain(path: &Path, flag: &'static str) -> Result<Vec<CertificateDer<'stat
     match chain.first().is_some_and(is_version_1) {
         true => Err(FileError::Version1 { path: path.to_owned(), flag }),
         false => Ok(chain),
+    }
+}
+
+/// Checks that the certificate in a file may replace the present one. Both are given by the ends of their validity.
+pub fn check_renewal(
+    path: &Path,
+    present: Option<SystemTime>,
+    next: Option<SystemTime>,
+) -> Result<(), FileError> {
+    let has_expired = |end: Option<SystemTime>| end.is_some_and(|end| end < clock::wall());
+    if has_expired(next) && !has_expired(present) {
+        Err(FileError::Expired { path: path.to_owned() })
+    } else {
+        Ok(())
     }
 }
 

@@ -9,6 +9,7 @@ use std::pin::Pin;
 use std::sync::Arc;
 use std::task::{Context, Poll};
 use std::time::Duration;
+use std::time::SystemTime;
 
 use rumormq_gossip::NodeName;
 use tokio::io::{AsyncRead, AsyncReadExt, AsyncWrite, AsyncWriteExt, ReadBuf};
@@ -89,6 +90,8 @@ pub struct LinkTls {
     acceptor: TlsAcceptor,
     /// The node certificates that are revoked.
     pub revoked: Revoked,
+    /// The end of the validity of the node's certificate.
+    pub expires: Option<SystemTime>,
 }
 
 /// A stream with TLS whose peer has shown a certificate.
@@ -167,7 +170,8 @@ impl LinkTls {
         client.resumption = Resumption::disabled();
         client.enable_sni = false;
         let (connector, acceptor) = (Arc::new(client).into(), Arc::new(server).into());
-        let tls = LinkTls { connector, acceptor, revoked };
+        let tls =
+            LinkTls { connector, acceptor, revoked, expires: certificate::expiry(&own).map(|it| it.at) };
         Ok((tls, own))
     }
 

@@ -7,7 +7,7 @@ use rumormq_gossip::seal::ClusterKeys;
 use tokio::sync::{mpsc, oneshot};
 
 use crate::admin::view::ReloadAnswer;
-use crate::cluster::link::LinkTls;
+use crate::cluster::link::{LinkTls, LinkTlsError};
 use crate::config::{Change, Config, ConfigError, Origin};
 use crate::machine::spawn_blocking;
 use crate::node::listeners::{ListenerTls, ReadTls};
@@ -61,8 +61,9 @@ impl Node {
 
         let (cluster, me, to_read) =
             (self.cluster.context.name().to_owned(), self.name.clone(), next.clone());
+        let present = (self.tls.clone(), self.cluster.transport.credentials().tls.clone());
         // Deriving keys is slow on purpose, and files may be slow.
-        let read = spawn_blocking(move || ReadFiles::of(&to_read, &cluster, &me));
+        let read = spawn_blocking(move || ReadFiles::of(&to_read, &cluster, &me, present));
         let ReadFiles { keys, links, clients, revoked, files, mut faults } =
             read.await.map_err(|_| ReloadError::Panicked)??;
         if !may_be_partial && !faults.is_empty() {
@@ -115,14 +116,22 @@ struct ReadFiles {
 }
 
 impl ReadFiles {
-    /// Reads them. It blocks.
-    fn of(config: &Config, cluster: &str, me: &NodeName) -> Result<ReadFiles, StartError> {
+    /// Reads the files that are to replace the present ones of the listeners and links. It blocks.
+    fn of(
+        config: &Config,
+        cluster: &str,
+        me: &NodeName,
+        (listeners, links): (ListenerTls, Option<Arc<LinkTls>>),
+    ) -> Result<ReadFiles, StartError> {
         let mut faults = Vec::from_iter(preflight::check_sinks(config).err().map(StartError::from));
         let files = TlsFilesInUse::read(config);
-        let links =
-            config.cluster_tls_files()?.map(|files| LinkTls::load(&files, me).map(Arc::new)).transpose();
-        let links = links.map_err(|error| faults.push(error.into())).ok();
-        let (clients, of_listeners) = ListenerTls::read_usable(config);
+        let links = config.cluster_tls_files()?.map(|files| {
+            let next = LinkTls::load(&files, me)?;
+            pki::files::check_renewal(&files.certificate, links.and_then(|it| it.expires), next.expires)?;
+            Ok::<_, LinkTlsError>(Arc::new(next))
+        });
+        let links = links.transpose().map_err(|error| faults.push(error.into())).ok();
+        let (clients, of_listeners) = listeners.read_renewed(config);
         let lists = config.tls_client_crl_file.as_ref().filter(|_| !of_listeners.is_empty());
         let revoked =
             lists.and_then(|path| pki::files::revocation_lists(path, "").ok()).map(|it| Arc::new(it.revoked));
