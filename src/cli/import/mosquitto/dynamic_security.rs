@@ -165,12 +165,12 @@ impl Translated {
             _ if client.clientid.as_ref().is_some_and(|id| !id.is_empty()) => {
                 "a user cannot be bound to one client identifier: remove its clientid, and import again"
             }
-            _ if !fits_a_line(name) || name.contains(':') || name.starts_with('#') => {
-                "a password file cannot have this name"
-            }
-            None => "it has no password",
-            Some(verifier) => {
-                let _ = writeln!(self.users, "{name}:{verifier}");
+            _ if !fits_a_line(name) || name.starts_with('#') => "a password file cannot have this name",
+            verifier => {
+                match verifier.filter(|_| !name.contains(':')) {
+Some(verifier) => _ = writeln!(self.users, "{name}:{verifier}"),
+None => _ = self.notes.insert(format!("user {name:?} keeps its access rules, and gets no password: it can log in with a certificate")),
+}
                 let _ = writeln!(self.acl, "\nuser {name}");
                 return true;
             }
