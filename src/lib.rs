@@ -61,6 +61,7 @@
 //   http_client  requests to services that the operator names
 //   pki          certificates and keys, from files
 //   text_file    files that people give; limits          sparse   state that is allocated at its first change
+//   sensitive    text that may hold a payload or a secret
 //   unit         numbers with units, in settings and in tables
 //   backoff      pauses that double with each failure
 //   suspicion    the failures that count against a row, a packet or a job, and the pauses after them
@@ -135,6 +136,8 @@ pub mod pki;
 pub mod router;
 #[doc(hidden)]
 pub mod rules;
+#[doc(hidden)]
+pub mod sensitive;
 #[doc(hidden)]
 pub mod session;
 #[doc(hidden)]

@@ -27,6 +27,7 @@ use claims::Claims;
 use keys::{JwtKey, TRIED_MAX};
 
 use crate::machine::clock;
+pub use claims::Groups;
 pub use keys::{JwtKeyError, JwtKeys};
 pub use remote_keys::RemoteKeys;
 
@@ -79,6 +80,8 @@ pub enum TokenFault {
     Claims,
     /// It lacks the claim that is configured for the user name.
     NoName,
+    /// Its name is an e-mail address that the issuer has not verified.
+    UnverifiedEmail,
     /// Its rules cannot be used.
     Rules,
 }
@@ -108,7 +111,7 @@ struct Header {
 }
 
 /// The name of an operator, and its groups if they are asked for.
-type NameAndGroups = (String, Option<Vec<String>>);
+type NameAndGroups = (String, Option<Groups>);
 
 impl JwtCheck {
     /// Creates the check for a configuration.
@@ -161,12 +164,19 @@ impl JwtCheck {
         let header = header(token.as_bytes())?;
         let read = self.valid_claims(token.as_bytes(), &header).and_then(|(claims, _)| {
             let name = claims.username(self.username_claim.as_deref())?.ok_or(TokenFault::NoName)?;
-            Ok((name, groups_claim.map(|claim| claims.texts(claim))))
+            Ok((name, groups_claim.map(|claim| claims.groups(claim))))
         });
         Some(match self.decide(read, &header) {
             Decision::Final(result) => result,
             Decision::AfterFetch(_) => Err(Denial::NoKeys),
         })
+    }
+
+    /// Waits while the issuer's keys are being fetched, but not for long.
+    pub async fn keys_fetched(&self) {
+        if let Some(remote) = &self.remote {
+            let _ = timeout(KEYS_WAIT, remote.answer()).await;
+        }
     }
 
     /// Decides about a token that was checked with the keys that are there. If it may be signed with a new key of the
@@ -337,6 +347,7 @@ impl TokenFault {
             TokenFault::Claims => {
                 "have the issuer write the claims as the documentation of JWTs describes them"
             }
+            TokenFault::UnverifiedEmail => "have the address verified at the issuer",
             TokenFault::NoName => "have the issuer write that claim, or change jwt_username_claim",
             TokenFault::Rules => {
                 "have the issuer write the claim acl as the documentation of JWTs describes it"
@@ -358,6 +369,7 @@ impl fmt::Display for TokenFault {
             TokenFault::Audience => "its JWT is for another audience",
             TokenFault::ClientId => "its JWT is for another client identifier",
             TokenFault::Claims => "a claim of its JWT is not valid",
+            TokenFault::UnverifiedEmail => "the e-mail address in its JWT is not verified",
             TokenFault::NoName => "its JWT lacks the claim in jwt_username_claim",
             TokenFault::Rules => "the access rules in its JWT cannot be used",
         })

@@ -82,7 +82,7 @@ pub fn router(view: Arc<dyn NodeView>, guard: Guard) -> axum::Router {
     for ApiEndpoint { path, rule, handler, .. } in endpoints {
         router = router.route(path, handler.route_layer(guarded(rule)));
     }
-    let unknown = Rule { action: "unknown", right: Right::Read, audit: None };
+    let unknown = Rule { action: "unknown", path: "(unknown)", right: Right::Read, audit: None };
     let router = router
         .method_not_allowed_fallback(wrong_method.layer(guarded(unknown)))
         .fallback(unknown_path.layer(guarded(unknown)))

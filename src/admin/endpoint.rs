@@ -94,7 +94,7 @@ impl ApiEndpoint {
         let (in_path, query, body, answers) = (None, None, None, Vec::new());
         let (right, audit) =
             if method == "get" { (Right::Read, None) } else { (Right::Change, Some(AuditKind::Change)) };
-        let rule = Rule { action: name, right, audit };
+        let rule = Rule { action: name, path, right, audit };
         ApiEndpoint { path, method, rule, handler, summary, in_path, query, body, answers }
     }
 

@@ -15,16 +15,18 @@ use super::view::{
     ConsumerView, DeniedPublishView, HistoriesView, RecordsPage, UserDetailsPage, UserDetailsView,
 };
 use super::{Later, NodeView, PageRange};
+use crate::access::Roles;
 use crate::access::explanation::Attempt;
 use crate::broker::{EdgeRefused, Revision, UserEdit, UsersRefused};
 use crate::config::JsonTable;
+use crate::sensitive::Audience;
 use crate::team::{AuditEntry, Team, TeamEntry};
 use crate::topic::{Topic, TopicFilter};
 
 /// The part of a [`NodeView`] that only a real node has. Methods that return their result at once may take a while.
 pub trait Inspection: Send + Sync + 'static {
     /// Returns the state of the cluster. With `wait`, answers that take longer are replaced by earlier ones.
-    fn overview(self: Arc<Self>, wait: Option<Duration>) -> Later<OverviewView>;
+    fn overview(self: Arc<Self>, wait: Option<Duration>, audience: Audience) -> Later<OverviewView>;
     /// Returns the node's paths, and the links of all nodes.
     fn mesh(self: Arc<Self>) -> Later<MeshView>;
     /// Returns the node's samples after this time, in seconds since 1970.
@@ -74,6 +76,12 @@ pub trait Inspection: Send + Sync + 'static {
     fn write_team(&self, entries: Vec<TeamEntry>);
     /// Adds a request that has been answered to the audit log, and to the node's own log.
     fn audit(&self, entry: AuditEntry);
+    /// Returns the roles whose access rules apply to a user.
+    fn roles_of(&self, user: Option<&str>) -> Roles;
+
+    /// Returns whether a text is the name of an operator, a user, an edge or an invitation, and so is no secret.
+    fn is_known_name(&self, text: &str) -> bool;
+
     /// Returns whether the node has the decisions of a peer, or has waited `join_grace` for one.
     fn has_joined(&self) -> bool;
     /// Returns a page of the users that were added or have rights.

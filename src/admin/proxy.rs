@@ -11,8 +11,11 @@ const BEGINNINGS: [&str; 5] = ["x-forwarded", "forwarded-", "x-original-", "x-en
 const ENDS: [&str; 4] = ["-real-ip", "-client-ip", "-clientip", "-connecting-ip"];
 
 /// The paths that have an identifier, each with the words that may follow that in a GET.
-const WITH_IDENTIFIER: [(&str, &[&str]); 2] =
-    [("/api/v1/clients/", &["/diagnosis", "/messages"]), ("/api/v1/users/", &[])];
+const WITH_IDENTIFIER: [(&str, &[&str]); 3] = [
+    ("/api/v1/clients/", &["/diagnosis", "/messages"]),
+    ("/api/v1/users/", &[]),
+    ("/api/v1/operators/", &[]),
+];
 
 /// Returns whether a request shows that a proxy has passed it on. A client can add such signs, and cannot remove them.
 pub(super) fn is_forwarded(version: Version, headers: &HeaderMap) -> bool {

@@ -1,6 +1,8 @@
 //! Tables for people.
 
+use std::borrow::Cow;
 use std::fmt;
+use std::io::IsTerminal;
 
 /// Rows under headings. Columns are as wide as their content, or narrower if the terminal has less room.
 pub(super) struct TextTable {
@@ -58,6 +60,18 @@ pub(super) fn terminal_width() -> Option<usize> {
 /// Replaces control characters, because texts chosen by clients must not move the reader's cursor.
 pub(super) fn printable(cell: &str) -> String {
     cell.chars().map(|c| if c.is_control() { char::REPLACEMENT_CHARACTER } else { c }).collect()
+}
+
+/// Escapes the control characters of a text as JSON does, if standard output is a terminal. Line ends and tabs stay.
+pub(super) fn for_stdout(text: &str) -> Cow<'_, str> {
+    let is_unsafe = |it: char| it.is_control() && !matches!(it, '\n' | '\t');
+    match text.contains(is_unsafe) && std::io::stdout().is_terminal() {
+        true => text
+            .chars()
+            .map(|it| if is_unsafe(it) { format!("\\u{:04x}", u32::from(it)) } else { it.to_string() })
+            .collect(),
+        false => text.into(),
+    }
 }
 
 /// Cuts a text that is too long for its column.

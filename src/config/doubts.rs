@@ -26,6 +26,7 @@ impl Config {
         });
         cookies
             .chain(insecure)
+            .chain(self.doubt_about_groups())
             .chain(self.doubts_about_users(added))
             .chain(self.doubts_about_tenants())
             .collect()
@@ -75,6 +76,17 @@ impl Config {
             Some(format!("sink {}: its topics give no row, because {}", sink.name, causes.first()?))
         });
         of_rules.chain(of_sinks).collect()
+    }
+
+    fn doubt_about_groups(&self) -> Option<String> {
+        self.http_role_header.as_ref()?;
+        let Some(separator) = self.http_role_separator else {
+            return Some("both , and | separate the groups in http_role_header, so a group called sales|ops counts as ops: set http_role_separator to the one that the proxy uses".to_owned());
+        };
+        let group = self.http_roles.iter().map(|it| it.group()).find(|it| it.contains(separator))?;
+        Some(format!(
+            "the group {group:?} has the http_role_separator in its name, so it counts only if it is a person's only group: use another separator, or a JWT"
+        ))
     }
 
     fn doubts_about_tenants(&self) -> impl Iterator<Item = String> {

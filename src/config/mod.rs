@@ -45,7 +45,7 @@ pub use advertise::advertised;
 pub use change::{Change, Counts};
 pub use client_listeners::ClientListener;
 pub(crate) use common::{
-    CommonConfig, TEXT_MAX as COMMON_TEXT_MAX, TextChanges, joined, merged, without_secrets,
+    CommonConfig, TEXT_MAX as COMMON_TEXT_MAX, TextChanges, joined, merged, widenings, without_secrets,
 };
 pub use common::{InvalidSecretSource, SecretSource};
 pub use default_file::default_file;
@@ -177,6 +177,9 @@ pub struct Config {
     /// The header in which a trusted proxy lists an operator's groups, such as `X-Forwarded-Groups`. None: the name must be
     /// one from `rumormq operators add`, and has that role.
     pub http_role_header: Option<String>,
+    /// The character between the groups in `http_role_header`: `,` for oauth2-proxy, `|` for authentik. None: both separate, so
+    /// the group `sales|ops` counts as `ops`, and the node warns.
+    pub http_role_separator: Option<char>,
     /// The roles of groups from single sign-on, such as `ops=admin`, `staff=viewer` or `support=payloads`. Empty: the
     /// groups `viewer`, `publisher`, `admin` and `payloads` have their own meaning.
     pub http_roles: Vec<RoleMapping>,
@@ -495,6 +498,7 @@ impl Default for Config {
             http_roles: Vec::new(),
             http_operator_header: None,
             http_role_header: None,
+            http_role_separator: None,
             http_jwt_key_file: None,
             http_jwt_key_url: None,
             http_jwt_issuer: None,

@@ -148,6 +148,13 @@ pub const SETTINGS: &[Setting] = &[
     }),
     text(
         Listen,
+        "http_role_separator",
+        "CHARACTER",
+        "The character between the groups in that header",
+        |c| &mut c.http_role_separator,
+    ),
+    text(
+        Listen,
         "http_roles",
         "GROUP=ROLE",
         "The role of a group from single sign-on; may be repeated",

@@ -76,6 +76,7 @@ fn three_values(setting: &Setting) -> [String; 3] {
         "join" => ["a:1,b:2", "c:3,mdns", "[::1]:4"],
         "http_guests" => ["metrics", "none", "metrics"],
         "http_operator_header" | "http_role_header" => ["X-A", "X-B", "X-C"],
+        "http_role_separator" => [",", "|", ";"],
         "http_roles" => ["a=admin,b=viewer", "c=payloads", "d=publisher"],
         "http_jwt_issuer" | "http_jwt_audience" | "http_jwt_name_claim" | "http_jwt_role_claim" => {
             ["a", "b", "c"]
@@ -161,7 +162,7 @@ fn every_setting_is_reached_by_flag_environment_and_file() {
                 "mqtts" | "wss" | "https" => &tls[..2],
                 "http_operator_header" => &sign_on[..2],
                 "http_role_header" => &sign_on[..3],
-                "http_roles" => &sign_on[..],
+                "http_roles" | "http_role_separator" => &sign_on[..],
                 name if name.starts_with("http_jwt_") && name != "http_jwt_key_url" => &sign_on[..1],
                 "new_cluster" | "invite_file" => &[("RUMORMQ_DATA_DIR", "no-such-directory")][..],
                 name if name.starts_with("cluster_tls_")

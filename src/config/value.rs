@@ -92,6 +92,7 @@ texts! {
     Fsync: |text| one_of(text, Fsync::ALL, Fsync::name), |it| it.name().to_owned();
 
     Option<String>: |text| Ok((!text.is_empty()).then(|| text.to_owned())), |it| show_all(it);
+    Option<char>: |text| parse(text, "one character, such as , or |").map(Some), |it| show_all(it);
     Option<PathBuf>: |text| Ok(Some(text.into())), |path| show_all(&path.as_deref().map(Path::display));
     Option<SocketAddr>: |text| socket_address(text).map(Some), |it| show_all(it);
     Option<HostPort>: |text| parse_explained(text).map(Some), |it| show_all(it);
@@ -103,7 +104,7 @@ texts! {
     Vec<HostPort>: |text| items(text).map(seed).collect(), |it| show_all(it);
     Vec<PageOrigin>: |text| items(text).map(parse_explained).collect(), |it| show_all(it);
     Vec<SecretSource>: |text| items(text).map(parse_explained).collect(), |it| show_all(it);
-    Vec<super::RoleMapping>: |text| items(text).map(parse_explained).collect(), |it| show_all(it);
+    Vec<super::RoleMapping>: |text| super::RoleMapping::split_list(text).into_iter().map(parse_explained).collect(), |it| show_all(it);
     Vec<IpNet>: |text| items(text).map(network).collect(), |it| show_all(it);
     Vec<TopicFilter>: |text| items(text).map(local_filter).collect(), |it| show_all(it);
     Vec<Authenticator>: authenticators, |it| show_all(it);

@@ -13,7 +13,7 @@ use crate::thin::ThinSort;
 /// The most dead letters in an answer.
 const LETTERS_MAX: usize = 100;
 
-/// Returns the sinks and the rules of this node.
+/// Returns the sinks and the rules of this node, for an admin or another node.
 pub(super) fn of_node(sinks: &Sinks, broker: &Broker, node: &str) -> SinksView {
     let sink = |status: SinkStatus| SinkView {
         name: status.name,
@@ -30,7 +30,7 @@ pub(super) fn of_node(sinks: &Sinks, broker: &Broker, node: &str) -> SinksView {
         last_error: status.last_error.map(|(at_ms, text)| SinkErrorView {
             at_ms,
             node: node.to_owned(),
-            text,
+            text: text.reveal().to_owned(),
         }),
     };
     let set = broker.rules.set();

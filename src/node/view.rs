@@ -308,7 +308,8 @@ impl NodeView for View {
         self.broker.subscriptions.apply_user_rights();
         self.inspector.node.configuration.update(None);
         crate::edge::end_revoked(&self.broker);
-        has_all
+        // A crash would undo a change that is not on the disk.
+        has_all && !self.broker.storage.is_disk_failing()
     }
 
     fn reload(&self) -> Later<Option<ReloadAnswer>> {

@@ -16,6 +16,7 @@ use crate::broker::StoredRow;
 use crate::cluster::requests::{Format, Request, RequestClass, Unanswered};
 use crate::machine::clock;
 use crate::rules::Row;
+use crate::sensitive::Sensitive;
 
 /// The bytes of the first batch. A batch takes about [`PACE`], so that it does not hold up a thin line.
 const FIRST_BYTES: usize = 16 << 10;
@@ -51,7 +52,7 @@ impl Request for WriteRows {
 #[derive(Serialize, Deserialize)]
 pub(super) struct Answer {
     done: usize,
-    refused: Vec<(usize, String)>,
+    refused: Vec<(usize, Sensitive)>,
     away: Option<Away>,
     skipped: usize,
     is_rehearsal: bool,
@@ -115,7 +116,8 @@ impl Courier {
             Some(failure) => {
                 self.turn += 1;
                 if failure.blame == Blame::Target {
-                    failure.away.reason = format!("{}: {}", peer.name(), failure.away.reason);
+                    failure.away.reason =
+                        Sensitive::new(format!("{}: {}", peer.name(), failure.away.reason.reveal()));
                     self.batch_bytes = FIRST_BYTES;
                 }
             }
@@ -145,7 +147,10 @@ pub(super) async fn answer(
 
 impl Answer {
     fn of(Attempt { done, mut refused, skipped, is_rehearsal, failure }: Attempt) -> Answer {
-        refused.iter_mut().for_each(|(_, reason)| reason.truncate(reason.floor_char_boundary(REASON_MAX)));
+        for (_, reason) in &mut refused {
+            let whole = reason.reveal();
+            *reason = Sensitive::new(&whole[..whole.floor_char_boundary(REASON_MAX)]);
+        }
         let (blame, among) = failure.as_ref().map(|it| (it.blame, it.among)).unwrap_or_default();
         Answer { done, refused, away: failure.map(|it| it.away), skipped, is_rehearsal, blame, among }
     }
@@ -167,7 +172,7 @@ mod tests {
 
     fn attempt() -> Attempt {
         let failure = Some(Failure::of(Blame::Data, 2, "no"));
-        Attempt { done: 3, refused: vec![(1, "x".to_owned())], skipped: 1, is_rehearsal: true, failure }
+        Attempt { done: 3, refused: vec![(1, Sensitive::new("x"))], skipped: 1, is_rehearsal: true, failure }
     }
 
     #[test]

@@ -19,6 +19,7 @@ use crate::cluster::Cluster;
 use crate::log_throttle::LogThrottle;
 use crate::machine::clock;
 use crate::rules::{Row, SinkKeys};
+use crate::sensitive::Sensitive;
 use crate::suspicion::SHORT_PAUSES;
 use crate::topic::SubscriptionFilter;
 
@@ -64,7 +65,7 @@ pub struct SinkStatus {
     /// The attempts that have failed.
     pub errors: u64,
     /// The last failure or refusal, after its time in milliseconds since 1970.
-    pub last_error: Option<(u64, String)>,
+    pub last_error: Option<(u64, Sensitive)>,
     /// The rows that wait.
     pub waiting: BacklogSize,
     /// The dead letters that wait.
@@ -146,7 +147,7 @@ impl Sink {
         let done = &stored[..ruling.done];
         for (index, reason) in &ruling.refused {
             if let Some(row) = Row::decode(&done[*index].1) {
-                self.broker.rules.keep_dead_letter(&self.keys, row, reason);
+                self.broker.rules.keep_dead_letter(&self.keys, row, reason.reveal());
             }
         }
         done.last()
@@ -235,8 +236,8 @@ impl ProblemLog {
         {
             tracing::warn!(
                 sink,
-                ?reason,
-                "rows wait, and the sink tries again: check its target and [[sink]]"
+                reason = reason.error_summary(),
+                "rows wait, and the sink tries again: check its target and [[sink]]; `rumormq sinks` has the error"
             );
         }
         if let Some((_, reason)) = ruling.refused.first()
@@ -244,7 +245,7 @@ impl ProblemLog {
         {
             tracing::warn!(
                 sink,
-                ?reason,
+                reason = reason.error_summary(),
                 "refused rows are dead letters: look at them with `rumormq sinks --show`"
             );
         }

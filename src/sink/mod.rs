@@ -162,5 +162,5 @@ pub fn check_files(config: &SinkConfig) -> Result<(), String> {
 pub async fn try_target(config: &SinkConfig) -> Result<(), String> {
     targets::Connection::try_out(config)
         .await
-        .map_err(|away| format!("sink {}: {}", config.name, away.reason))
+        .map_err(|away| format!("sink {}: {}", config.name, away.reason.reveal()))
 }

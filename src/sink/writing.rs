@@ -6,6 +6,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::machine::clock;
 use crate::rules::{Row, RuleFailure};
+use crate::sensitive::Sensitive;
 use crate::thin::ThinSort;
 
 /// After this time, an attempt that needs many requests reports what is done.
@@ -47,7 +48,7 @@ pub(super) struct Sent {
     /// The number of those that have changed nothing, because the target has them or newer ones.
     pub skipped: usize,
     /// The indexes of those that the target has named as bad while it took others, with its reasons.
-    pub refused: Vec<(usize, String)>,
+    pub refused: Vec<(usize, Sensitive)>,
 }
 
 /// A request that has failed.
@@ -80,7 +81,7 @@ pub(super) enum Blame {
 /// The reason why rows wait.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) struct Away {
-    pub reason: String,
+    pub reason: Sensitive,
     /// The pause that the target asks for.
     pub retry_after: Duration,
 }
@@ -91,7 +92,7 @@ pub(super) struct Attempt {
     /// The number of rows at its beginning that are written, skipped or refused.
     pub done: usize,
     /// The indexes of the refused ones, with the reasons.
-    pub refused: Vec<(usize, String)>,
+    pub refused: Vec<(usize, Sensitive)>,
     /// The number of the skipped ones.
     pub skipped: usize,
     /// Whether the target has not kept the rows, because they were sent as evidence.
@@ -116,13 +117,14 @@ pub(super) async fn attempt<T: Target>(
                 items.push(item);
                 indexes.push(index);
             }
-            Err(failure) => result.refused.push((index, failure.0)),
+            Err(failure) => result.refused.push((index, Sensitive::new(failure))),
         }
     }
     let (began, mut next) = (clock::now(), 0);
     while next < items.len() && result.failure.is_none() && (next == 0 || clock::since(began) < REPORT_AFTER)
     {
-        let late = |_| Err(Failure::of(Blame::NoAnswer, items.len() - next, Away::late(timeout).reason));
+        let late =
+            |_| Err(Failure::of(Blame::NoAnswer, items.len() - next, Away::late(timeout).reason.reveal()));
         match tokio::time::timeout(timeout, target.send(&items[next..], purpose)).await.unwrap_or_else(late) {
             Ok(Sent { count, skipped, refused }) => {
                 result.refused.extend(refused.into_iter().map(|(at, reason)| (indexes[next + at], reason)));
@@ -174,13 +176,13 @@ impl Failure {
                 !word.is_empty() && !word.contains(|it: char| it.is_ascii_digit() || it == '/')
             })
         }
-        words(&self.away.reason).eq(words(reason))
+        words(self.away.reason.reveal()).eq(words(reason))
     }
 }
 
 impl Away {
     pub fn because(reason: impl ToString) -> Away {
-        Away { reason: reason.to_string(), retry_after: Duration::ZERO }
+        Away { reason: Sensitive::new(reason), retry_after: Duration::ZERO }
     }
 
     pub fn late(timeout: Duration) -> Away {

@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 
 use parking_lot::RwLock;
+use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, percent_decode_str, utf8_percent_encode};
 use rumormq_gossip::Stamp;
 use serde::{Deserialize, Serialize};
 use subtle::ConstantTimeEq;
@@ -11,6 +12,7 @@ use subtle::ConstantTimeEq;
 use super::{LOGIN_LASTS_MS, Login, OperatorRights, TeamEntry, entry};
 use crate::access::password::file::{PasswordFile, User};
 use crate::access::token_text::{digest, new_secret};
+use crate::sensitive::Sensitive;
 
 pub(crate) const OPERATOR: &str = "operator/";
 pub(crate) const PASSWORD: &str = "operator-password/";
@@ -20,7 +22,10 @@ pub(crate) const LOGOUT: &str = "operator-logout/";
 const TOKEN: &str = "rumormq-operator.";
 
 const OPERATORS_MAX: usize = 1000;
-const NAME_MAX: usize = 100;
+/// The longest name, in bytes.
+const NAME_MAX: usize = 200;
+/// The characters of a name that are escaped in keys, API tokens and logins.
+const ESCAPED: &AsciiSet = &NON_ALPHANUMERIC.remove(b'.').remove(b'_').remove(b'-').remove(b'+').remove(b'@');
 
 /// The operators of a cluster. No other lock is taken under this one.
 #[derive(Default)]
@@ -45,7 +50,9 @@ pub struct Operator {
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum OperatorRefused {
     /// The name is not valid.
-    #[error("an operator's name has 1 to {NAME_MAX} letters, digits, and the characters . _ - + @")]
+    #[error(
+        "an operator's name has 1 to {NAME_MAX} bytes and no control character, is no credential, and does not begin with a parenthesis"
+    )]
     Name,
     /// The hash of the password is not valid.
     #[error("the verifier is no hash of a password")]
@@ -64,6 +71,7 @@ pub enum OperatorRefused {
     System(String),
 }
 
+/// All names in it are [`escaped`].
 #[derive(Default)]
 struct Register {
     records: BTreeMap<String, (Record, Stamp)>,
@@ -102,6 +110,17 @@ struct BackedUp {
 }
 
 impl Operators {
+    /// The user in the file of [`Operators::prepare_login`]. A password file cannot have every name.
+    pub const LOGIN_USER: &str = "operator";
+
+    /// Returns whether an operator can have this name, or sign on with it. In the audit log, a parenthesis begins a caller without one.
+    pub fn is_name(name: &str) -> bool {
+        (1..=NAME_MAX).contains(&name.len())
+            && !name.starts_with('(')
+            && !name.contains(char::is_control)
+            && Sensitive::new(name).without_credentials() == name
+    }
+
     /// Returns the operators, by name.
     pub fn list(&self) -> Vec<Operator> {
         let register = self.0.read();
@@ -110,24 +129,24 @@ impl Operators {
 
     /// Returns the operator with this name, in any letter case.
     pub fn find(&self, name: &str) -> Option<Operator> {
-        self.0.read().operator(&name.to_ascii_lowercase())
+        self.0.read().operator(&escaped(name))
     }
 
     /// Returns the name in a text that has the form of an operator's API token.
-    pub fn name_in_token(token: &str) -> Option<&str> {
+    pub fn name_in_token(token: &str) -> Option<String> {
         let rest = token.strip_prefix(TOKEN)?;
-        Some(rest.rsplit_once('.').map_or("", |(name, _)| name))
+        Some(unescaped(rest.rsplit_once('.').map_or("", |(name, _)| name)))
     }
 
     /// Returns whether an operator has this name, or has had it. Any other text in place of a name may be a secret.
     pub fn has_had(&self, name: &str) -> bool {
-        let register = self.0.read();
+        let (name, register) = (&escaped(name), self.0.read());
         register.records.contains_key(name) || register.removals_of(name).next().is_some()
     }
 
     /// Returns the operator with this API token.
     pub fn with_token(&self, token: &str) -> Option<Operator> {
-        let (name, register) = (Operators::name_in_token(token)?, self.0.read());
+        let (name, register) = (&escaped(&Operators::name_in_token(token)?), self.0.read());
         let is_right =
             register.record(name)?.token_digest.as_bytes().ct_eq(digest(token.as_bytes()).as_bytes());
         register.operator(name).filter(|_| is_right.into())
@@ -145,9 +164,10 @@ impl Operators {
     /// right. For a name without a password, the file has another operator, so that the check takes as long.
     pub fn prepare_login(&self, name: &str, now_ms: u64, id: u64) -> (PasswordFile, Option<String>) {
         let register = self.0.read();
+        let name = &escaped(name);
         let own = register.password(name);
         let file = match own.or_else(|| register.passwords.values().next()) {
-            Some(password) if own.is_some() => format!("{name}:{}", password.verifier),
+            Some(password) if own.is_some() => format!("{}:{}", Operators::LOGIN_USER, password.verifier),
             Some(decoy) => format!("(decoy):{}", decoy.verifier),
             None => String::new(),
         };
@@ -169,10 +189,13 @@ impl Operators {
         replaces: bool,
         now_ms: u64,
     ) -> Result<(String, Vec<TeamEntry>), OperatorRefused> {
-        let name = name.to_ascii_lowercase();
-        if !replaces && self.find(&name).is_some() {
+        if !Operators::is_name(name) {
+            return Err(OperatorRefused::Name);
+        }
+        if !replaces && self.find(name).is_some() {
             return Err(OperatorRefused::Exists);
         }
+        let name = escaped(name);
         let token = format!("{TOKEN}{name}.{}", secret()?);
         let (id, token_digest) = (new_id()?, digest(token.as_bytes()));
         let record = Record { id, rights, token_digest, added_ms: now_ms, after: BTreeSet::new() };
@@ -193,7 +216,7 @@ impl Operators {
     /// # Errors
     /// There is no such operator, or the hash is not valid.
     pub fn set_password(&self, name: &str, verifier: String) -> Result<TeamEntry, OperatorRefused> {
-        password_entry(name, self.find(name).ok_or(OperatorRefused::Unknown)?.id, verifier)
+        password_entry(&escaped(name), self.find(name).ok_or(OperatorRefused::Unknown)?.id, verifier)
     }
 
     /// Returns the entries that remove an operator.
@@ -201,7 +224,7 @@ impl Operators {
     /// # Errors
     /// There is no such operator.
     pub fn remove(&self, name: &str) -> Result<Vec<TeamEntry>, OperatorRefused> {
-        let name = self.find(name).ok_or(OperatorRefused::Unknown)?.name;
+        let name = escaped(&self.find(name).ok_or(OperatorRefused::Unknown)?.name);
         let withdrawn = [OPERATOR, PASSWORD].map(|prefix| (format!("{prefix}{name}"), Vec::new()));
         Ok([entry(format!("{REMOVAL}{name}/{}", new_id()?), &true)].into_iter().chain(withdrawn).collect())
     }
@@ -279,7 +302,7 @@ impl Register {
     fn operator(&self, name: &str) -> Option<Operator> {
         let Record { id, rights, added_ms, .. } = self.record(name)?.clone();
         Some(Operator {
-            name: name.to_owned(),
+            name: unescaped(name),
             id,
             rights,
             added_ms,
@@ -293,9 +316,7 @@ impl Register {
         record: Record,
         verifier: Option<String>,
     ) -> Result<Vec<TeamEntry>, OperatorRefused> {
-        let is_allowed =
-            |byte: u8| byte.is_ascii_lowercase() || byte.is_ascii_digit() || b"._-+@".contains(&byte);
-        if !(1..=NAME_MAX).contains(&name.len()) || !name.bytes().all(is_allowed) {
+        if name.is_empty() || escaped(&unescaped(name)) != name {
             return Err(OperatorRefused::Name);
         }
         if self.records.len() >= OPERATORS_MAX && !self.records.contains_key(name) {
@@ -313,6 +334,15 @@ fn password_entry(name: &str, of: String, verifier: String) -> Result<TeamEntry,
     let user = User::parse(name, std::slice::from_ref(&verifier));
     user.ok().and_then(|user| user.password).ok_or(OperatorRefused::Verifier)?;
     Ok(entry(format!("{PASSWORD}{name}"), &Password { of, verifier, login_key: secret()? }))
+}
+
+/// Returns a name as keys, API tokens and logins have it: `CORP\Ann` is `corp%5Cann`.
+fn escaped(name: &str) -> String {
+    utf8_percent_encode(&name.to_ascii_lowercase(), ESCAPED).to_string()
+}
+
+fn unescaped(name: &str) -> String {
+    percent_decode_str(name).decode_utf8_lossy().into_owned()
 }
 
 fn secret() -> Result<String, OperatorRefused> {

@@ -7,10 +7,14 @@ use std::str::FromStr;
 use ipnet::IpNet;
 
 use super::{OperatorRights, Operators, Role};
+use crate::access::jwt::Groups;
 use crate::access::jwt::JwtCheck;
 
 /// The word that grants payloads, in place of a role.
 const PAYLOADS: &str = "payloads";
+
+/// The attributes of a distinguished name, such as `CN=Ops,DC=example`.
+const ATTRIBUTES: [&str; 8] = ["cn", "ou", "dc", "o", "c", "l", "st", "uid"];
 
 /// The settings of single sign-on.
 #[derive(Clone, Default)]
@@ -21,6 +25,8 @@ pub struct SignOn {
     pub operator_header: Option<String>,
     /// The header with the operator's groups.
     pub role_header: Option<String>,
+    /// The character between the groups in that header. Without one, both `,` and `|` separate.
+    pub role_separator: Option<char>,
     /// The check of JWTs, if any are accepted.
     pub jwt: Option<JwtCheck>,
     /// The claim with the operator's groups.
@@ -43,6 +49,16 @@ impl SignOn {
         self.proxies.iter().any(|network| network.contains(&address.to_canonical()))
     }
 
+    /// Returns the groups in the lines of the role header. A whole line that has a role of its own is one group.
+    pub fn groups_in<'a>(&self, lines: impl Iterator<Item = &'a str>) -> Groups {
+        let separators = self.role_separator.map_or([',', '|'], |it| [it; 2]);
+        let groups = Vec::from_iter(lines.flat_map(|line| {
+            let most = if self.roles.iter().any(|it| it.group == line) { 1 } else { usize::MAX };
+            line.splitn(most, separators).map(|group| group.trim().to_owned())
+        }));
+        if groups.is_empty() { Groups::Missing } else { Groups::Listed(groups) }
+    }
+
     /// Returns the rights of a person who has signed on. If no groups are asked for, these are the rights of the
     /// operator with that name. A removed operator has none, whatever its groups are.
     pub fn rights(
@@ -52,7 +68,7 @@ impl SignOn {
         operators: &Operators,
     ) -> Option<OperatorRights> {
         let operator = operators.find(name);
-        let is_removed = operator.is_none() && operators.has_had(&name.to_ascii_lowercase());
+        let is_removed = operator.is_none() && operators.has_had(name);
         let Some(groups) = groups.filter(|_| !is_removed) else { return operator.map(|it| it.rights) };
         let granted: Vec<Option<Role>> = match self.roles.is_empty() {
             true => groups.iter().filter_map(|group| grant(group)).collect(),
@@ -65,6 +81,28 @@ impl SignOn {
 /// Returns the role that a word names, or `Some(None)` for payloads.
 fn grant(word: &str) -> Option<Option<Role>> {
     Role::named(word).map(Some).or(word.eq_ignore_ascii_case(PAYLOADS).then_some(None))
+}
+
+impl RoleMapping {
+    /// Splits a list at its commas, except for those within distinguished names.
+    pub(crate) fn split_list(text: &str) -> Vec<&str> {
+        let is_attribute = |part: &str| {
+            part.split_once('=')
+                .is_some_and(|(key, _)| ATTRIBUTES.iter().any(|it| it.eq_ignore_ascii_case(key.trim())))
+        };
+        let (mut items, mut start, mut part_start) = (Vec::new(), 0, 0);
+        for (at, _) in text.match_indices(',').filter(|(at, _)| !text[..*at].ends_with('\\')) {
+            let part = &text[std::mem::replace(&mut part_start, at + 1)..at];
+            if !(is_attribute(part) && part.matches('=').count() == 1 && is_attribute(&text[at + 1..])) {
+                items.push(&text[std::mem::replace(&mut start, at + 1)..at]);
+            }
+        }
+        items.into_iter().chain([&text[start..]]).map(str::trim).filter(|item| !item.is_empty()).collect()
+    }
+
+    pub(crate) fn group(&self) -> &str {
+        &self.group
+    }
 }
 
 impl FromStr for RoleMapping {

@@ -46,7 +46,7 @@ fn only_the_whole_token_of_the_present_operator_counts() {
     let (next, _) = add(&team, "ada@example.org", ADMIN);
     assert_eq!(team.operators.with_token(&token), None);
     assert_eq!(team.operators.with_token(&next).unwrap().rights, ADMIN);
-    for name in ["", "a b", "(local)", "a/b", "a~b", "ä", &"a".repeat(101)] {
+    for name in ["", "a\nb", "(local)", &next, &"a".repeat(201)] {
         assert_eq!(team.operators.add(name, (ADMIN, None), false, 1), Err(OperatorRefused::Name), "{name}");
     }
 }
@@ -165,4 +165,27 @@ fn a_removed_operator_has_no_rights_by_its_groups() {
     assert_eq!((rights("Ada"), rights("bob")), (None, Some(ADMIN)));
     add(&team, "ada", VIEWER);
     assert_eq!(rights("Ada"), Some(ADMIN));
+}
+
+#[test]
+fn any_name_of_a_provider_has_a_token_and_a_login() {
+    for name in ["auth0|123", "o'neil@example.org", r"corp\ann", "a b/c~d;e:f%41", "jürgen"] {
+        let team = Team::default();
+        let (token, _) = add(&team, name, VIEWER);
+        assert_eq!(team.operators.with_token(&token).unwrap().name, name);
+        assert_eq!(team.operators.with_login(&login(&team, name, 1), 1000).unwrap().0.name, name);
+    }
+}
+
+#[test]
+fn a_distinguished_name_is_one_group() {
+    let items = [
+        "ops=admin",
+        "CN=admin,DC=example=viewer",
+        r"cn=Doe\, J,ou=x=payloads",
+        "typo=admn",
+        "cn=staff=viewer",
+        "c=viewer",
+    ];
+    assert_eq!(RoleMapping::split_list(&items.join(", ")), items);
 }

@@ -7,6 +7,7 @@ use std::path::{Path, PathBuf};
 /// The modules, lowest first. Each may use those before it.
 const LAYERS: [&str; 38] = [
     "thin",
+    "sensitive",
     "machine",
     "expiring_map",
     "log_throttle",

@@ -43,6 +43,12 @@ impl Claims {
 
     /// Returns the name of the user, as [`Claims::identity`] finds it.
     pub fn username(&self, username_claim: Option<&str>) -> Result<Option<String>, TokenFault> {
+        // Anybody can enter the address of another person. Some issuers write the boolean as a string.
+        if username_claim == Some("email")
+            && self.others.get("email_verified").is_some_and(|it| it == false || it == "false")
+        {
+            return Err(TokenFault::UnverifiedEmail);
+        }
         let username = match username_claim {
             // A client without a name would escape the rules for its user.
             Some(claim) => Some(self.name(claim)?.ok_or(TokenFault::NoName)?),
@@ -54,17 +60,23 @@ impl Claims {
         Ok(username)
     }
 
-    /// Returns the texts in a claim, which has one or a list. Dots in its name lead into objects, as in `realm_access.roles`.
-    pub fn texts(&self, claim: &str) -> Vec<String> {
+    /// Returns the groups in a claim, which has one or a list. Dots in its name lead into objects, as in `realm_access.roles`.
+    pub fn groups(&self, claim: &str) -> Groups {
         let nested = || {
             let (first, rest) = claim.split_once('.')?;
             rest.split('.').try_fold(self.others.get(first)?, |value, key| value.get(key))
         };
-        let value = self.others.get(claim).or_else(nested);
-        let values = value
-            .iter()
-            .flat_map(|value| value.as_array().map_or(std::slice::from_ref(*value), Vec::as_slice));
-        values.filter_map(Value::as_str).map(str::to_owned).collect()
+        let Some(value) = self.others.get(claim).or_else(nested) else {
+            let is_elsewhere =
+                self.others.get("_claim_names").is_some_and(|names| names.get(claim).is_some());
+            return if is_elsewhere || self.others.contains_key("hasgroups") {
+                Groups::Overage
+            } else {
+                Groups::Missing
+            };
+        };
+        let values = value.as_array().map_or(std::slice::from_ref(value), Vec::as_slice);
+        Groups::Listed(values.iter().filter_map(Value::as_str).map(str::to_owned).collect())
     }
 
     /// Returns the name in a claim. A whole number counts as its digits.
@@ -76,5 +88,33 @@ impl Claims {
             Some(Value::Number(number)) if !number.is_f64() => Ok(Some(number.to_string())),
             Some(_) => Err(TokenFault::Claims),
         }
+    }
+}
+
+/// The groups of a person, as an identity provider sends them.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Groups {
+    /// These groups have arrived.
+    Listed(Vec<String>),
+    /// The header or the claim is not there.
+    Missing,
+    /// The provider has left the groups out because they are too many, as Microsoft Entra does.
+    Overage,
+}
+
+impl Groups {
+    /// Returns the groups that have arrived.
+    pub fn into_list(self) -> Vec<String> {
+        if let Groups::Listed(groups) = self { groups } else { Vec::new() }
+    }
+}
+
+impl std::fmt::Display for Groups {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        match self {
+Groups::Listed(groups) => write!(f, "{groups:?}"),
+Groups::Missing => f.write_str("none have arrived: check http_role_header or http_jwt_role_claim, and the provider's scopes"),
+Groups::Overage => f.write_str("the provider has left them out, because they are too many (overage): have it send only the application's groups"),
+}
     }
 }

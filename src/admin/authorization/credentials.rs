@@ -1,27 +1,27 @@
 //! The credentials that name an operator: an API token, a JWT, the header of a trusted proxy, or a login.
 
-use std::net::{IpAddr, Ipv4Addr, Ipv6Addr};
+use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr};
 
 use axum::http::request::Parts;
 use axum::http::{HeaderMap, Method, Version, header};
 
 use super::guard::{Caller, bearer};
 use super::refused::Refused;
+use crate::access::jwt::Groups;
 use crate::machine::clock;
+use crate::sensitive::Sensitive;
 use crate::team::{Login, Operator, OperatorRights, Operators, SignOn};
 
 /// The beginning of the name of a login's cookie. The operator's identifier follows, because a browser sends the cookies
 /// of all clusters on one host to each of them.
 pub(in crate::admin) const LOGIN_COOKIE: &str = "rumormq-login-";
-/// The longest name from single sign-on, in bytes.
-const NAME_MAX: usize = 200;
 
 /// The parts of a request by which it is judged.
 #[derive(Clone, Debug)]
 pub(in crate::admin) struct RequestHead {
     pub method: Method,
     pub version: Version,
-    pub path: String,
+    pub path: Sensitive,
     pub headers: HeaderMap,
     pub caller: Option<Caller>,
 }
@@ -34,9 +34,14 @@ pub(in crate::admin) struct Principal {
     /// The address of the sender; behind a trusted proxy, the address that the proxy names.
     pub address: Option<IpAddr>,
     pub proof: Proof,
+    /// The groups from single sign-on, for the log.
+    pub groups: Option<String>,
     /// Whether the node has had the time to learn of operators that were removed while it was down.
     pub(super) is_current: bool,
 }
+
+/// The name that a credential claims, its check, and its [groups](Principal::groups).
+type Claimant = (Option<String>, Proof, Option<String>);
 
 /// The result of checking a request's credential.
 #[derive(Clone, Debug)]
@@ -58,7 +63,7 @@ impl RequestHead {
         RequestHead {
             method: parts.method.clone(),
             version: parts.version,
-            path: parts.uri.path().to_owned(),
+            path: Sensitive::new(parts.uri.path()),
             headers: parts.headers.clone(),
             caller: parts.extensions.get().copied(),
         }
@@ -82,7 +87,7 @@ impl RequestHead {
     /// Returns the address of the sender. A trusted proxy appends that of its client to `X-Forwarded-For`.
     pub(super) fn address(&self, sign_on: &SignOn) -> Option<IpAddr> {
         let (mut address, hops): (_, Vec<&str>) = (self.peer()?, self.list("x-forwarded-for").collect());
-        for hop in hops.iter().rev().map_while(|hop| hop.parse::<IpAddr>().ok()) {
+        for hop in hops.iter().rev().map_while(|hop| address_of(hop)) {
             if !sign_on.trusts(address) {
                 break;
             }
@@ -98,12 +103,12 @@ impl RequestHead {
         sign_on: &SignOn,
         operators: &Operators,
         is_own_host: bool,
-    ) -> Option<(Option<String>, Proof)> {
+    ) -> Option<Claimant> {
         let token = bearer(&self.headers).and_then(|token| str::from_utf8(token).ok());
         if let Some((token, name)) = token.and_then(|token| Some((token, Operators::name_in_token(token)?))) {
             let proof =
                 operators.with_token(token).map_or(Proof::Invalid(Refused::UnknownOperator), Proof::Token);
-            return Some((operators.has_had(name).then(|| name.to_owned()), proof));
+            return Some((operators.has_had(&name).then_some(name), proof, None));
         }
         let given: Vec<&str> = sign_on.operator_header.iter().flat_map(|name| self.values(name)).collect();
         let of_jwt = |text: &str| sign_on.jwt.as_ref()?.name_and_groups(text, sign_on.role_claim.as_deref());
@@ -113,31 +118,31 @@ impl RequestHead {
         let signed_on = match (token.iter().chain(&given).find_map(|text| of_jwt(text)), &given[..]) {
             (Some(checked), _) => checked.map_err(Refused::Jwt),
             (None, [name]) if is_trusted => {
-                let groups =
-                    sign_on.role_header.as_ref().map(|name| self.list(name).map(str::to_owned).collect());
+                let groups = sign_on.role_header.as_ref().map(|name| sign_on.groups_in(self.values(name)));
                 Ok(((*name).to_owned(), groups))
             }
             (None, [_, _, ..]) if is_trusted => Err(Refused::SignOnName),
             (None, _) => return self.login(operators).filter(|_| token.is_none()),
         };
         Some(match signed_on {
-            Ok((name, groups)) if is_name(&name) => {
-                let proof = Proof::SignOn(sign_on.rights(&name, groups, operators));
-                (Some(name), proof)
+            Ok((name, groups)) if Operators::is_name(&name) => {
+                let arrived = groups.as_ref().map(Groups::to_string);
+                let proof = Proof::SignOn(sign_on.rights(&name, groups.map(Groups::into_list), operators));
+                (Some(name), proof, arrived)
             }
-            Ok(_) => (None, Proof::Invalid(Refused::SignOnName)),
-            Err(refused) => (None, Proof::Invalid(refused)),
+            Ok(_) => (None, Proof::Invalid(Refused::SignOnName), None),
+            Err(refused) => (None, Proof::Invalid(refused), None),
         })
     }
 
     /// Returns the first valid login in the cookies. The others have ended, or are those of other clusters.
-    fn login(&self, operators: &Operators) -> Option<(Option<String>, Proof)> {
+    fn login(&self, operators: &Operators) -> Option<Claimant> {
         let cookies = self.values(header::COOKIE.as_str()).flat_map(|all| all.split(';'));
         let mut logins =
             cookies.filter_map(|cookie| cookie.trim().strip_prefix(LOGIN_COOKIE)?.split_once('='));
         let (operator, login) =
             logins.find_map(|(_, text)| operators.with_login(text, clock::cluster_ms()))?;
-        Some((Some(operator.name.clone()), Proof::Login(operator, login)))
+        Some((Some(operator.name.clone()), Proof::Login(operator, login), None))
     }
 
     /// Returns the values of a header that are not empty.
@@ -149,7 +154,7 @@ impl RequestHead {
 
     /// Returns the items of a header that has a list.
     fn list<'a>(&'a self, name: &str) -> impl Iterator<Item = &'a str> + use<'a> {
-        self.values(name).flat_map(|all| all.split([',', '|'])).map(str::trim)
+        self.values(name).flat_map(|all| all.split(',')).map(str::trim)
     }
 }
 
@@ -164,7 +169,7 @@ impl Principal {
     }
 }
 
-/// Returns whether a name can stand in the audit log. Descriptions of callers without a name begin with a parenthesis.
-fn is_name(name: &str) -> bool {
-    (1..=NAME_MAX).contains(&name.len()) && !name.starts_with('(') && !name.contains(char::is_control)
+/// Reads an item of `X-Forwarded-For`. Some proxies add the port, or brackets.
+fn address_of(hop: &str) -> Option<IpAddr> {
+    hop.parse().map(|it: SocketAddr| it.ip()).or_else(|_| hop.trim_matches(['[', ']']).parse()).ok()
 }

@@ -128,15 +128,31 @@ impl Guard {
         let named = node
             .filter(|_| of_token.is_none())
             .and_then(|node| head.operator(&sign_on, &node.team().operators, is_own_host));
-        let (name, proof) = named.unwrap_or_else(|| {
+        let (name, proof, groups) = named.unwrap_or_else(|| {
             let is_local =
                 matches!(self.check(self.source_of(head), &head.headers), Ok(()) | Err(Refused::NotJson));
             let place = is_local.then(|| if self.is_proxied(head) { "(proxy)" } else { "(local)" });
-            (of_token.or(place).map(str::to_owned), Proof::Unnamed)
+            (of_token.or(place).map(str::to_owned), Proof::Unnamed, None)
         });
-        let (name, is_current) =
-            (name.unwrap_or_else(|| GUEST.to_owned()), node.is_some_and(Inspection::has_joined));
-        Principal { name, address: head.address(&sign_on), proof, is_current }
+        let (name, is_current) = (
+            name.filter(|it| !self.is_token(it)).unwrap_or_else(|| GUEST.to_owned()),
+            node.is_some_and(Inspection::has_joined),
+        );
+        Principal { name, address: head.address(&sign_on), proof, groups, is_current }
+    }
+
+    /// Returns whether a text is the admin token or the read token.
+    pub(super) fn is_token(&self, text: &str) -> bool {
+        let tokens = self.tokens.read();
+        tokens.change.iter().chain(&tokens.read).any(|it| it.is(text.as_bytes()))
+    }
+
+    /// Waits while the keys for operators' JWTs are being fetched.
+    pub(super) async fn keys_fetched(&self) {
+        let sign_on = self.team.read().1.clone();
+        if let Some(jwt) = &sign_on.jwt {
+            jwt.keys_fetched().await;
+        }
     }
 
     /// Checks whether a sender may make a request that needs this right.
@@ -148,7 +164,7 @@ impl Guard {
     ) -> Result<(), Refused> {
         let is_read = matches!(head.method, Method::GET | Method::HEAD);
         let is_unasked = || match is_read {
-            _ if is_from_elsewhere(&head.headers) && (!is_read || is_work(&head.path)) => {
+            _ if is_from_elsewhere(&head.headers) && (!is_read || is_work(head.path.reveal())) => {
                 Err(Refused::FromElsewhere)
             }
             false if !is_json(&head.headers) => Err(Refused::NotJson),
@@ -174,7 +190,7 @@ impl Guard {
         let is_read = matches!(head.method, Method::GET | Method::HEAD);
         if is_read {
             self.check_read(head.caller, &head.headers)?;
-            if is_work(&head.path) && is_from_elsewhere(&head.headers) {
+            if is_work(head.path.reveal()) && is_from_elsewhere(&head.headers) {
                 return Err(Refused::FromElsewhere);
             }
         }
@@ -182,7 +198,7 @@ impl Guard {
             let is_allowed = principal.name != GUEST || self.team.read().0.includes(right);
             return if is_allowed { Ok(()) } else { Err(Refused::NoGuests) };
         }
-        let checked = match head.path.ends_with("/trace") {
+        let checked = match head.path.reveal().ends_with("/trace") {
             true => self.check_telling(self.source_of(head), &head.headers),
             false => self.check(self.source_of(head), &head.headers),
         };

@@ -25,14 +25,19 @@ use self::credentials::RequestHead;
 use super::body::whole;
 use super::refusal::ApiError;
 use super::shared::Shared;
+use crate::access::Denial;
 use crate::machine::spawn;
+use crate::sensitive::Sensitive;
 use crate::team::{AuditKind, Right};
+use refused::Refused;
 
 /// The treatment of the requests for a path.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Rule {
     /// The name of the request in the audit log.
     pub action: &'static str,
+    /// The path with placeholders, for the log. The path of a request may have a secret.
+    pub path: &'static str,
     /// The right that the caller needs.
     pub right: Right,
     /// The kind of entry in the audit log; `None` if only a refusal is recorded.
@@ -47,10 +52,14 @@ pub(super) async fn authorize(
 ) -> Response {
     let (mut parts, body) = request.into_parts();
     let (head, node) = (RequestHead::of(&parts), shared.view.inspection());
-    let principal = shared.guard.identify(&head, node.as_deref());
+    let mut principal = shared.guard.identify(&head, node.as_deref());
+    if matches!(principal.proof, Proof::Invalid(Refused::Jwt(Denial::NoKeys))) {
+        shared.guard.keys_fetched().await;
+        principal = shared.guard.identify(&head, node.as_deref());
+    }
     let allowed = shared.guard.allows(&principal, &head, rule.right);
     let parameters = RawPathParams::from_request_parts(&mut parts, &()).await;
-    let subject = parameters.iter().flatten().next().map(|(_, subject)| subject.to_owned());
+    let subject = parameters.iter().flatten().next().map(|(_, subject)| Sensitive::new(subject));
     let names_it_in_body = subject.is_none() && principal.rights().is_some();
     let requester = Requester::new(&shared, rule, (head, principal), subject.unwrap_or_default());
     if let Err(refused) = allowed {

@@ -87,7 +87,7 @@ impl Refused {
             ),
             Refused::NoRole => (
                 StatusCode::FORBIDDEN,
-                "you have signed on, and have no role: ask an admin to add you to a group of http_roles, or as an operator",
+                "you have signed on, and have no role or are locked out: ask an admin to add you to a group of http_roles, or as an operator",
             ),
             Refused::Lacks(Right::Payloads) => {
                 (StatusCode::FORBIDDEN, "this needs an operator that may see payloads")

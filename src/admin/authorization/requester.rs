@@ -17,10 +17,13 @@ use super::refused::Refused;
 use crate::admin::refusal::ApiError;
 use crate::admin::shared::Shared;
 use crate::machine::clock;
+use crate::sensitive::{Audience, Sensitive};
 use crate::team::{AuditEntry, AuditKind, AuditResult, Right};
 
 /// The longest subject of an entry, and of that of a change, in bytes.
 const SUBJECT_MAX: (usize, usize) = (500, 4000);
+/// The paths at which people confuse a credential with its name, as in `rumormq operators remove TOKEN`.
+const OF_CREDENTIALS: [&str; 4] = ["/operators/{id}", "/users/{id}", "/edges/{id}", "/invitations/{id}"];
 /// The longest wait until the entry of a change is on the disk and on the other nodes.
 const SAFE_WITHIN: Duration = Duration::from_secs(1);
 
@@ -33,6 +36,8 @@ struct Inner {
     rule: Rule,
     head: RequestHead,
     principal: Principal,
+    /// Whether the path has a name that nothing has, and that may be a credential.
+    hides_subject: bool,
     draft: Mutex<Draft>,
 }
 
@@ -58,8 +63,10 @@ impl Requester {
         shared: &Shared,
         rule: Rule,
         (head, principal): (RequestHead, Principal),
-        subject: String,
+        in_path: Sensitive,
     ) -> Requester {
+        let is_known = || shared.view.inspection().is_some_and(|it| it.is_known_name(in_path.reveal()));
+        let hides_subject = OF_CREDENTIALS.iter().any(|end| rule.path.ends_with(end)) && !is_known();
         let at_ms = clock::cluster_ms();
         let entry = AuditEntry {
             id: AuditEntry::id_at(at_ms, shared.requests.fetch_add(1, Ordering::Relaxed)),
@@ -69,7 +76,7 @@ impl Requester {
             address: principal.address.map(|address| address.to_string()).unwrap_or_default(),
             node: shared.view.name(),
             action: rule.action.to_owned(),
-            subject: cut(subject, SUBJECT_MAX.0),
+            subject: cut(shown(shared, &in_path, hides_subject), SUBJECT_MAX.0),
             result: AuditResult::Unknown,
             status: None,
             count: 1,
@@ -80,6 +87,7 @@ impl Requester {
             rule,
             head,
             principal,
+            hides_subject,
             draft: Mutex::new(Draft { entry, stage }),
         }))
     }
@@ -104,6 +112,11 @@ impl Requester {
         self.0.shared.guard.allows(&self.0.principal, &self.0.head, Right::Change).is_ok()
     }
 
+    /// Returns the sender as the reader of a sensitive text.
+    pub fn audience(&self) -> Audience {
+        if self.is_admin() { Audience::Admin } else { Audience::Public }
+    }
+
     /// Refuses the request unless the sender has a further right.
     pub fn require(&self, right: Right) -> Result<(), ApiError> {
         self.0
@@ -116,7 +129,8 @@ impl Requester {
     /// Notes that the request is valid, and is carried out now. `subject` must have no secret. The entry of a change is
     /// written at once, so that it is there even if the node ends before the answer.
     pub fn begins(&self, subject: impl Display) {
-        let (subject, mut draft) = (subject.to_string(), self.0.draft.lock());
+        let (subject, mut draft) =
+            (shown(&self.0.shared, &Sensitive::new(subject), self.0.hides_subject), self.0.draft.lock());
         let is_change = draft.entry.kind == AuditKind::Change;
         let max = if is_change { SUBJECT_MAX.1 } else { SUBJECT_MAX.0 };
         if is_change && subject.len() > max {
@@ -130,7 +144,8 @@ impl Requester {
 
     /// Replaces the subject of the entry.
     pub fn is_about(&self, subject: impl Display) {
-        self.0.draft.lock().entry.subject = cut(subject.to_string(), SUBJECT_MAX.0);
+        self.0.draft.lock().entry.subject =
+            cut(shown(&self.0.shared, &Sensitive::new(subject), self.0.hides_subject), SUBJECT_MAX.0);
     }
 
     /// Notes that the request only reads, and needs no entry.
@@ -156,7 +171,9 @@ impl Requester {
         tracing::info!(
             address,
             method = head.method.as_str(),
-            path = head.path,
+            path = self.0.rule.path,
+            operator = principal.name,
+            groups = principal.groups,
             "HTTP request refused: {error}"
         );
         shared.guard.count_refusal();
@@ -211,6 +228,11 @@ impl<S: Send + Sync> FromRequestParts<S> for Requester {
     async fn from_request_parts(parts: &mut Parts, _: &S) -> Result<Requester, ApiError> {
         parts.extensions.get().cloned().ok_or_else(ApiError::cannot_answer)
     }
+}
+
+/// Returns a subject for the audit log. Every subject has text that the sender has chosen.
+fn shown(shared: &Shared, subject: &Sensitive, is_hidden: bool) -> String {
+    if is_hidden { String::new() } else { subject.without_secrets(|word| shared.guard.is_token(word)) }
 }
 
 fn cut(mut subject: String, max: usize) -> String {

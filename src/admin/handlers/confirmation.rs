@@ -20,9 +20,10 @@ pub(in crate::admin) async fn confirm_access(view: &Arc<dyn NodeView>) -> Vec<Mi
     let Some(watermark) = view.spread_access().await else { return Vec::new() };
     let Replies { replies, mut missing } = ask(view, watermark, Scope::Cluster).await;
     let behind = replies.into_iter().filter(|(_, is_enforced)| !is_enforced);
-    missing.extend(
-        behind.map(|(node, _)| Missing { node, reason: "the change has not reached it yet".to_owned() }),
-    );
+    missing.extend(behind.map(|(node, _)| Missing {
+        node,
+        reason: "the change has not reached it yet, or its disk is full or fails".to_owned(),
+    }));
     missing.thin_sort();
     missing
 }

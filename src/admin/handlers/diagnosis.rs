@@ -38,9 +38,14 @@ type Answer<T> = Result<Json<T>, ApiError>;
 
 pub(in crate::admin) async fn overview(
     State(shared): ApiView,
+    requester: Requester,
     given: OverviewParameter,
 ) -> Answer<OverviewView> {
-    Ok(Json(inspection::of(&shared.view)?.overview(given.wait_ms.map(Duration::from_millis)).await))
+    Ok(Json(
+        inspection::of(&shared.view)?
+            .overview(given.wait_ms.map(Duration::from_millis), requester.audience())
+            .await,
+    ))
 }
 
 pub(in crate::admin) async fn mesh(State(shared): ApiView) -> Answer<MeshView> {
@@ -120,15 +125,7 @@ pub(in crate::admin) async fn access(State(shared): ApiView, given: AccessParame
         let attempt = Attempt {
             client_id: given.client.as_deref().unwrap_or_default(),
             username: given.username.as_deref(),
-            roles: given
-                .username
-                .as_deref()
-                .and_then(|name| node.user(name))
-                .unwrap_or_default()
-                .roles
-                .into_iter()
-                .map(Into::into)
-                .collect(),
+            roles: node.roles_of(given.username.as_deref()),
             origin: ClientOrigin { address: given.address, certificate: None },
             filter: &filter,
             qos: given.qos.unwrap_or(0).min(2),

@@ -19,8 +19,6 @@ use crate::admin::view::{
 
 const DAYS_MAX: u64 = 365;
 const NODES_MAX: usize = 1000;
-/// The most characters of an identifier in the audit log.
-const ID_MAX: usize = 16;
 
 pub(in crate::admin) async fn list(State(shared): ApiView) -> Result<Json<InvitationsView>, ApiError> {
     Ok(Json(InvitationsView { invitations: inspection::of(&shared.view)?.invitations() }))
@@ -49,8 +47,7 @@ pub(in crate::admin) async fn revoke(
     id: Result<Path<String>, PathRejection>,
 ) -> Result<Json<Confirmed<RevokedInvitationView>>, ApiError> {
     let Path(id) = id?;
-    // The whole invitation may have been given in place of its identifier.
-    requester.begins(id.chars().take(ID_MAX).collect::<String>());
+    requester.begins(&id);
     match inspection::of(&shared.view)?.revoke_invitation(&id) {
         true => Ok(confirmed(&shared.view, RevokedInvitationView { id }).await),
         false => {

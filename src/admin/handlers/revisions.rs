@@ -6,6 +6,7 @@ use axum::Json;
 use axum::body::Body;
 use axum::extract::rejection::PathRejection;
 use axum::extract::{Path, State};
+use axum::http::StatusCode;
 
 use super::configuration::{difference, replace, shown};
 use super::diagnosis::blocking;
@@ -19,6 +20,7 @@ use crate::admin::view::{
     AppliedView, ApplyRequest, ComparedRevisionView, RevisionView, RevisionsView, RollbackRequest,
 };
 use crate::broker::Revision;
+use crate::config::widenings;
 
 pub(in crate::admin) async fn list(State(shared): ApiView) -> Result<Json<RevisionsView>, ApiError> {
     let node = inspection::of(&shared.view)?;
@@ -61,9 +63,20 @@ pub(in crate::admin) async fn roll_back(
     let in_force = node.config().revision.ok_or_else(|| ApiError::not_found("nothing has been applied"))?.id;
     let all = node.revisions();
     // Before the first revision, the cluster had no configuration.
-    let wanted = revision.or(find(&all, &in_force)?.previous().map(str::to_owned));
+    let present = find(&all, &in_force)?;
+    let wanted = revision.or(present.previous().map(str::to_owned));
     let wanted = wanted.map(|id| find(&all, &id)).transpose()?;
     let text = wanted.as_ref().map(|revision| revision.text.clone()).unwrap_or_default();
+    // To undo the last change is a decision about that change. A longer way back would also undo withdrawals that nobody has named.
+    if let Some(id) = wanted.as_ref().map(|it| it.id()).filter(|id| Some(&**id) != present.previous())
+        && let widened @ [_, ..] = &widenings(&present.text, &text)[..]
+    {
+        let why = format!(
+            "nothing has changed, because revision {id} may give back rights that were withdrawn since ({}): save it with `rumormq get --revision {id}`, check these parts, and apply the file",
+            widened.join(", ")
+        );
+        return Err(ApiError(StatusCode::CONFLICT, why));
+    }
     let request = ApplyRequest { text, by, dry_run, base: base.or(Some(in_force)), merge: false };
     replace(&shared, &requester, request, wanted.map(|revision| revision.id())).await
 }

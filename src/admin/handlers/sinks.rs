@@ -13,8 +13,14 @@ use crate::admin::shared::ApiView;
 use crate::admin::view::{SinkActedView, SinkAction, SinkRequest, SinksView};
 use crate::team::Right;
 
-pub(in crate::admin) async fn list(State(shared): ApiView, given: ScopeParameter) -> Json<SinksView> {
-    Json(shared.view.sinks(given.scope == Scope::Cluster).await)
+pub(in crate::admin) async fn list(
+    State(shared): ApiView,
+    requester: Requester,
+    given: ScopeParameter,
+) -> Json<SinksView> {
+    let mut view = shared.view.sinks(given.scope == Scope::Cluster).await;
+    view.sinks.iter_mut().for_each(|sink| sink.restrict_to(requester.audience()));
+    Json(view)
 }
 
 pub(in crate::admin) async fn act(

@@ -4,6 +4,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use super::Missing;
+use crate::sensitive::{Audience, Sensitive};
 pub use crate::sink::SinkAction;
 
 /// `GET /api/v1/sinks`. The numbers are sums over the nodes, since their starts.
@@ -49,6 +50,13 @@ pub struct SinkView {
     pub last_error: Option<SinkErrorView>,
 }
 
+impl SinkView {
+    /// Leaves only as much of the last error as this reader may see.
+    pub(crate) fn restrict_to(&mut self, audience: Audience) {
+        self.last_error.iter_mut().for_each(|it| it.text = Sensitive::new(&it.text).error_for(audience));
+    }
+}
+
 /// A failure of a sink, or a refusal by its target.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[non_exhaustive]
@@ -57,7 +65,7 @@ pub struct SinkErrorView {
     pub at_ms: u64,
     /// The node whose rows it concerns.
     pub node: String,
-    /// The reason.
+    /// The reason. It may quote a row, so only an admin gets more than its kind.
     pub text: String,
 }
 

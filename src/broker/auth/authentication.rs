@@ -15,6 +15,7 @@ use crate::broker::client::Attachment;
 use crate::broker::context::IncidentKind;
 use crate::codec::packet::{Auth, Connect, Packet, PropertySet, ReasonCode};
 use crate::machine::clock;
+use crate::sensitive::Sensitive;
 
 /// The identity that a client has proved.
 #[derive(Debug)]
@@ -137,7 +138,11 @@ impl Permissions {
         if let Some(suppressed) = self.denials.may_log(denial, clock::now()) {
             let (client, username) = (connect.client_id, connect.username.unwrap_or_default());
             // A user name may be a token, which gives access to whoever reads the log.
-            let username = if looks_like_token(username.as_bytes()) { "(token)" } else { username };
+            let username = if looks_like_token(username.as_bytes()) {
+                "(token)"
+            } else {
+                &Sensitive::new(username).without_secrets(|_| false)
+            };
             let peer = peer.map(tracing::field::display);
             tracing::warn!(
                 client,

@@ -303,7 +303,7 @@ impl Storage {
 
     /// Returns whether the last batch could not be written.
     #[inline]
-    pub(super) fn is_disk_failing(&self) -> bool {
+    pub(crate) fn is_disk_failing(&self) -> bool {
         self.unsaved.is_failing.load(Ordering::Relaxed)
     }
 

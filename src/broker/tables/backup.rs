@@ -106,7 +106,7 @@ impl ClusterTables {
     }
 
     /// Returns whether an operator of this cluster has written a key. The stamp of an imported key has no time.
-    fn is_changed_here(&self, key: &str) -> bool {
+    pub(super) fn is_changed_here(&self, key: &str) -> bool {
         self.stored(key).is_some_and(|(_, stamp)| stamp.ms() > 0)
     }
 

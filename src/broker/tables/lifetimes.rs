@@ -73,7 +73,7 @@ impl Lifetimes {
         self.expiring.extend(oldest.map(|(key, stamp)| (key, (stamp, 0))));
         tracing::warn!(
             until_ms = last.ms(),
-            "the cluster forgets its oldest withdrawals of rights: delete the backups and the disks of stopped nodes from before that time"
+            "the cluster forgets its oldest withdrawals of rights: remove the backups and the disks of stopped nodes from before that time"
         );
     }
 }

@@ -12,6 +12,7 @@ use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use parking_lot::{Mutex, RwLock};
 
 use super::catalog::{Imported, Row};
+use super::users::USER;
 use super::{ClusterTables, UserRefused};
 use crate::access::Roles;
 use crate::access::acl::{denials_of_role, is_role_name};
@@ -170,9 +171,13 @@ impl ClusterTables {
         None
     }
 
-    /// Leaves out the rights of a user that this cluster has already. In a backup, the rights precede their user.
+    /// Leaves out the rights of a user that this cluster has already, except for the restrictions of an imported one.
+    /// In a backup, the rights precede their user.
     pub(super) fn import_rights(&self, row: Row<'_>) -> Imported {
-        row.imported_if(split(row.key).is_some_and(|(_, name)| self.added_user(name).is_none()))
+        row.imported_if(split(row.key).is_some_and(|(aspect, name)| {
+            self.added_user(name).is_none()
+                || aspect != ROLES && !self.is_changed_here(&format!("{USER}{name}"))
+        }))
     }
 }
 

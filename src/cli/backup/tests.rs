@@ -79,7 +79,7 @@ fn faults_are_told_with_their_line() {
     for (text, expected) in [
         (String::new(), "line 1 is not the beginning of a backup"),
         (without(1), "line 1 is not the beginning of a backup"),
-        (STORED.replace(":2,", ":4,"), "line 1 begins a backup of a newer version"),
+        (STORED.replace(":2,", ":5,"), "line 1 begins a backup of a newer version"),
         (without(5), "its end mark is missing after line 4"),
         (without(5) + STORED, "its end mark is missing after line 4"),
         (without(3), "its end mark in line 4 counts 3 pages, but it has 2"),

@@ -13,6 +13,7 @@ use crate::admin::view::{ClusterView, HeadView, LinkKind, MemberState, MemberVie
 use crate::admin::view::{Finding, OverviewView};
 use crate::cli::client::{ApiClient, parse, unparse};
 use crate::cli::failure::Failure;
+use crate::cli::table::for_stdout;
 use crate::cli::table::{TextTable, terminal_width};
 
 const CLUSTER: &str = "/api/v1/cluster";
@@ -96,7 +97,7 @@ impl Nodes {
 }
 
 pub(in crate::cli) fn print(text: &str) -> Result<(), Failure> {
-    let text = text.strip_suffix('\n').unwrap_or(text);
+    let text = for_stdout(text.strip_suffix('\n').unwrap_or(text));
     match writeln!(io::stdout().lock(), "{text}") {
         // The reader has seen enough, as in `rumormq routes | head`.
         Err(error) if error.kind() == io::ErrorKind::BrokenPipe => Ok(()),

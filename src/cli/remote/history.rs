@@ -12,6 +12,7 @@ use crate::admin::view::{HistoriesView, Missing, RecordView, RecordsPage};
 use crate::cli::client::{ApiClient, parse, percent_encoded};
 use crate::cli::failure::Failure;
 use crate::cli::moment::{moment, utc, utc_exactly};
+use crate::cli::table::for_stdout;
 use crate::cli::table::{TextTable, printable};
 
 const HISTORIES: &str = "/api/v1/histories";
@@ -125,7 +126,7 @@ impl History {
             let RecordView { at_us, topic, client, payload, payload_base64, sparkplug, .. } = message;
             let (time, shown) = (utc_exactly(*at_us), sparkplug.as_ref().unwrap_or(payload));
             if self.client.json {
-                writeln!(out, "{}", serde_json::json!(message))?;
+                writeln!(out, "{}", for_stdout(&serde_json::json!(message).to_string()))?;
             } else if self.csv {
                 let shown = if payload_base64.is_some() && sparkplug.is_none() { "" } else { shown };
                 out.write_all(&csv_line([
@@ -171,7 +172,8 @@ impl History {
 /// Returns a line of CSV. Each text is in quotation marks, because a spreadsheet may split cells at a semicolon.
 fn csv_line(cells: [&str; 5]) -> Vec<u8> {
     let mut line = csv::WriterBuilder::new().quote_style(csv::QuoteStyle::NonNumeric).from_writer(Vec::new());
-    line.write_record(cells.map(harmless)).expect("a line can be written to memory");
+    line.write_record(cells.map(|cell| harmless(&for_stdout(cell))))
+        .expect("a line can be written to memory");
     line.into_inner().unwrap_or_default()
 }
 

@@ -13,6 +13,7 @@ use super::lists::name_missing;
 use crate::admin::view::{Happening, Missing, MissingView, TraceRequest, TraceView, TracedView};
 use crate::cli::client::{ApiClient, AskedNodes, parse};
 use crate::cli::failure::Failure;
+use crate::cli::table::for_stdout;
 use crate::cli::table::printable;
 use crate::unit::duration;
 
@@ -162,7 +163,7 @@ impl Reader {
             return Ok(());
         }
         *last = view.event.number;
-        let line = if self.json { data.to_owned() } else { line(&view, self.shows_node) };
+        let line = if self.json { for_stdout(data).into_owned() } else { line(&view, self.shows_node) };
         let written = writeln!(self.out, "{line}").and_then(|()| self.out.flush());
         written.map_err(|error| Failure::System("cannot write", error))
     }

@@ -121,23 +121,58 @@ fn with_parts(text: &str, stays: &dyn Fn(String) -> bool) -> Option<String> {
 
 /// Describes the lines that only the first of two sets of access rules has. A line counts with its `user`, `client` or `role`.
 fn removed_rules(former: &Value, next: &Value) -> Option<String> {
-    fn rules(text: &str) -> HashSet<(&str, &str)> {
-        let (lines, mut about) =
-            (text.lines().map(str::trim).filter(|line| !line.is_empty() && !line.starts_with('#')), "");
-        let with_subject =
-            lines.map(|line| match line.split_whitespace().next().map(str::to_ascii_lowercase).as_deref() {
-                Some("topic") => (about, line),
-                Some("pattern" | "order") => ("", line),
-                _ => {
-                    about = line;
-                    ("", line)
-                }
-            });
-        with_subject.collect()
-    }
     let former = rules(former.as_str()?);
     let gone = former.difference(&rules(next.as_str()?)).count();
     (gone > 0).then(|| format!("{gone} of the {} lines of {ACCESS_RULES}", former.len()))
+}
+
+/// Returns the lines of access rules, each after the `user`, `client` or `role` line to which it belongs.
+fn rules(text: &str) -> HashSet<(&str, &str)> {
+    let (lines, mut about) =
+        (text.lines().map(str::trim).filter(|line| !line.is_empty() && !line.starts_with('#')), "");
+    let with_subject =
+        lines.map(|line| match line.split_whitespace().next().map(str::to_ascii_lowercase).as_deref() {
+            Some("topic") => (about, line),
+            Some("pattern" | "order") => ("", line),
+            _ => {
+                about = line;
+                ("", line)
+            }
+        });
+    with_subject.collect()
+}
+
+/// Returns the access rules, settings of access and grants by which `next` may allow something that `former` does not.
+pub fn widenings(former: &str, next: &str) -> Vec<String> {
+    let (former, next) = (parts(former), parts(next));
+    let widens = |name: &&String| match (former.get(*name), next.get(*name)) {
+        (one, other) if one == other => false,
+        (Some(Value::String(one)), Some(Value::String(other))) if *name == ACCESS_RULES => {
+            may_allow_more(one, other)
+        }
+        (one, _) if name.starts_with("[access]") || *name == ACCESS_RULES => one.is_some(),
+        (_, other) => name.starts_with("[[grant]]") && other.is_some(),
+    };
+    former
+        .keys()
+        .chain(next.keys().filter(|name| !former.contains_key(*name)))
+        .filter(widens)
+        .cloned()
+        .collect()
+}
+
+/// Returns `false` if the access rules `next` only add denials to `former`, and drop permissions.
+fn may_allow_more(former: &str, next: &str) -> bool {
+    let has = |line: &str, words: &[&str]| {
+        line.split_whitespace().any(|word| words.iter().any(|it| it.eq_ignore_ascii_case(word)))
+    };
+    let denies = |line: &str| has(line, &["deny", "denyread", "denywrite", "disconnect"]);
+    let (one, other) = (rules(former), rules(next));
+    one.union(&other).any(|(_, line)| has(line, &["first-match"]))
+        || one.difference(&other).any(|(_, line)| denies(line))
+        || other
+            .difference(&one)
+            .any(|(_, line)| !denies(line) && has(line, &["topic", "pattern", "superuser"]))
 }
 
 /// Returns a text with the settings and the named tables of a fragment, in place of those with the same names. All other

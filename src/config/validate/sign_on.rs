@@ -56,6 +56,12 @@ impl Config {
                 self.http_role_header.is_some() || self.http_jwt_role_claim.is_some(),
                 "--http-role-header NAME or --http-jwt-role-claim NAME",
             ),
+            (
+                "http_role_separator",
+                self.http_role_separator.is_some(),
+                self.http_role_header.is_some(),
+                "--http-role-header NAME",
+            ),
             ("http_jwt_issuer", self.http_jwt_issuer.is_some(), has_keys, keys),
             ("http_jwt_audience", self.http_jwt_audience.is_some(), has_keys, keys),
             ("http_jwt_name_claim", self.http_jwt_name_claim.is_some(), has_keys, keys),

@@ -92,6 +92,7 @@ impl AuthenticationServices {
             proxies: config.http_trusted_proxies.clone(),
             operator_header: config.http_operator_header.clone(),
             role_header: config.http_role_header.clone(),
+            role_separator: config.http_role_separator,
             jwt: config.accepts_operator_tokens().then(|| JwtCheck::new(&jwt)),
             role_claim: config.http_jwt_role_claim.clone(),
             roles: config.http_roles.clone(),

@@ -29,6 +29,7 @@ use super::joining::{Cookies, Inviter, Rotation};
 use super::requests::PurgeHistory;
 use super::requests::{GetEdges, GetHistories, NodeRequest, split};
 use super::stats::Stats;
+use crate::access::Roles;
 use crate::access::explanation::{Attempt, Explanation, RuleSource};
 use crate::admin::view::PurgedHistoryView;
 use crate::admin::view::{BackupPage, RestoredView};
@@ -46,6 +47,7 @@ use crate::cluster::Cluster;
 use crate::cluster::requests::Unanswered;
 use crate::config::{JsonTable, RuleConfig};
 use crate::machine::{clock, spawn_blocking};
+use crate::sensitive::Audience;
 use crate::sink::{self, Sinks};
 use crate::team::{AuditEntry, Team, TeamEntry};
 use crate::topic::Topic;
@@ -110,8 +112,8 @@ impl Inspector {
 }
 
 impl Inspection for Inspector {
-    fn overview(self: Arc<Self>, wait: Option<Duration>) -> Later<OverviewView> {
-        Box::pin(self.gather(wait))
+    fn overview(self: Arc<Self>, wait: Option<Duration>, audience: Audience) -> Later<OverviewView> {
+        Box::pin(self.gather(wait, audience))
     }
 
     fn mesh(self: Arc<Self>) -> Later<MeshView> {
@@ -254,6 +256,19 @@ impl Inspection for Inspector {
 
     fn audit(&self, entry: AuditEntry) {
         self.node.audit.handle_entry(entry);
+    }
+
+    fn roles_of(&self, user: Option<&str>) -> Roles {
+        self.node.broker.tables.roles_of(user)
+    }
+
+    fn is_known_name(&self, text: &str) -> bool {
+        let tables = &self.node.broker.tables;
+        tables.team().operators.has_had(text)
+            || self.has_password(text)
+            || tables.rights_of(text).is_some()
+            || tables.has_edge(text)
+            || tables.invitation(text).is_some()
     }
 
     fn has_joined(&self) -> bool {

@@ -19,6 +19,7 @@ use crate::cluster::transport::Conflict;
 use crate::machine::{self, clock, spawn, spawn_blocking};
 use crate::node::members::{mesh, sites, state_of};
 use crate::node::requests::GetReport;
+use crate::sensitive::{Audience, Sensitive};
 use crate::thin::{ThinCollect, ThinSort};
 
 /// The age from which a report is not shown.
@@ -57,7 +58,7 @@ pub(super) struct Reports {
 }
 
 impl Inspector {
-    pub(super) async fn gather(self: Arc<Self>, wait: Option<Duration>) -> OverviewView {
+    pub(super) async fn gather(self: Arc<Self>, wait: Option<Duration>, audience: Audience) -> OverviewView {
         // Lines may be metered.
         let pauses = [(Group::Own, 300), (Group::Site, 300), (Group::OtherSites, 5000)];
         let rounds = pauses.map(|(group, pause_ms)| {
@@ -69,11 +70,11 @@ impl Inspector {
             }
         };
         let _ = tokio::time::timeout(wait.unwrap_or(Duration::MAX), all).await;
-        self.assemble()
+        self.assemble(audience)
     }
 
     pub(super) async fn gather_mesh(self: Arc<Self>) -> MeshView {
-        let (overview, cluster) = (self.clone().gather(None).await, &self.node.cluster);
+        let (overview, cluster) = (self.clone().gather(None, Audience::Public).await, &self.node.cluster);
         let paths = mesh::path_views(&mesh::paths(cluster, &cluster.sets.status(clock::now()))).collect();
         let mut view = MeshView { node: overview.node, paths, ..MeshView::default() };
         for NodeOverview { name: node, address, report, silent, .. } in overview.nodes {
@@ -230,7 +231,7 @@ impl Inspector {
         }
     }
 
-    fn assemble(&self) -> OverviewView {
+    fn assemble(&self, audience: Audience) -> OverviewView {
         let (cluster, in_force) = (&self.node.cluster, self.node.configuration.in_force());
         let mut states: BTreeMap<NodeName, MemberState> =
             cluster.sets.missing_members().into_iter().map(|name| (name, MemberState::Dead)).collect_map();
@@ -261,7 +262,7 @@ impl Inspector {
                 settings.push((nodes.len(), answer.settings.as_ref().unwrap_or(&in_force.agreed)));
             }
             let (report, silent) = (
-                answer.and_then(Result::ok).map(|it| it.report.clone()),
+                answer.and_then(Result::ok).map(|it| restricted(it.report.clone(), audience)),
                 answer.and_then(Result::err).cloned(),
             );
             nodes.push(NodeOverview {
@@ -294,6 +295,13 @@ impl Inspector {
         view.summary = findings::summary(&view);
         view
     }
+}
+
+/// Returns a report with as much of its errors as this reader may see. They may quote rows and the configuration.
+fn restricted(mut report: NodeReport, audience: Audience) -> NodeReport {
+    report.sinks.iter_mut().for_each(|sink| sink.restrict_to(audience));
+    report.faults.iter_mut().for_each(|fault| *fault = Sensitive::new(&fault).error_for(audience));
+    report
 }
 
 fn checksum(settings: &Settings) -> u32 {

@@ -12,6 +12,9 @@ use crate::thin::ThinSort;
 /// The fewest bytes of a secret that is hidden. A shorter one would be found in any text, and be given away by that.
 const LENGTH_MIN: usize = 4;
 
+/// The fewest bytes of a part of an address that may be a key.
+const KEY_MIN: usize = 12;
+
 /// The secrets of a connection in the forms in which an answer may have them, the longest first.
 #[derive(Clone, Default)]
 pub struct Redaction(Arc<[Zeroizing<String>]>);
@@ -28,6 +31,17 @@ impl Redaction {
         all.thin_sort_by_key(|form| Reverse(form.len()));
         all.dedup();
         Redaction(all.into())
+    }
+
+    /// Adds the path of an address, and the long parts of its path and query. A webhook may have its key there, and the reason in a dead letter
+    /// is not only for admins.
+    pub fn with_address(&self, url: &str) -> Redaction {
+        let rest = url.match_indices('/').nth(2).map_or("", |(at, _)| &url[at..]);
+        let parts = rest
+            .split('?')
+            .take(1)
+            .chain(rest.split(['/', '?', '&', '=']).filter(|part| part.len() >= KEY_MIN));
+        Redaction::of(self.0.iter().map(|it| it.as_str()).chain(parts))
     }
 
     /// Returns a text with `***` in place of each secret.

@@ -26,6 +26,7 @@ use std::time::{Duration, Instant};
 use self::batch_size::{BatchSize, SLOW_FAILURE};
 use self::case::{Case, Search};
 use super::writing::{Attempt, Away, Blame, Failure, Purpose};
+use crate::sensitive::Sensitive;
 use crate::suspicion::{SHORT_PAUSES, Suspicion};
 
 /// The longest pause that a target may ask for.
@@ -72,7 +73,7 @@ enum Credit {
     /// The target has taken a row.
     Proven,
     /// The target has refused such a row for this reason, and has taken none since.
-    Spent(String),
+    Spent(Sensitive),
 }
 
 /// The rows to send.
@@ -92,11 +93,11 @@ pub(super) struct Ruling {
     /// The number of rows at the beginning of the attempt that leave the backlog.
     pub done: usize,
     /// The indexes of those that become dead letters, with the reasons.
-    pub refused: Vec<(usize, String)>,
+    pub refused: Vec<(usize, Sensitive)>,
     /// The number of those that have changed nothing at the target.
     pub skipped: usize,
     /// The reason why the other rows wait.
-    pub waiting_for: Option<String>,
+    pub waiting_for: Option<Sensitive>,
     /// The time until the next request.
     pub pause: Duration,
 }
@@ -187,7 +188,7 @@ impl Inquiry {
         let is_credible = match &self.credit {
             Credit::Untried => *blame >= Blame::Data,
             Credit::Proven => *blame >= Blame::Request,
-            Credit::Spent(reason) => *blame >= Blame::Request && !case.failure.is_like(reason),
+            Credit::Spent(reason) => *blame >= Blame::Request && !case.failure.is_like(reason.reveal()),
         };
         // An outage may have begun after the earlier rows, so they only support an answer that calls the row bad.
         let is_settled = case.has_outlasted_others && *blame >= Blame::Request;
@@ -300,7 +301,7 @@ impl Inquiry {
                 if is_called_bad
                     && failure.blame >= Blame::Request
                     && search.is_at_neighbour()
-                    && !failure.is_like(&case.failure.away.reason) =>
+                    && !failure.is_like(case.failure.away.reason.reveal()) =>
             {
                 return self.confirm([case.place].into());
             }
@@ -324,7 +325,7 @@ impl Inquiry {
             (false, 1..) => "; the next row will show whether this row or the target is at fault",
             (false, 0) => "",
         };
-        let away = Away::because(format!("{}{remark}", case.failure.away.reason));
+        let away = Away::because(format!("{}{remark}", case.failure.away.reason.reveal()));
         self.phase = Phase::Repeating(case);
         self.wait(away, ruling)
     }

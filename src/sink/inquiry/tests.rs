@@ -70,7 +70,8 @@ impl<'a> Bench<'a> {
             assert!(ruling.done == 0 || request.purpose() == Purpose::Write);
             rows[..ruling.done].iter().for_each(|row| assert_eq!(self.backlog.pop_first(), Some(*row)));
             self.letters.extend(ruling.refused.iter().map(|(index, _)| rows[*index]));
-            self.waiting_for = ruling.waiting_for.or(self.waiting_for.take());
+            self.waiting_for =
+                ruling.waiting_for.map(|it| it.reveal().to_owned()).or(self.waiting_for.take());
             self.elapsed += ruling.pause;
         }
         self

@@ -8,6 +8,7 @@ use hyper::{HeaderMap, Method};
 
 use crate::http_client::{Connector, HttpClient, HttpError, ServiceUrl, read_body};
 use crate::machine::clock;
+use crate::sensitive::Sensitive;
 use crate::sink::SinkConfig;
 use crate::sink::credentials::{Redaction, Secrets};
 use crate::sink::keys::ServerKeys;
@@ -104,8 +105,12 @@ impl Service {
                 value.trim().parse().map(Duration::from_secs).ok().or_else(until_date)
             });
         let (status, text) = (head.status.as_u16(), String::from_utf8_lossy(&body).trim().to_owned());
-        let redaction = self.redaction.clone();
-        Ok((!head.status.is_success()).then_some(Declined { status, text, retry_after, redaction }))
+        Ok((!head.status.is_success()).then(|| Declined {
+            status,
+            text,
+            retry_after,
+            redaction: self.redaction.with_address(&url.to_string()),
+        }))
     }
 }
 
@@ -129,9 +134,9 @@ impl Declined {
     }
 
     /// Returns the status with the beginning of this part of the answer.
-    pub fn reason(&self, text: &str) -> String {
+    pub fn reason(&self, text: &str) -> Sensitive {
         let text = self.redaction.apply(text);
         let reason = format!("status {}: {}", self.status, &text[..text.floor_char_boundary(SHOWN_MAX)]);
-        reason.trim_end_matches([':', ' ']).to_owned()
+        Sensitive::new(reason.trim_end_matches([':', ' ']))
     }
 }

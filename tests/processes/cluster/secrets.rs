@@ -94,7 +94,7 @@ fn a_reference_takes_the_place_of_a_secret_and_is_never_shown() {
 
     let letters = || node.call("POST", "/api/v1/sinks/s", r#"{"action": "show"}"#).1["letters"].to_string();
     awaits("a dead letter", PATIENCE, || letters().contains("sig=***"));
-    node.logs(&["sig=***"]);
+    node.logs(&["status 400"]);
     for shown in [letters(), node.page("/api/v1/sinks"), node.page("/api/v1/config"), node.log()] {
         assert!(
             !shown.contains("first%2B") && !shown.contains("first+") && !shown.contains("second-"),

@@ -179,7 +179,7 @@ fn a_file_that_is_no_backup_is_refused() {
     for (name, content, reason) in [
         ("empty", String::new(), "is not a backup"),
         ("other", "user:$7$".to_owned(), "is not a backup"),
-        ("newer", header.replace(":1,", ":4,"), "newer version"),
+        ("newer", header.replace(":1,", ":5,"), "newer version"),
         ("damaged", damaged, "cannot be read"),
         ("cut", format!("{header}{{\"sessions\":["), "line 2 breaks off"),
     ] {

@@ -151,7 +151,7 @@ impl LoginChecks {
         let (file, login) = operators.prepare_login(name, clock::cluster_ms(), id);
         let checked = self
             .hashing
-            .verify(&Arc::new(file), name, password.as_bytes(), None, address)
+            .verify(&Arc::new(file), Operators::LOGIN_USER, password.as_bytes(), None, address)
             .ok_or_else(busy)?
             .await;
         match (checked, operators.find(name).zip(login)) {

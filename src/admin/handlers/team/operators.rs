@@ -37,7 +37,7 @@ pub(in crate::admin) async fn add(
     body: Body,
 ) -> Result<Json<Confirmed<AddedOperatorView>>, ApiError> {
     let OperatorRequest { name, role, payloads, password, verifier, replace } = json(&whole(body).await?)?;
-    requester.is_about(Operators::name_in_token(&name).unwrap_or(&name));
+    requester.is_about(Operators::name_in_token(&name).as_ref().unwrap_or(&name));
     let verifier = match (password, verifier) {
         (Some(_), Some(_)) => return Err(ApiError::bad_request("give either password or verifier")),
         (Some(password), None) => Some(hash_new_password(password).await?),
@@ -68,8 +68,7 @@ pub(in crate::admin) async fn remove(
     let (Path(name), node) = (name?, inspection::of(&shared.view)?);
     {
         let _alone = shared.revising.lock();
-        // An API token may have been given in place of the name.
-        let entries = node.team().operators.remove(&name).inspect_err(|_| requester.is_about(""))?;
+        let entries = node.team().operators.remove(&name)?;
         requester.begins(&name);
         node.write_team(entries);
     }
