@@ -4,6 +4,7 @@ use rumormq::cluster::mesh::TransportChoice;
 use rumormq::codec::packet::ProtocolVersion;
 use rumormq::config::Config;
 use rumormq::emulation::NetworkProfile;
+use rumormq::sensitive::Audience;
 use support::random::Random;
 
 use crate::isolation::isolated;
@@ -222,7 +223,7 @@ fn a_link_that_loses_long_packets_holds_no_publisher_up_and_is_reported() {
                     script.nodes.world.now() - began
                 );
                 script.nodes.world.run(2_000);
-                summaries.push(script.nodes.inspect(1, |it| it.overview(None)).summary);
+                summaries.push(script.nodes.inspect(1, |it| it.overview(None, Audience::Admin)).summary);
             }
             println!("{ends}: {summaries:#?}");
             assert!(summaries.iter().any(|it| it.contains("large packets")));

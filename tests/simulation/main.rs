@@ -71,5 +71,6 @@ mod traffic;
 mod traps;
 mod two_faults;
 mod wiring;
+mod withdrawals;
 mod worker;
 mod world;

@@ -7,6 +7,7 @@ use rumormq::admin::view::{QueueAction, QueueStateView};
 use rumormq::codec::Packet;
 use rumormq::codec::packet::{PacketId, QoS};
 use rumormq::config::Config;
+use rumormq::sensitive::Audience;
 use support::packets::connect;
 
 use crate::features::Feature;
@@ -124,7 +125,13 @@ impl Stand {
     }
 
     fn findings(&mut self) -> Vec<String> {
-        self.script.nodes.inspect(1, |it| it.overview(None)).findings.into_iter().map(|it| it.text).collect()
+        self.script
+            .nodes
+            .inspect(1, |it| it.overview(None, Audience::Admin))
+            .findings
+            .into_iter()
+            .map(|it| it.text)
+            .collect()
     }
 }
 

@@ -1,0 +1,213 @@
+//! No withdrawn right returns: random grants and withdrawals, with partitions, old disks, long absences, imports and rollbacks.
+
+use rumormq::admin::view::{BackupList, BackupPage, InvitationState};
+use rumormq::admin::{Ban, BanTarget, NodeView, PageRange};
+use rumormq::broker::UserEdit;
+use serde_json::{from_value, json};
+use support::random::Random;
+
+use crate::decisions::{configuration, revise};
+use crate::isolation::isolated;
+use crate::script::{SOON, Script};
+use crate::world::HostId;
+
+const HASH: &str = "$argon2id$v=19$m=8,t=1,p=1$c29tZXNhbHQxMjM$FHbg11hZxV5vd6C5JDpfFg";
+const NODES: [HostId; 3] = [1, 2, 3];
+
+#[derive(Clone, Copy, Debug, PartialEq)]
+enum Kind {
+    User,
+    Role,
+    Enabled,
+    Unbanned,
+    Operator,
+    Edge,
+    Invitation,
+    Grant,
+}
+use Kind::*;
+
+#[derive(Debug)]
+struct Right {
+    kind: Kind,
+    name: String,
+    is_withdrawn: bool,
+}
+
+fn grant_table(name: &str) -> String {
+    format!("[[grant]]\nname = '{name}'\nprefix = '{name}/${{edge}}/'\nup = ['#']\n")
+}
+
+impl Right {
+    fn is_in_force(&self, script: &mut Script, node: HostId) -> bool {
+        let (name, text) = (&*self.name, configuration(&mut script.nodes, node));
+        let holds = |view: &dyn NodeView| {
+            let it = view.inspection().unwrap();
+            match self.kind {
+                User => it.has_password(name),
+                Role => it.user(name).is_some_and(|user| !user.roles.is_empty()),
+                Enabled => it.user(name).is_none_or(|user| !user.disabled),
+                Unbanned => {
+                    !json!(view.bans(&PageRange { after: None, limit: 1000 })).to_string().contains(name)
+                }
+                Operator => it.team().operators.find(name).is_some(),
+                Edge => it.is_known_name(name),
+                Invitation => {
+                    it.invitations().iter().any(|it| it.id == name && it.state == InvitationState::Open)
+                }
+                Grant => text.contains(name),
+            }
+        };
+        script.nodes.ask(node, holds).unwrap()
+    }
+
+    fn set(&mut self, script: &mut Script, node: HostId, grants: bool) {
+        self.is_withdrawn = !grants;
+        match (self.kind, grant_table(&self.name)) {
+            (Invitation, _) if grants => {
+                self.name = script
+                    .nodes
+                    .inspect(node, |it| it.invite(from_value(json!({"seconds": 31_000_000})).unwrap()))
+                    .unwrap()
+                    .id
+            }
+            (Grant, table) => assert!(revise(&mut script.nodes, node, |text| if grants {
+                text + &table
+            } else {
+                text.replace(&table, "")
+            })),
+            _ => script.nodes.ask(node, |view| self.write(view, grants)).unwrap(),
+        }
+    }
+
+    fn write(&self, view: &dyn NodeView, grants: bool) {
+        let (it, name) = (view.inspection().unwrap(), &*self.name);
+        let edit = |roles, disabled| {
+            drop(
+                it.change_users(vec![UserEdit {
+                    name: name.to_owned(),
+                    roles,
+                    disabled,
+                    ..UserEdit::default()
+                }])
+                .unwrap(),
+            )
+        };
+        let (operators, client) = (&it.team().operators, BanTarget::Client(name.into()));
+        match (self.kind, grants) {
+            (User, true) => view.add_user(name, vec![HASH.to_owned()]).unwrap(),
+            (User, false) => assert!(view.remove_user(name)),
+            (Role, _) => edit(Some(Vec::from_iter(grants.then(|| "boss".to_owned()))), None),
+            (Enabled, _) => edit(None, Some(!grants)),
+            (Unbanned, true) => _ = view.unban(&client),
+            (Unbanned, false) => {
+                view.ban(&client, &Ban { reason: None, since_ms: 0, until_ms: None }).unwrap()
+            }
+            (Operator, true) => it.write_team(
+                operators
+                    .add(name, (from_value(json!({"role": "admin"})).unwrap(), None), false, 0)
+                    .unwrap()
+                    .1,
+            ),
+            (Operator, false) => it.write_team(operators.remove(name).unwrap()),
+            (Edge, true) => {
+                _ = it
+                    .add_edge(
+                        &from_value(json!({"name": name, "grant": "edges", "addresses": ["wss://hub"]}))
+                            .unwrap(),
+                    )
+                    .unwrap()
+            }
+            (Edge, false) => assert!(it.revoke_edge(name)),
+            (Invitation, _) => assert!(it.revoke_invitation(name)),
+            (Grant, _) => unreachable!("it is part of the configuration"),
+        }
+    }
+}
+
+/// Makes one random change on a node, which may be behind the others.
+fn change(script: &mut Script, random: &mut Random, rights: &mut Vec<Right>, backups: &mut Vec<BackupPage>) {
+    let (node, known) = (*random.one_of(&NODES), rights.len());
+    match random.below(10) {
+        0..4 => {
+            let kind = [User, Role, Enabled, Unbanned, Operator, Edge, Invitation, Grant][known % 8];
+            rights.push(Right { kind, name: format!("right{known}x"), is_withdrawn: false });
+            rights[known].set(script, node, true);
+        }
+        4..7 if known > 0 => {
+            let right = &mut rights[random.below(known)];
+            if right.is_in_force(script, node) {
+                right.set(script, node, false);
+            }
+        }
+        7 => {
+            let former = configuration(&mut script.nodes, node);
+            assert!(revise(&mut script.nodes, node, |text| text + &grant_table("mistake")));
+            assert!(revise(&mut script.nodes, node, |_| former));
+        }
+        8 if !backups.is_empty() => {
+            _ = script
+                .nodes
+                .ask(node, |view| view.inspection().unwrap().import(random.one_of(backups)).unwrap())
+        }
+        _ => backups.extend(script.nodes.ask(node, |view| view.back_up(BackupList::Access, None))),
+    }
+    script.nodes.world.run(200);
+}
+
+#[test]
+#[ignore = "slow"]
+fn no_withdrawn_right_returns() {
+    isolated(|seed| {
+        let (script, random) = (&mut Script::new(seed, 3, configure), &mut Random::of(seed, 77));
+        assert!(revise(&mut script.nodes, 1, |_| grant_table("edges")));
+        script.nodes.world.run(SOON);
+        let (mut rights, mut backups, mut disks) = (Vec::new(), Vec::new(), Vec::new());
+        for round in 0..8 {
+            disks.push(NODES.map(|node| script.nodes.world.disk(node).snapshot()));
+            let alone = *random.one_of(&NODES);
+            let others = Vec::from_iter(NODES.into_iter().filter(|it| *it != alone));
+            script.separate(&[alone], &others, true);
+            if round % 2 == 1 {
+                script.nodes.world.kill(alone);
+                script.nodes.world.disk(alone).restore(random.one_of(&disks)[alone - 1].clone());
+                // The others expire what they may, and then drop their tombstones.
+                for _ in 0..2 {
+                    script.nodes.world.skip(31 * 24 * 3_600_000);
+                    script.nodes.world.run(6 * SOON);
+                }
+                script.nodes.start(alone);
+                script.awaits("it is ready", 20 * SOON, |it| it.nodes.is_ready(alone));
+            }
+            (0..30).for_each(|_| change(script, random, &mut rights, &mut backups));
+            script.separate(&[alone], &others, false);
+            script.await_converged(40 * SOON);
+            script.nodes.world.run(SOON);
+            for right in &mut rights {
+                for node in NODES {
+                    assert_eq!(
+                        right.is_in_force(script, node),
+                        !right.is_withdrawn,
+                        "round {round}, node {node}: {right:?}"
+                    );
+                }
+                if right.is_withdrawn && random.below(8) == 0 {
+                    right.set(script, alone, true);
+                }
+            }
+            script.nodes.world.run(SOON);
+        }
+    });
+}
+
+fn configure(config: &mut rumormq::config::Config) {
+    const COOKIE: &str = "the cookie of a simulated cluster";
+    // A node invites only if it can read its cookie as text.
+    let file = std::path::Path::new(env!("CARGO_TARGET_TMPDIR")).join("simulated-cookie");
+    if !file.exists() {
+        std::fs::write(&file, COOKIE).unwrap();
+    }
+    (config.cookies, config.secret_files) =
+        (vec![rumormq_gossip::seal::Cookie::new(COOKIE.as_bytes()).unwrap()], vec![file]);
+    config.password_file = Some(Default::default());
+}
