@@ -188,7 +188,9 @@ impl World {
         let until = self.now() + time;
         while self.now() < until {
             let turn = ((self.now() / TURN + 1) * TURN).min(until);
-            let now = self.network().next_arrival().map_or(turn, |at| at.min(turn));
+            // After a skip, arrivals are overdue.
+            let next = self.network().next_arrival();
+            let now = next.map_or(turn, |at| at.clamp(self.now(), turn));
             self.network().now = now;
             PROGRESS.store(now, Ordering::Relaxed);
             self.network().poll_emulator();
