@@ -22,8 +22,6 @@ use crate::machine::clock;
 pub(super) const REVISION: &str = "config/";
 /// The prefix of the keys of replaced revisions.
 pub(super) const REPLACED: &str = "revision/";
-/// The most revisions that are kept, with the one in force.
-const KEPT: usize = 50;
 
 /// One text of the cluster's configuration.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -59,6 +57,9 @@ pub(super) struct Revisions {
 }
 
 impl Revision {
+    /// The most revisions that are kept, with the one in force.
+    pub const KEPT: usize = 50;
+
     /// Returns the identifier of the revision that was in force before it.
     pub fn previous(&self) -> Option<&str> {
         self.replaces.iter().max().map(String::as_str)
@@ -157,7 +158,8 @@ impl ClusterTables {
             self.write(&format!("{REPLACED}{id}"), Some(&former));
             self.write(&format!("{REVISION}{id}"), None::<&()>);
         }
-        let oldest: Vec<_> = self.revisions.replaced.lock().keys().rev().skip(KEPT - 1).cloned().collect();
+        let oldest: Vec<_> =
+            self.revisions.replaced.lock().keys().rev().skip(Revision::KEPT - 1).cloned().collect();
         oldest.iter().for_each(|id| self.write(&format!("{REPLACED}{id}"), None::<&()>));
     }
 }

@@ -14,14 +14,12 @@ pub(super) fn next(current: &[Arc<Revision>], kept: &[Arc<Revision>]) -> Option<
     let kept: BTreeMap<String, &Revision> = kept.iter().map(|it| (it.id(), &**it)).collect();
     others.iter().find_map(|earlier| {
         let [ours, theirs] = [later, earlier].map(|it| ancestry(it, &kept));
-        let common = ours.intersection(&theirs).max();
-        // A revision between the two and their base has not arrived yet, or is not kept any more.
-        if ours.contains(&earlier.id())
-            || ours.union(&theirs).any(|id| Some(id) >= common && !kept.contains_key(id))
-        {
+        if ours.contains(&earlier.id()) {
             return None;
         }
-        let (text, has_all) = joined(common.map_or("", |id| &kept[id].text), &earlier.text, &later.text)?;
+        let (base, is_exact) = base([&ours, &theirs], &kept)?;
+        let (text, has_all) = joined(base, &earlier.text, &later.text)?;
+        let has_all = has_all && is_exact;
         // Two nodes that join different revisions must not make the same identifier.
         let spread = u64::from(crc32fast::hash(earlier.id().as_bytes()) % 1000);
         (has_all || text != later.text).then(|| Revision {
@@ -35,6 +33,24 @@ pub(super) fn next(current: &[Arc<Revision>], kept: &[Arc<Revision>]) -> Option<
             ..Revision::default()
         })
     })
+}
+
+/// Returns the text from which two sides have started, and whether that is certain. Returns `None` while revisions are on their way.
+fn base<'a>(
+    mut sides: [&BTreeSet<String>; 2],
+    kept: &BTreeMap<String, &'a Revision>,
+) -> Option<(&'a str, bool)> {
+    let last_missing = |side: &BTreeSet<String>| side.iter().rfind(|id| !kept.contains_key(*id)).cloned();
+    sides.sort_by_key(|side| last_missing(side));
+    let [behind, ahead] = sides;
+    let common = behind.intersection(ahead).max();
+    let Some(missing) = last_missing(ahead).filter(|id| Some(id) >= common) else {
+        return Some((common.map_or("", |id| &kept[id].text), true));
+    };
+    // One side has made more revisions than are kept. Only the other side's own changes count, or its old text would bring rights back.
+    let mut known = behind.iter().filter(|id| kept.contains_key(*id));
+    let id = known.clone().rfind(|id| **id < missing).or(known.next())?;
+    (ahead.len() > Revision::KEPT / 2).then(|| (kept[id].text.as_str(), false))
 }
 
 /// Returns the identifiers of a revision and of all that it descends from.
