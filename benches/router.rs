@@ -16,6 +16,7 @@ const SUBSCRIPTION: MatchOptions = MatchOptions {
     retain_as_published: false,
     identifier: None,
     restricted: false,
+    is_prefixed: false,
     corrected_after: 0,
 };
 

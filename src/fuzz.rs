@@ -137,6 +137,7 @@ fn router(data: &[u8]) {
         retain_as_published: false,
         identifier: None,
         restricted: false,
+        is_prefixed: false,
         corrected_after: 0,
     };
     for line in text.lines() {

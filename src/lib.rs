@@ -62,6 +62,7 @@
 //   pki          certificates and keys, from files
 //   text_file    files that people give; limits          sparse   state that is allocated at its first change
 //   sensitive    text that may hold a payload or a secret
+//   moment       points in time, as people type them
 //   unit         numbers with units, in settings and in tables
 //   backoff      pauses that double with each failure
 //   suspicion    the failures that count against a row, a packet or a job, and the pauses after them
@@ -125,6 +126,7 @@ pub mod log_throttle;
 pub mod machine;
 #[doc(hidden)]
 pub mod message;
+mod moment;
 #[doc(hidden)]
 pub mod net;
 pub mod node;

@@ -3,6 +3,7 @@
 use std::fmt;
 use std::time::Duration;
 
+use jiff::{Span, SpanRelativeTo};
 use serde::de::{Deserialize, Deserializer, Error, Unexpected, Visitor};
 
 /// The highest value of a limit. It stands for no limit but the budgets.
@@ -33,20 +34,19 @@ impl Unit {
     pub(crate) fn hint(self) -> &'static str {
         match self {
             Unit::Count => "a whole number, such as 1000",
-            Unit::Bytes => "a size, such as 65536, 64KiB or 1MiB",
-            Unit::Millis => "a duration, such as 500ms, 10s, 5m, 2h or 7d",
+            Unit::Bytes => "a size, such as 65536, 64KiB, 1.5GiB or 10GB",
+            Unit::Millis => "a duration, such as 500ms, 10s, 5m, 1h30m or 7d",
         }
     }
 
-    /// Parses a whole number and one unit.
+    /// Parses a number with its unit, as people type it and as we print it: `1,000`, `1.5GiB`, `10 GB`, `1h30m` or `2 days`.
     pub(crate) fn parse(self, text: &str) -> Option<u64> {
-        if text == "unlimited" && !matches!(self, Unit::Millis) {
-            return Some(UNLIMITED as u64);
+        match (self, text.trim()) {
+            (Unit::Millis, text) => parse_millis(text),
+            (_, text) if text.eq_ignore_ascii_case("unlimited") => Some(UNLIMITED as u64),
+            (Unit::Count, text) => parse_count(text),
+            (Unit::Bytes, text) => parse_count(text).or_else(|| parse_bytes(text)),
         }
-        let digits = text.find(|c: char| !c.is_ascii_digit()).unwrap_or(text.len());
-        let (number, unit) = text.split_at(digits);
-        let (_, factor) = self.scale().iter().find(|(name, _)| *name == unit.trim_start())?;
-        number.parse::<u64>().ok()?.checked_mul(*factor)
     }
 
     /// Returns the shortest text that [`Unit::parse`] reads as `value`.
@@ -59,6 +59,56 @@ impl Unit {
         let (name, factor) = exact.unwrap_or(&scale[scale.len() - 1]);
         format!("{}{name}", value / factor)
     }
+}
+
+/// Reads a whole number, which may have a comma before each group of three digits.
+fn parse_count(text: &str) -> Option<u64> {
+    let is_grouped = text.starts_with(|it: char| it.is_ascii_digit())
+        && text.split(',').skip(1).all(|group| group.len() == 3);
+    text.replace(',', "").parse().ok().filter(|_| is_grouped)
+}
+
+/// Reads a size. `1M` is refused, because programs disagree on whether that is a power of two.
+fn parse_bytes(text: &str) -> Option<u64> {
+    let (number, unit) = split_number(text);
+    let power = |prefix: u8| Some(b"kmgt".iter().position(|it| *it == prefix)? as u32 + 1);
+    let factor = match unit.to_ascii_lowercase().as_bytes() {
+        b"b" | b"byte" | b"bytes" => 1,
+        [prefix, b'b'] => 1000_u64.pow(power(*prefix)?),
+        [prefix, b'i'] | [prefix, b'i', b'b'] => 1024_u64.pow(power(*prefix)?),
+        _ => return None,
+    };
+    times(number, factor)
+}
+
+/// Reads a duration. `1M` may be a month, `1,500s` a fraction and `10:30:00` a time of day, so these are refused.
+fn parse_millis(text: &str) -> Option<u64> {
+    let is_ambiguous = text.contains([':', ',']) || text.ends_with('M') && !text.starts_with('P');
+    let span = |text: &str| {
+        let span: Span = text.to_ascii_lowercase().parse().ok()?;
+        let exact = span.to_duration(SpanRelativeTo::days_are_24_hours()).ok()?;
+        u64::try_from(exact.as_millis()).ok().filter(|ms| *ms > 0 || exact.is_zero())
+    };
+    // The library has no fractions of days, and fewer days than a limit may have.
+    let (number, unit) = split_number(text);
+    span(text)
+        .or_else(|| {
+            times(number, span(&format!("1{unit}")).filter(|_| unit.chars().all(char::is_alphabetic))?)
+        })
+        .filter(|_| !is_ambiguous)
+}
+
+fn split_number(text: &str) -> (&str, &str) {
+    let (number, unit) =
+        text.split_at(text.find(|it: char| !it.is_ascii_digit() && it != '.').unwrap_or(text.len()));
+    (number, unit.trim_start())
+}
+
+/// Multiplies a decimal number, and rounds down.
+fn times(number: &str, factor: u64) -> Option<u64> {
+    let (whole, fraction) = number.split_once('.').unwrap_or((number, ""));
+    let product = format!("{whole}{fraction}").parse::<u128>().ok()?.checked_mul(factor.into())?;
+    (product / 10_u128.checked_pow(fraction.len() as u32)?).try_into().ok()
 }
 
 /// Parses a duration in the format of settings.
@@ -146,7 +196,24 @@ mod tests {
             assert_eq!(unit.parse(text), Some(value), "{text}");
             assert_eq!(unit.show(value), text);
         }
-        assert_eq!(Bytes.parse("1 MiB"), Some(1 << 20));
+        for (unit, typed, plain) in [
+            (Count, "10,000", "10000"),
+            (Bytes, "1 mib", "1MiB"),
+            (Bytes, "10GB", "10000000000"),
+            (Bytes, "1.5GiB", "1536MiB"),
+            (Bytes, "1.2 kB", "1200"),
+            (Millis, "1h30m", "90m"),
+            (Millis, "1w", "7d"),
+            (Millis, "1.5 days", "36h"),
+            (Millis, "1.2 s", "1200ms"),
+            (Millis, "5 Min", "5m"),
+        ] {
+            assert_eq!(
+                unit.parse(typed).map(|it| unit.show(it)),
+                Some(unit.show(unit.parse(plain).unwrap())),
+                "{typed}"
+            );
+        }
         assert_eq!(Millis.show(60_000), "1m");
     }
 
@@ -158,13 +225,17 @@ mod tests {
             (Count, "1k"),
             (Count, "1.5"),
             (Count, "18446744073709551616"),
-            (Bytes, "1MB"),
-            (Bytes, "1mib"),
+            (Bytes, "1M"),
+            (Bytes, "1,5GB"),
+            (Count, "1,5"),
             (Bytes, "MiB"),
             (Bytes, "99999999999GiB"),
             (Millis, "5"),
-            (Millis, "5 sec"),
-            (Millis, "1h30m"),
+            (Millis, "1M"),
+            (Millis, "1 month"),
+            (Millis, "-1h"),
+            (Millis, "1,500s"),
+            (Millis, "1us"),
         ] {
             assert_eq!(unit.parse(text), None, "{text}");
         }

@@ -287,7 +287,7 @@ mod tests {
         for (keys, expected) in [
             ("max_away = 7", "a duration, such as"),
             ("max_away = '7d'\nmax_away_secs = 7", "remove one"),
-            ("max_retained_bytes = '1MB'", "a size, such as"),
+            ("max_retained_bytes = '1M'", "a size, such as"),
             ("max_retained_bytes = -1", "a size, such as"),
         ] {
             assert!(with(keys).unwrap_err().contains(expected), "{keys}");

@@ -338,6 +338,8 @@ fn endpoints() -> Vec<ApiEndpoint> {
             metrics::targets,
         ).needs(Right::Metrics)
         .answers::<Vec<TargetGroup>>(OK, "The members, sorted by name. This node serves those with the label `__param_node`."),
+        ApiEndpoint::get("/api/v1/troubleshooting", "troubleshooting", "The guide to which findings link.", console::troubleshooting)
+            .answers_text("text/markdown", "The page of the manual."),
         ApiEndpoint::get("/api/v1/openapi.json", "openapi", "This description.", openapi)
             .answers::<serde_json::Map<String, serde_json::Value>>(OK, "OpenAPI 3.1."),
     ]

@@ -35,6 +35,14 @@ impl Page {
     }
 }
 
+/// Answers with the guide to which findings link.
+pub(super) async fn troubleshooting() -> impl IntoResponse {
+    (
+        [(header::CONTENT_TYPE, "text/markdown; charset=utf-8")],
+        include_str!("../../docs/guides/troubleshooting.md"),
+    )
+}
+
 pub(super) async fn show() -> impl IntoResponse {
     let headers = [
         (header::CONTENT_TYPE, "text/html; charset=utf-8"),

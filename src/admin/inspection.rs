@@ -140,6 +140,8 @@ pub struct RecordsSearch {
     pub through: u64,
     /// With a number, so many of the newest are wanted, and not a page of the oldest.
     pub last: Option<usize>,
+    /// Whether only the newest of each topic are wanted.
+    pub is_by_topic: bool,
     /// The records of a page.
     pub limit: usize,
     /// The most bytes of each payload.

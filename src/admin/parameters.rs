@@ -10,6 +10,8 @@ use super::cursor::Cursor;
 use super::page::{DEFAULT_LIMIT, MAX_LIMIT, PageRange};
 use super::refusal::ApiError;
 use crate::broker::Kick;
+use crate::machine::clock;
+use crate::moment;
 
 /// The nodes that answer.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Deserialize, JsonSchema)]
@@ -101,6 +103,10 @@ parameters! {
         since_ms: Option<u64>,
         /// Only entries up to this time.
         until_ms: Option<u64>,
+        /// Like `since_ms`, as an age or a time, such as `1h30m` or `yesterday`. A time without a zone is that of the node.
+        since: Option<String>,
+        /// Like `until_ms`, in the form of `since`.
+        until: Option<String>,
         /// Most entries on the page.
         limit: Option<usize>,
         /// The `next` of the page before.
@@ -115,8 +121,14 @@ parameters! {
         since_ms: Option<u64>,
         /// Only messages up to this time.
         until_ms: Option<u64>,
+        /// Like `since_ms`, as an age or a time, such as `1h30m` or `yesterday`. A time without a zone is that of the node.
+        since: Option<String>,
+        /// Like `until_ms`, in the form of `since`.
+        until: Option<String>,
         /// Only so many of the newest of those, up to 10,000, on one page.
         last: Option<usize>,
+        /// Whether a page has only the newest message of each topic. The pages then go back in time.
+        each_topic: Option<bool>,
         /// The most bytes of each payload; by default, all.
         payload: Option<usize>,
         /// Most entries on the page.
@@ -328,6 +340,17 @@ parameters! {
         limit: Option<usize>,
         /// The `next` of the previous page.
         cursor: Option<String>,
+    }
+}
+
+/// Returns the milliseconds since 1970 that a query has in the parameter `name`, or in that with the suffix `_ms`.
+pub(super) fn time_of(name: &str, text: Option<String>, ms: Option<u64>) -> Result<Option<u64>, ApiError> {
+    match (text, ms) {
+        (None, ms) => Ok(ms),
+        (Some(_), Some(_)) => Err(ApiError::bad_request(format!("give either {name} or {name}_ms"))),
+        (Some(text), None) => moment::parse(&text, clock::cluster_us(), &jiff::tz::TimeZone::system())
+            .map(|us| Some(us / 1000))
+            .map_err(|why| ApiError::bad_request(format!("{name}: {why}"))),
     }
 }
 

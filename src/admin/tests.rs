@@ -756,8 +756,15 @@ async fn answers_match_the_openapi_description() {
                     "{path} {parameter}"
                 );
             }
-            if ["/", "/metrics", "/api/v1/openapi.json", "/api/v1/events/stream", "/api/v1/trace"]
-                .contains(&path.as_str())
+            if [
+                "/",
+                "/metrics",
+                "/api/v1/openapi.json",
+                "/api/v1/troubleshooting",
+                "/api/v1/events/stream",
+                "/api/v1/trace",
+            ]
+            .contains(&path.as_str())
             {
                 continue;
             }

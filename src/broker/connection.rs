@@ -115,6 +115,7 @@ impl ClientConnection {
     /// queued.
     pub fn handle_opened(&self, broker: &Arc<Broker>, batch: &mut Batch) {
         broker.subscriptions.auto_subscribe(&self.client, self.epoch, batch);
+        broker.subscriptions.renew_premature(&self.client, self.epoch, batch);
         if let Some(link) = self.edge.as_ref().map(|guard| guard.link())
             && let Some(rights) = &link.rights
         {

@@ -112,8 +112,8 @@ use rules::RuleRunner;
 pub use rules::StoredRow;
 pub use sessions::Sessions;
 pub use settings::{
-    AutoSubscription, Capabilities, Extras, Limits, QueueConfig, QueueTerms, RateLimits, ResponseTopic,
-    ServerReference,
+    AutoSubscription, Capabilities, Extras, Limits, OverlappingSubscriptions, QueueConfig, QueueTerms,
+    RateLimits, ResponseTopic, ServerReference,
 };
 pub use shared::ShareGroups;
 use subscribe::Subscriptions;
@@ -249,6 +249,7 @@ impl Broker {
         ));
         let topics = Arc::new(TopicResolver::new(
             context.clone(),
+            routing.clone(),
             rewrite.clone(),
             extras.max_delayed_messages > 0,
             extras.sparkplug_aware,

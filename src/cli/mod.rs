@@ -15,6 +15,7 @@ mod failure;
 mod fault;
 mod flags;
 mod given;
+mod help;
 pub(crate) mod import;
 mod local_node;
 mod logging;
@@ -33,7 +34,7 @@ mod top;
 
 use std::process::ExitCode;
 
-use clap::{Parser, Subcommand};
+use clap::{CommandFactory, FromArgMatches, Parser, Subcommand};
 
 use crate::cluster::link::{ProtocolRange, SPOKEN};
 use crate::store::{IDENTITY_FORMAT, STATE_FORMAT};
@@ -44,7 +45,8 @@ pub fn main() -> ExitCode {
 }
 
 fn execute() -> ExitCode {
-    let done = match Arguments::parse().command {
+    let arguments = Arguments::from_arg_matches(&help::grouped(Arguments::command()).get_matches());
+    let done = match arguments.unwrap_or_else(|error| error.exit()).command {
         Command::Run(run) => run.execute(),
         Command::Check(check) => check.execute(),
         Command::Dev(dev) => dev.execute(),

@@ -75,7 +75,21 @@ impl Config {
                 rule.statement.filters.iter().map(|it| why_unseen(it, delays)).collect::<Option<_>>()?;
             Some(format!("sink {}: its topics give no row, because {}", sink.name, causes.first()?))
         });
-        of_rules.chain(of_sinks).collect()
+        of_rules.chain(of_sinks).chain(self.padded_filters()).collect()
+    }
+
+    /// Returns a sentence for each filter of a table that begins or ends with a blank.
+    fn padded_filters(&self) -> Vec<String> {
+        let of_sinks = Vec::from_iter(self.sink.iter().filter_map(|it| it.own_rule()));
+        let rules = self
+            .rule
+            .iter()
+            .chain(&of_sinks)
+            .flat_map(|it| it.statement.filters.iter().map(move |filter| ("rule", &*it.name, filter)));
+        let queues = self.queue.iter().map(|it| ("queue", &*it.name, &it.terms.filter));
+        let all = rules.chain(queues).chain(self.history.iter().map(|it| ("history", &*it.name, &it.filter)));
+        let padded = all.filter(|(.., filter)| filter.as_str().trim() != filter.as_str());
+        padded.map(|(table, name, filter)| format!("{table} {name}: the filter {:?} begins or ends with a blank, which only topics with that blank match: remove it, or write + for that level", filter.as_str())).collect()
     }
 
     fn doubt_about_groups(&self) -> Option<String> {

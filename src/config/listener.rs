@@ -66,6 +66,7 @@ pub(super) const KEYS: &[&str] = &[
     "max_packet_size",
     "max_qos",
     "assign_client_ids",
+    "overlapping_subscriptions",
 ];
 /// Number of keys that only a listener has.
 const OF_LISTENER: usize = 5;
@@ -87,7 +88,7 @@ impl ListenerConfig {
 
     /// Gives the listener its own value of a setting: one of `tls_certificate_file`, `tls_key_file`, `tls_chain_file`,
     /// `tls_min_version`, `tls_client_ca_file`, `tls_client_certificates`, `tls_client_crl_required`,
-    /// `authenticators`, `allow_anonymous`, `acl_file`,
+    /// `authenticators`, `allow_anonymous`, `acl_file`, `overlapping_subscriptions`,
     /// `max_connections`, `max_packet_size`, `max_qos` and `assign_client_ids`. The text is the one that the flag would have.
     ///
     /// # Errors

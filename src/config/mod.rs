@@ -74,7 +74,8 @@ use crate::backlog::UNLIMITED;
 pub use crate::backlog::{Overflow as BacklogOverflow, Overflow as ForwardOverflow};
 pub use crate::bridge::{BridgeConfig, BridgeOptions, BridgeTls, BridgeTopic, RenamedTopic};
 pub use crate::broker::{
-    AutoSubscription, Capabilities, Extras, Limits, QueueConfig, ResponseTopic, RewriteRule, ServerReference,
+    AutoSubscription, Capabilities, Extras, Limits, OverlappingSubscriptions, QueueConfig, ResponseTopic,
+    RewriteRule, ServerReference,
 };
 use crate::cluster::link::LinkTlsFiles;
 pub use crate::cluster::mesh::TransportChoice;

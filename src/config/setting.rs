@@ -4,6 +4,7 @@ use std::ops::RangeInclusive;
 
 use super::Config;
 use super::value::{Number, Text};
+use crate::sensitive::Sensitive;
 use crate::unit::Unit;
 
 /// A field of [`Config`] that an operator can set.
@@ -84,6 +85,12 @@ impl Setting {
 
     /// Sets the field to the value of `text`. The error says what is wrong with the text.
     pub fn set(&self, config: &mut Config, text: &str) -> Result<(), String> {
+        if self.name.ends_with("_file")
+            && !text.contains('/')
+            && Sensitive::new(text).without_credentials() != text
+        {
+            return Err("this is the secret itself, which other users could see here: save it in a file, and give that file's name".to_owned());
+        }
         match &self.field {
             Field::Text(field) => field(config).read(text),
             Field::Number(field, unit, range) => {

@@ -834,6 +834,13 @@ pub const SETTINGS: &[Setting] = &[
     text(Broker, "retain_available", "", "Whether messages may be retained", |c| {
         &mut c.limits.capabilities.retain_available
     }),
+    text(
+        Broker,
+        "overlapping_subscriptions",
+        "once|each",
+        "One copy of a message, or one for each Subscription Identifier",
+        |c| &mut c.limits.capabilities.overlapping_subscriptions,
+    ),
     text(Broker, "assign_client_ids", "", "Whether a client without a client identifier gets one", |c| {
         &mut c.limits.capabilities.assign_client_ids
     }),

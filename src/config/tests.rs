@@ -101,6 +101,7 @@ fn three_values(setting: &Setting) -> [String; 3] {
         "refuse_wide_subscriptions" | "deny_ignored_actions" | "sparkplug_aware" => ["true", "true", "true"],
         "tls_min_version" => ["1.3", "1.3", "1.3"],
         "tls_client_crl_required" => ["true", "true", "true"],
+        "overlapping_subscriptions" => ["each", "each", "each"],
         "assign_client_ids" => ["false", "false", "false"],
         "tls_client_certificates" => ["optional", "optional", "optional"],
         "shared_strategy" => ["random", "local_first", "sticky"],
@@ -323,9 +324,9 @@ fn errors_name_where_the_value_stands_and_what_it_should_be() {
             "\"loud\" is not one of off, error, warn, info, debug and trace, or a list such as info,rumormq::cluster=debug",
         ),
         ("phi", "high", "\"high\" is not a number, such as 12"),
-        ("join_grace", "10", "\"10\" is not a duration, such as 500ms, 10s, 5m, 2h or 7d"),
+        ("join_grace", "10", "\"10\" is not a duration, such as 500ms, 10s, 5m, 1h30m or 7d"),
         ("gossip_interval", "1ms", "1ms is not between 20ms and 10s"),
-        ("max_packet_size", "1MB", "\"1MB\" is not a size, such as 65536, 64KiB or 1MiB"),
+        ("max_packet_size", "1M", "\"1M\" is not a size, such as 65536, 64KiB, 1.5GiB or 10GB"),
         ("max_packet_size", "1GiB", "1GiB is not between 1KiB and 15MiB"),
         ("max_inflight", "0", "0 is not between 1 and 65535"),
         ("max_inflight", "many", "\"many\" is not a whole number, such as 1000"),
@@ -442,7 +443,7 @@ fn all_that_is_wrong_is_told_at_once_and_what_follows_from_it_is_not() {
         "FILE:9:1: [[bridge]] nam is not a setting; did you mean [[bridge]] name?",
         "FILE:6:15: [cluster] cookie_file: cannot read /nowhere: No such file or directory",
         "--phi: \"high\" is not a number, such as 12",
-        "FILE:7:14: [cluster] join_grace: \"5\" is not a duration, such as 500ms, 10s, 5m, 2h or 7d",
+        "FILE:7:14: [cluster] join_grace: \"5\" is not a duration, such as 500ms, 10s, 5m, 1h30m or 7d",
         "FILE:3:8: mqtt 0.0.0.0:1883 can be reached from other machines",
     ];
     assert_eq!(lines.len(), expected.len(), "{errors}");

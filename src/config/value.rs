@@ -9,6 +9,7 @@ use std::str::FromStr;
 use std::sync::Arc;
 use std::time::Duration;
 
+use super::OverlappingSubscriptions;
 use super::{AdminToken, ClientCertificates, Cookie, Fsync, HostPort, LogFilter, LogFormat, NodeName};
 use super::{SecretSource, TopicFilter, TransportChoice, WaitFor};
 use crate::access::Authenticator;
@@ -89,6 +90,7 @@ texts! {
     Overflow: |text| one_of(text, Overflow::ALL, Overflow::name), |it| it.name().to_owned();
     super::TlsVersion: |text| one_of(text, super::TlsVersion::ALL, super::TlsVersion::name), |it| it.name().to_owned();
     super::GuestAccess: |text| one_of(text, super::GuestAccess::ALL, super::GuestAccess::name), |it| it.name().to_owned();
+    OverlappingSubscriptions: |text| one_of(text, OverlappingSubscriptions::ALL, OverlappingSubscriptions::name), |it| it.name().to_owned();
     Fsync: |text| one_of(text, Fsync::ALL, Fsync::name), |it| it.name().to_owned();
 
     Option<String>: |text| Ok((!text.is_empty()).then(|| text.to_owned())), |it| show_all(it);

@@ -28,7 +28,7 @@ pub use merge::{Content, Found, Merge};
 pub use page::{Page, PageWriter, Record};
 pub use part::Part;
 pub use position::Position;
-pub use request::{Request, Start, is_reserved};
+pub use request::{Request, Start, gap_topic, history_named_in};
 pub use scan::{Answer, Keep, NextPage, Query, scan};
 pub use tracks::{ClosedPage, Tracks};
 

@@ -1,26 +1,22 @@
 //! The subscriptions that read a history.
 
+use jiff::tz::TimeZone;
 use serde::{Deserialize, Serialize};
-use time::OffsetDateTime;
-use time::format_description::well_known::Rfc3339;
 
+use crate::moment;
 use crate::topic::TopicFilter;
-use crate::unit::duration;
 
-/// The beginning of a subscription to a history.
-const HISTORY: &str = "$history/";
-/// The beginning of such a subscription in the form of EMQX.
-const STREAM: &str = "$stream/";
-
-/// A subscription `$history/NAME/FROM/FILTER`, `$stream/NAME` or `$stream/NAME/FILTER`.
+/// A subscription `$replay/NAME/FROM/FILTER`, `$history/NAME/FROM/FILTER`, `$stream/NAME` or `$stream/NAME/FILTER`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Request<'a> {
     /// The name of the history.
     pub history: &'a str,
-    /// The first record that is wanted.
-    pub start: Start,
+    /// The FROM; `None` for `$stream`, which has its start in a user property.
+    pub from: Option<&'a str>,
     /// The topics that are wanted, without the client's mountpoint; `None` for all.
     pub filter: Option<&'a str>,
+    /// The text that the client gets in front of each topic: `$replay/NAME/FROM/`, or nothing.
+    pub prefix: &'a str,
 }
 
 /// The first record that a reader wants.
@@ -34,36 +30,52 @@ pub enum Start {
     Last,
 }
 
-/// Returns whether a topic or a filter is in the space of these subscriptions.
+/// Returns the NAME in a topic or filter below `$replay/`, `$history/` or `$stream/`. There may be no such history.
 #[inline]
-pub fn is_reserved(text: &str) -> bool {
-    text.starts_with('$') && (text.starts_with(HISTORY) || text.starts_with(STREAM))
+pub fn history_named_in(text: &str) -> Option<&str> {
+    let mut levels = text.strip_prefix('$')?.split('/');
+    levels.next().filter(|first| ["replay", "history", "stream"].contains(first)).and(levels.next())
+}
+
+/// Returns the topic on which the readers of a history are told of gaps.
+pub fn gap_topic(history: &str) -> String {
+    format!("$history/{history}/gap")
 }
 
 impl<'a> Request<'a> {
     /// The user property of a SUBSCRIBE with the start of a stream.
     pub const OFFSET: &'static str = "stream-offset";
 
-    /// Reads a [reserved](is_reserved) subscription, with the value of its [`Request::OFFSET`].
+    /// Reads a subscription. Returns `None` if it has none of the forms.
+    pub fn parse(text: &'a str) -> Option<Request<'a>> {
+        let (history, rest) = (history_named_in(text)?, text.splitn(3, '/').nth(2));
+        if text.starts_with("$stream/") {
+            return Some(Request { history, from: None, filter: rest, prefix: "" });
+        }
+        let (from, filter) = rest?.split_once('/')?;
+        let prefix = text.strip_suffix(filter).filter(|_| text.starts_with("$replay/")).unwrap_or_default();
+        Some(Request { history, from: Some(from), filter: Some(filter), prefix })
+    }
+
+    /// Returns the first record that is wanted, by the FROM or by the value of [`Request::OFFSET`].
     ///
     /// # Errors
-    /// The reason for the client why it is not valid.
-    pub fn parse(text: &'a str, offset: Option<&str>) -> Result<Request<'a>, &'static str> {
-        if let Some(rest) = text.strip_prefix(STREAM) {
-            let (history, filter) = rest.split_once('/').map_or((rest, None), |(name, it)| (name, Some(it)));
-            let start =
-                offset.map_or(Some(Start::At(0)), |it| Start::end(it).or(it.parse().ok().map(Start::At)));
-            let start = start.ok_or("stream-offset is earliest, latest, or microseconds since 1970")?;
-            return Ok(Request { history, start, filter });
+    /// The reason for the client why that is not valid.
+    pub fn start(&self, offset: Option<&str>, now: u64, zone: &TimeZone) -> Result<Start, String> {
+        let text = self.from.or(offset).unwrap_or("earliest");
+        match &*text.to_ascii_lowercase() {
+            "earliest" => Ok(Start::At(0)),
+            "latest" | "now" => Ok(Start::Ago(0)),
+            "last" => Ok(Start::Last),
+            _ if let (None, Ok(stamp)) = (self.from, text.parse()) => Ok(Start::At(stamp)),
+            _ if let Some(age) = moment::age(text) => Ok(Start::Ago(age)),
+            _ => moment::parse(text, now, zone).map(Start::At).map_err(|why| {
+                format!(
+                    "{} is not earliest, latest, last or a time: {why}",
+                    self.from.map_or(Request::OFFSET, |_| "FROM")
+                )
+            }),
         }
-        let mut levels = text.strip_prefix(HISTORY).unwrap_or_default().splitn(3, '/');
-        let (Some(history), Some(from), Some(filter)) = (levels.next(), levels.next(), levels.next()) else {
-            return Err("write $history/NAME/FROM/FILTER, such as $history/farm/-1h/farm/#");
-        };
-        let start = Start::parse(from).ok_or(
-            "FROM in $history/NAME/FROM/FILTER is earliest, latest, last, an age such as -1h, or a time such as 2027-01-31T08:00:00Z",
-        )?;
-        Ok(Request { history, start, filter: Some(filter) })
     }
 
     /// Returns the whole filter for a client with this mountpoint, unless that is not valid.
@@ -81,22 +93,5 @@ impl Start {
             Start::Ago(age) => now.saturating_sub(age),
             Start::Last => now,
         }
-    }
-
-    fn end(word: &str) -> Option<Start> {
-        let ends = [("earliest", Start::At(0)), ("latest", Start::Ago(0))];
-        ends.into_iter().find(|(name, _)| name.eq_ignore_ascii_case(word)).map(|(_, start)| start)
-    }
-
-    fn parse(text: &str) -> Option<Start> {
-        // An age without a unit would be taken for milliseconds.
-        if let Some(age) = text.strip_prefix('-').filter(|age| age.ends_with(char::is_alphabetic)) {
-            return Some(Start::Ago(u64::try_from(duration(age)?.as_micros()).ok()?));
-        }
-        let at = || {
-            let micros = OffsetDateTime::parse(text, &Rfc3339).ok()?.unix_timestamp_nanos() / 1000;
-            u64::try_from(micros.max(0)).ok().map(Start::At)
-        };
-        Start::end(text).or(text.eq_ignore_ascii_case("last").then_some(Start::Last)).or_else(at)
     }
 }

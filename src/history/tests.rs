@@ -155,15 +155,15 @@ fn a_clock_that_is_behind_holds_nobody_up() {
 
 #[test]
 fn subscriptions_name_their_start() {
-    let start = |text, offset| Request::parse(text, offset).map(|request| request.start).ok();
+    let start = |text, offset| Request::parse(text)?.start(offset, 0, &jiff::tz::TimeZone::UTC).ok();
+    assert_eq!(start("$replay/h/1h/#", None), Some(Start::Ago(3600 * SECOND)));
+    assert_eq!(start("$replay/h/1798758000000017/#", None), Some(Start::At(1_798_758_000_000_017)));
     assert_eq!(start("$history/h/-90s/a/#", None), Some(Start::Ago(90 * SECOND)));
     assert_eq!(start("$history/h/1970-01-01T00:00:01.5Z/#", None), Some(Start::At(1_500_000)));
     assert_eq!(start("$history/h/Last/#", None), Some(Start::Last));
     assert_eq!(start("$stream/h", Some("17")), Some(Start::At(17)));
     assert_eq!(start("$stream/h", Some("latest")), Some(Start::Ago(0)));
-    for text in
-        ["$history/h", "$history/h/earliest", "$history/h/1h/#", "$history/h/-3600/#", "$history/h/farm/#"]
-    {
+    for text in ["$history/h", "$history/h/earliest", "$history/h/-3600/#", "$history/h/farm/#"] {
         assert_eq!(start(text, None), None, "{text}");
     }
     assert_eq!(start("$stream/h", Some("-1")), None);

@@ -37,7 +37,7 @@ impl Stop {
     pub fn cause(&self) -> &'static str {
         match self {
             Stop::End(End::Disconnected(ending)) => ending.cause,
-            Stop::End(End::Violation(ReasonCode::KeepAliveTimeout)) => "keepalive_timeout",
+            Stop::End(End::Violation(ReasonCode::KeepAliveTimeout)) => crate::broker::Ending::KEEP_ALIVE,
             Stop::End(End::Violation(
                 ReasonCode::ServerShuttingDown | ReasonCode::UseAnotherServer | ReasonCode::ServerMoved,
             )) => "shutdown",

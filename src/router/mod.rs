@@ -64,6 +64,9 @@ pub struct MatchOptions {
     /// The subscriber gets corrections of retained messages for the changes after this one. Each node numbers its own changes.
     #[serde(skip)]
     pub corrected_after: u64,
+    /// Whether a worker gets each job with `$jobs/NAME/` in front of its topic.
+    #[serde(skip)]
+    pub is_prefixed: bool,
 }
 
 impl MatchOptions {

@@ -19,6 +19,7 @@ pub mod limits;
 mod merge;
 mod outbound_alias;
 pub mod outbox;
+mod overlap;
 mod packed;
 mod paging;
 mod queue;
@@ -171,6 +172,8 @@ pub struct Session {
     mountpoint: Box<str>,
     /// See [`Session::make_transient`].
     is_transient: bool,
+    /// Whether a message with several Subscription Identifiers becomes a copy for each.
+    pub sends_each: bool,
     /// See [`Session::take_exactly_once`].
     has_sent_exactly_once: bool,
     expired: u64,
@@ -195,6 +198,7 @@ impl Session {
             limits,
             mountpoint: Box::default(),
             is_transient: false,
+            sends_each: false,
             has_sent_exactly_once: false,
             expired: 0,
             sent: Sent::default(),
@@ -404,6 +408,9 @@ impl Session {
     }
 
     fn take(&mut self, frames: &mut Frames<'_>, delivery: Delivery<'_>) -> Delivered {
+        if self.sends_each && delivery.identifiers.len() > 1 {
+            return self.take_each(frames, delivery);
+        }
         let application = frames.application();
         let qos = application.qos.min(delivery.qos);
         let Delivery { retain, identifiers, token, .. } = delivery;

@@ -198,10 +198,15 @@ impl Session {
     /// Queues a message that has waited elsewhere, whatever the limits say.
     pub(super) fn push_unless_had(&mut self, queued: QueuedMessage) {
         let publish = queued.message.publish.filter(|_| queued.token.is_none());
-        if publish.is_none_or(|publish| !self.has_had(publish)) {
+        let is_further_copy = self.queue.loose().back().is_some_and(|last| {
+            last.message.publish == publish
+                && [last, &queued].iter().all(|it| it.token.is_none() && it.identifiers().len() == 1)
+                && last.identifiers() < queued.identifiers()
+        });
+        if is_further_copy || publish.is_none_or(|publish| !self.has_had(publish)) {
             self.note(publish);
             // Until now the message belonged to another session, so its number on disk does not count.
-            self.queue.allocate().push(queued.saved_as(0));
+            self.push_copies(queued.saved_as(0));
         }
     }
 

@@ -5,7 +5,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 /// The modules, lowest first. Each may use those before it.
-const LAYERS: [&str; 38] = [
+const LAYERS: [&str; 40] = [
     "thin",
     "sensitive",
     "machine",
@@ -15,6 +15,7 @@ const LAYERS: [&str; 38] = [
     "backoff",
     "suspicion",
     "unit",
+    "moment",
     "text_file",
     "pki",
     "http_client",

@@ -50,6 +50,7 @@ fn film(script: &mut Script, nodes: &[HostId], mebibytes: usize) {
 fn records(script: &mut Script, history: &str) -> RecordsPage {
     let (history, filter) = (history.to_owned(), TopicFilter::parse("#").expect("a filter"));
     let search = RecordsSearch {
+        is_by_topic: false,
         history,
         filter,
         floor: 0,

@@ -68,7 +68,7 @@ pub enum Fault {
 /// The text is not a valid user name.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error(
-    "{0:?} is no user name: one has 1 to 255 bytes, none of them a colon or a control character, and does not begin with #"
+    "{0:?} is no user name: one has 1 to 255 bytes, none of them a colon or a control character, and does not begin with #, nor begin or end with a blank"
 )]
 pub struct InvalidUserName(String);
 

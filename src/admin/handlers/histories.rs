@@ -7,7 +7,7 @@ use axum::http::StatusCode;
 
 use crate::admin::authorization::Requester;
 use crate::admin::inspection::{self, RecordsRefused, RecordsSearch};
-use crate::admin::parameters::{RecordsParameters, part};
+use crate::admin::parameters::{RecordsParameters, part, time_of};
 use crate::admin::refusal::ApiError;
 use crate::admin::shared::ApiView;
 use crate::admin::view::PurgedHistoryView;
@@ -39,13 +39,29 @@ pub(in crate::admin) async fn messages(
     name: Result<Path<String>, PathRejection>,
     given: RecordsParameters,
 ) -> Result<Json<RecordsPage>, ApiError> {
-    let (Path(history), RecordsParameters { topic, since_ms, until_ms, last, payload, limit, cursor }) =
-        (name?, given);
+    let (
+        Path(history),
+        RecordsParameters {
+            topic,
+            since_ms,
+            until_ms,
+            since,
+            until,
+            last,
+            each_topic,
+            payload,
+            limit,
+            cursor,
+        },
+    ) = (name?, given);
+    let (since_ms, until_ms) = (time_of("since", since, since_ms)?, time_of("until", until, until_ms)?);
     let filter = TopicFilter::parse(topic.as_deref().unwrap_or("#"));
     let filter = filter.map_err(|error| ApiError::bad_request(format!("topic: {error}")))?;
-    if last.is_some_and(|last| !(1..=LAST_MAX).contains(&last) || limit.is_some() || cursor.is_some()) {
+    if last.is_some_and(|last| {
+        !(1..=LAST_MAX).contains(&last) || limit.is_some() || cursor.is_some() || each_topic.is_some()
+    }) {
         return Err(ApiError::bad_request(format!(
-            "last is from 1 to {LAST_MAX}, and has no limit or cursor"
+            "last is from 1 to {LAST_MAX}, and has no limit, cursor or each_topic"
         )));
     }
     if since_ms.zip(until_ms).is_some_and(|(since, until)| since > until) {
@@ -64,7 +80,16 @@ pub(in crate::admin) async fn messages(
         ),
     };
     let (limit, payload_max) = (page.limit, payload.unwrap_or(usize::MAX));
-    let search = RecordsSearch { history: history.clone(), filter, floor, through, last, limit, payload_max };
+    let search = RecordsSearch {
+        history: history.clone(),
+        filter,
+        floor,
+        through,
+        last,
+        is_by_topic: each_topic == Some(true),
+        limit,
+        payload_max,
+    };
     let page = inspection::of(&shared.view)?.records(search).await;
     page.map(Json).map_err(|refused| match refused {
         RecordsRefused::Unknown => ApiError::not_found(format!("no history {history:?} is declared")),

@@ -49,7 +49,7 @@ pub(in crate::admin) async fn add(
     requester: Requester,
     body: Body,
 ) -> Result<Json<Confirmed<UserDetailsView>>, ApiError> {
-    let edit = edit_of(json(&whole(body).await?)?).await?;
+    let edit = edit_of(&shared, json(&whole(body).await?)?).await?;
     if edit.verifiers.is_empty() {
         return Err(no_password());
     }
@@ -82,7 +82,7 @@ pub(in crate::admin) async fn change(
     }
     let mut edits = Vec::new();
     for user in users {
-        edits.push(edit_of(user).await?);
+        edits.push(edit_of(&shared, user).await?);
     }
     let node = inspection::of(&shared.view)?;
     let unknown = edits.iter().filter(|edit| edit.verifiers.is_empty() && !node.has_password(&edit.name));
@@ -112,8 +112,16 @@ fn subject_of(edits: &[UserEdit]) -> String {
     names.into_iter().map(describe).collect::<Vec<_>>().join("; ")
 }
 
-async fn edit_of(change: UserChange) -> Result<UserEdit, ApiError> {
+async fn edit_of(shared: &Shared, change: UserChange) -> Result<UserEdit, ApiError> {
     let UserChange { name, password, verifiers, roles, disabled, max_connections } = change;
+    if name.trim() != name
+        && disabled != Some(true)
+        && !shared.view.inspection().is_some_and(|it| it.is_known_name(&name))
+    {
+        return Err(ApiError::bad_request(format!(
+            "the user name {name:?} begins or ends with a blank: remove it"
+        )));
+    }
     let verifiers = match password.map(Zeroizing::new) {
         Some(password) if password.is_empty() || !verifiers.is_empty() => return Err(no_password()),
         Some(password) => vec![hash(password).await?],

@@ -71,6 +71,9 @@ pub struct CheckedSubscription {
     pub qos: u8,
     /// The reason why the client may not read some or all of its topics.
     pub denied: Option<String>,
+    /// The reason why it looks like a mistyped subscription to a queue or a history.
+    #[serde(default)]
+    pub doubt: Option<String>,
 }
 
 /// A disconnect or a refusal.

@@ -35,6 +35,9 @@ pub struct QueueStateView {
     pub stuck_ms: Option<u64>,
     /// The client identifier of that worker.
     pub stuck_worker: Option<String>,
+    /// A worker that has missed its Keep Alive during a job, in the last ten minutes.
+    #[serde(default)]
+    pub blocked_worker: Option<String>,
 }
 
 /// The body of `POST /api/v1/queues/{id}`.

@@ -160,6 +160,8 @@ impl Permissions {
         id: &str,
         topic: Topic<'_>,
     ) -> Result<(), Refusal> {
+        let recorded = record.recorded_topic(topic);
+        let topic = recorded.as_deref().and_then(|it| Topic::new(it).ok()).unwrap_or(topic);
         self.check(&record.identity, id, Operation::Receive(topic, record))
     }
 }

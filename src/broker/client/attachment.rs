@@ -29,7 +29,7 @@ pub enum Close {
         /// Whether the last write ended with a packet, so that a DISCONNECT may follow.
         between_frames: bool,
     },
-    /// Another client has taken over an exclusive subscription of this client.
+    /// Another client has taken over an exclusive subscription of this client, or a plain one now names a queue or a history.
     SubscriptionLost,
     /// The client had a subscription that the access rules do not allow any more.
     Forbidden,

@@ -21,6 +21,11 @@ pub struct Ending {
     pub cause: &'static str,
 }
 
+impl Ending {
+    /// The cause if the client has missed its Keep Alive.
+    pub const KEEP_ALIVE: &str = "keepalive_timeout";
+}
+
 impl Connector {
     /// Handles the end of a connection. `ending` says whether it was a failure, and whether a DISCONNECT changed the
     /// Session Expiry Interval.
@@ -29,6 +34,9 @@ impl Connector {
         let mut state = client.lock();
         batch.count_written(&state.take_written());
         let identity = state.record.identity.clone();
+        if ending.cause == Ending::KEEP_ALIVE && state.session.sent().any(|it| it.is_leased()) {
+            self.shares.queues.note_keep_alive_missed(client, epoch);
+        }
         let is_former = state.epoch != epoch;
         let connection = state.record.end_of(epoch);
         let cause = if is_former && ending.cause != "kicked" { "takenover" } else { ending.cause };

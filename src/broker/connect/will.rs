@@ -86,7 +86,9 @@ mod tests {
         let rule = "action = 'publish'\nsource = 'old/#'\nregex = '^old/(.+)$'\ndestination = 'new/$1'\n";
         let rewrite = vec![toml::from_str(rule).expect("a rule")];
         let extras = Extras { rewrite, max_delayed_messages: 1, ..Extras::default() };
-        let acl = Some(Arc::new(Acl::parse("pattern write new/#\npattern deny new/shut").expect("rules")));
+        let acl = Some(std::sync::Arc::new(
+            Acl::parse("pattern write new/#\npattern deny new/shut").expect("rules"),
+        ));
         let access = Access::new(AccessConfig { acl, ..AccessConfig::default() });
         let broker = Broker::with_access(Limits::default(), extras, access);
         for (topic, expected) in [

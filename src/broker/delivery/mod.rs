@@ -21,12 +21,14 @@ use crate::broker::record::report_loss;
 use crate::broker::retained::RetainedMessages;
 use crate::broker::routing::Routing;
 use crate::broker::rules::RuleRunner;
+use crate::broker::settings::OverlappingSubscriptions;
 use crate::codec::packet::QoS;
 use crate::message::{ApplicationMessage, DeliveryToken, Message, PublishId, QueuedMessage};
 use crate::router::{CombinedOptions, Local, Match, MatchOptions};
 use crate::rules::RuleEvent;
 use crate::session::frames::Frames;
 use crate::session::{Delivered, Delivery, DropReason, MessageSource, Session};
+use crate::topic::Topic;
 pub use corrector::Corrector;
 pub(super) use late::exit_of_unreadable;
 use late::note_passed;
@@ -141,15 +143,13 @@ impl Deliverer {
         frames: &mut Frames<'_>,
         batch: &mut Batch,
     ) -> Result<Delivered, Skipped> {
-        let (state, application) = (&mut *guard, frames.application());
         let (granted, retain_as_published, identifiers, restricted) = subscription.options();
-        if restricted
-            && let Err(refusal) =
-                self.permissions.check_read(&state.record, client.own_id(), application.topic)
-        {
-            drop(guard);
-            self.permissions.report_delivery_denied(client, application.topic, refusal);
-            return Err(Skipped::Denied);
+        if restricted {
+            guard = self.check_read(client, guard, frames.application().topic)?;
+        }
+        let (state, application) = (&mut *guard, frames.application());
+        if identifiers.len() > 1 {
+            self.choose_overlap(client, state);
         }
         let qos = application.qos.min(granted); // [MQTT-3.8.4-8], [MQTT-4.8.2-3]
         let (is_retained, retain) = (application.retain, application.retain && retain_as_published);
@@ -200,7 +200,16 @@ impl Deliverer {
                 }
                 note_unsent(&self.context, client, state, frames, unsent, batch);
                 begins_to_lose = state.record.note_outcome(unsent, batch.now);
-                (false, batch.notes_crowd && token.is_none() && state.attachment.is_some())
+                // The copy for another identifier may have been sent.
+                let has_sent =
+                    state.session.sends_each && identifiers.len() > 1 && !state.session.outbox().is_empty();
+                if has_sent {
+                    state.note_unsaved();
+                }
+                (
+                    has_sent && state.touch(),
+                    batch.notes_crowd && token.is_none() && state.attachment.is_some(),
+                )
             }
         };
         drop(guard);
@@ -222,6 +231,31 @@ impl Deliverer {
         Ok(delivered)
     }
 
+    /// Applies the access rules to one message, and reports a denial. Returns the client's locked state if they allow it.
+    #[inline(always)]
+    fn check_read<'a>(
+        &self,
+        client: &Client,
+        state: ClientGuard<'a>,
+        topic: Topic<'_>,
+    ) -> Result<ClientGuard<'a>, Skipped> {
+        let Err(refusal) = self.permissions.check_read(&state.record, client.own_id(), topic) else {
+            return Ok(state);
+        };
+        drop(state);
+        self.permissions.report_delivery_denied(client, topic, refusal);
+        Err(Skipped::Denied)
+    }
+
+    /// Tells a session how its listener wants overlapping subscriptions to be served.
+    #[cold]
+    fn choose_overlap(&self, client: &Client, state: &mut ClientState) {
+        let limits = self.context.limits_on(state.record.identity.scope().map(|it| &*it.listener));
+        state.session.sends_each = limits.capabilities.overlapping_subscriptions
+            == OverlappingSubscriptions::Each
+            && lane_of(client.id()).is_none();
+    }
+
     /// Like [`deliver_copy`], for a message that is being published. It wakes the session only if the queue cannot decide.
     #[inline(never)]
     fn deliver_to_sleeper(
@@ -234,7 +268,7 @@ impl Deliverer {
         let (client, application) = (&local.subscriber.0, frames.application());
         let (qos, retain) = (application.qos.min(local.qos), application.retain && local.retain_as_published);
         let delivery = Delivery { qos, retain, identifiers: &local.identifiers, token: None };
-        match (local.restricted, qos) {
+        match (local.restricted || local.identifiers.len() > 1, qos) {
             (false, QoS::AtMostOnce) if !self.rules.listen_to(RuleEvent::DeliveryDropped) => {
                 batch.count_delivered(Delivered::Dropped(DropReason::Offline), qos);
             }

@@ -121,6 +121,7 @@ impl Deliverer {
             retain_as_published: true,
             identifier: None,
             restricted: false,
+            is_prefixed: false,
             corrected_after: 0,
         };
         let deliver = |application: &ApplicationMessage<'_>| {

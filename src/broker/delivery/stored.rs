@@ -7,11 +7,16 @@ use std::sync::Arc;
 
 use tokio::sync::Notify;
 
-use super::Deliverer;
+use super::{Deliverer, Occasion, Skipped};
 use crate::access::callout::reads::ServiceReads;
 use crate::broker::auth::Operation;
-use crate::broker::client::Client;
+use crate::broker::client::{Client, ClientGuard};
+use crate::broker::context::Batch;
 use crate::codec::packet::QoS;
+use crate::message::ApplicationMessage;
+use crate::router::MatchOptions;
+use crate::session::frames::Frames;
+use crate::session::{Delivered, DropReason};
 use crate::topic::{SubscriptionFilter, Topic, TopicFilter};
 
 /// The rights of one subscription of one connection, as far as they are the same for all messages.
@@ -81,6 +86,37 @@ impl Deliverer {
             Some(true) if is_within && rights.covers_filter => StoredAccess::Allowed,
             Some(true) => StoredAccess::ByRules,
         }
+    }
+
+    /// Like [`Deliverer::deliver_copy`], for a job or a record. The client sees `prefix` in front of the topic, and the access rules do not.
+    #[inline]
+    pub(crate) fn deliver_stored(
+        &self,
+        client: &Arc<Client>,
+        state: ClientGuard<'_>,
+        (options, prefix): (MatchOptions, &str),
+        occasion: Occasion<'_>,
+        frames: &mut Frames<'_>,
+        batch: &mut Batch,
+    ) -> Result<Delivered, Skipped> {
+        let topic = frames.application().topic;
+        if prefix.is_empty() {
+            return self.deliver_copy(client, state, &options, occasion, frames, batch);
+        }
+        let state = if options.restricted { self.check_read(client, state, topic)? } else { state };
+        let mountpoint = state.record.identity.mountpoint();
+        let text =
+            [mountpoint, prefix, topic.as_str().strip_prefix(mountpoint).ok_or(Skipped::Denied)?].concat();
+        let Ok(topic) = Topic::new(&text) else { return Ok(Delivered::Dropped(DropReason::PacketTooLarge)) };
+        let renamed = ApplicationMessage { topic, ..*frames.application() };
+        self.deliver_copy(
+            client,
+            state,
+            &MatchOptions { restricted: false, ..options },
+            occasion,
+            &mut Frames::new(&renamed, batch.now),
+            batch,
+        )
     }
 
     #[cold]

@@ -15,7 +15,7 @@ use crate::broker::delivery::{ReadRights, StoredAccess, StoredSource};
 use crate::broker::record::Reading;
 use crate::codec::packet::{PropertySet, ProtocolVersion, QoS, ReasonCode};
 use crate::history::POSSIBLY_LOST;
-use crate::history::{AFTERLIFE, Content, Found, History, Position, Record, Request, Start};
+use crate::history::{AFTERLIFE, Content, Found, History, Position, Record, Request, Start, gap_topic};
 use crate::machine::clock;
 use crate::message::ApplicationMessage;
 use crate::router::MatchOptions;
@@ -42,6 +42,8 @@ pub struct Reader {
     epoch: u64,
     /// Whether the subscription has no filter of its own, and so reads all that the history has ever recorded.
     reads_all: bool,
+    /// See [`Request::prefix`].
+    prefix: String,
     rights: Option<ReadRights>,
     /// Whether the client was told of a gap, and has got no record since.
     is_in_gap: bool,
@@ -100,9 +102,12 @@ impl Histories {
         client: &Client,
         filter: &TopicFilter,
         offset: Option<&str>,
-    ) -> Result<Start, (ReasonCode, &'static str)> {
-        let invalid = |reason| (ReasonCode::TopicFilterInvalid, reason);
-        let request = Request::parse(filter.as_str(), offset).map_err(invalid)?;
+    ) -> Result<Start, (ReasonCode, String)> {
+        let invalid = |reason: &str| (ReasonCode::TopicFilterInvalid, reason.to_owned());
+        let request = Request::parse(filter.as_str())
+            .ok_or(invalid("write $replay/NAME/FROM/FILTER, such as $replay/farm/1h/farm/#"))?;
+        let start =
+            request.start(offset, self.now(), &jiff::tz::TimeZone::system()).map_err(|why| invalid(&why))?;
         let history = self.router.history(request.history);
         let history = history.ok_or(invalid("there is no such history: `rumormq history` has the names"))?;
         let state = client.lock();
@@ -114,9 +119,10 @@ impl Histories {
         match readers >= READERS_MAX as u64 && !state.record.readings.contains_key(filter) {
             true => Err((
                 ReasonCode::QuotaExceeded,
-                "this node has too many readers of histories: try another one",
+                "this node has too many readers of histories: try another one".to_owned(),
             )),
-            false => Ok(request.start),
+            // The same FROM is the same start, even if `today` is another day by now.
+            false => Ok(request.from.and(state.record.readings.get(filter)).map_or(start, |it| it.start)),
         }
     }
 
@@ -128,7 +134,7 @@ impl Histories {
         for (text, reading) in record.readings.if_allocated().into_iter().flatten() {
             if let Some((_, room)) = reading.task.as_ref().filter(|(of, _)| *of == epoch) {
                 room.notify_one();
-            } else if let Ok(request) = Request::parse(text.as_str(), None)
+            } else if let Some(request) = Request::parse(text.as_str())
                 && let Some(filter) = request.whole_filter(record.identity.mountpoint())
             {
                 let (history, room) = (request.history.to_owned(), Arc::new(Notify::new()));
@@ -143,6 +149,7 @@ impl Histories {
                     epoch,
                     reads_all: request.filter.is_none(),
                     rights: None,
+                    prefix: request.prefix.to_owned(),
                     is_in_gap: false,
                     has_begun: false,
                     stored_at,
@@ -242,7 +249,7 @@ impl Histories {
                     };
                     (reader.is_in_gap, reader.has_begun) = (false, true);
                     history.counts.read.fetch_add(1, Relaxed);
-                    self.send(&client, state, &options, &message, &mut batch);
+                    self.send(&client, state, (options, &reader.prefix), &message, &mut batch);
                 }
                 Content::Gap(ended) if is_new && is_missed(*ended) && !reader.is_in_gap => {
                     let is_possible = *ended == POSSIBLY_LOST;
@@ -278,14 +285,19 @@ impl Histories {
         batch: &mut Batch,
     ) {
         let name = &history.config.name;
-        let topic = format!("{}$history/{name}/gap", state.record.identity.mountpoint());
+        let topic = format!("{}{}", state.record.identity.mountpoint(), gap_topic(name));
+        // Some clients find the handler of a message by its Subscription Identifier.
+        let options = SubscriptionFilter::parse(&topic)
+            .ok()
+            .and_then(|it| state.record.subscriptions.get(&it).copied())
+            .unwrap_or(options);
         let payload = match is_possible {
             true => serde_json::json!({"history": name, "until": until, "possible": true}).to_string(),
             false => serde_json::json!({"history": name, "until": until}).to_string(),
         };
         let Ok(topic) = Topic::new(&topic) else { return };
         let message = ApplicationMessage::plain(topic, payload.as_bytes(), QoS::AtLeastOnce);
-        self.send(client, state, &MatchOptions { restricted: false, ..options }, &message, batch);
+        self.send(client, state, (MatchOptions { restricted: false, ..options }, ""), &message, batch);
         history.counts.gaps.fetch_add((!is_possible).into(), Relaxed);
         tracing::info!(
             client = client.id(),
@@ -300,13 +312,13 @@ impl Histories {
         &self,
         client: &Arc<Client>,
         mut state: ClientGuard<'_>,
-        options: &MatchOptions,
+        options: (MatchOptions, &str),
         message: &ApplicationMessage<'_>,
         batch: &mut Batch,
     ) {
         state.note_record_unsaved();
         // A record that the client may not read is reported there.
-        let _ = self.delivery.deliver_copy(
+        let _ = self.delivery.deliver_stored(
             client,
             state,
             options,

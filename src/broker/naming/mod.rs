@@ -6,7 +6,7 @@ mod template;
 mod topic_memo;
 
 pub use reserved::{
-    BRIDGE_CLIENTS, DIVERTED, EDGE_CONTROL, ROOT, UPLINK_CLIENTS, bridge_state_name, edge_topic,
+    BRIDGE_CLIENTS, DIVERTED, EDGE_CONTROL, JOBS, ROOT, UPLINK_CLIENTS, bridge_state_name, edge_topic,
     is_of_edge_link, is_own_bridge_state, is_own_edge_state, is_system, lane_of,
 };
 pub use rewrite::{Rewrite, RewriteCache, RewriteRule, Rewritten};

@@ -9,6 +9,9 @@ use crate::topic::TopicFilter;
 /// The first level of the broker's own topics.
 pub const ROOT: &str = "$SYS";
 
+/// The beginning of `$jobs/NAME/#`, and of the topics that such a worker gets.
+pub const JOBS: &str = "$jobs/";
+
 /// The prefix of client identifiers that are reserved for the node's own bridges.
 pub const BRIDGE_CLIENTS: &str = "$bridge/";
 

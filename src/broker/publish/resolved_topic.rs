@@ -12,6 +12,7 @@ use crate::broker::delayed;
 use crate::broker::naming::{
     Names, ROOT, Rewrite, RewriteCache, Rewritten, is_own_bridge_state, is_own_edge_state,
 };
+use crate::broker::routing::Routing;
 use crate::codec::packet::{PropertySet, ReasonCode};
 use crate::sparkplug::CERTIFICATES;
 use crate::topic::{Topic, TopicError, discouraged_character};
@@ -19,6 +20,7 @@ use crate::topic::{Topic, TopicError, discouraged_character};
 /// The rules that make the final topic of a publish: mountpoint, delay and renaming.
 pub struct TopicResolver {
     context: Arc<BrokerContext>,
+    routing: Arc<Routing>,
     rewrite: Arc<Rewrite>,
     /// Whether `$delayed/SECONDS/TOPIC` is a delayed publish, and not a topic like any other.
     delays: bool,
@@ -46,11 +48,12 @@ impl ResolvedTopic {
 impl TopicResolver {
     pub(crate) fn new(
         context: Arc<BrokerContext>,
+        routing: Arc<Routing>,
         rewrite: Arc<Rewrite>,
         delays: bool,
         certifies: bool,
     ) -> TopicResolver {
-        TopicResolver { context, rewrite, delays, certifies, claims: Claims::default() }
+        TopicResolver { context, routing, rewrite, delays, certifies, claims: Claims::default() }
     }
 
     /// Returns whether births get certificates. An edge keeps all, even if it is not aware: its grant may cover them later.
@@ -120,7 +123,7 @@ impl TopicResolver {
         // The guard of an edge has checked this topic.
         let is_of_edge = resolved.is_none() && edge_name(client.id()).is_some();
         if destination.levels().next() == Some(ROOT) && !is_own_state
-            || crate::history::is_reserved(destination.as_str())
+            || self.routing.is_reserved(destination.as_str())
             || is_certificate && !is_of_edge
         {
             return Err(refuse("system_topic", ReasonCode::NotAuthorized));

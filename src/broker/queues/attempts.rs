@@ -83,7 +83,8 @@ impl Attempts {
     pub fn handle_failure(&mut self, failure: JobFailure, worker: u32, max_deliveries: u32) -> Ruling {
         (self.deliveries, self.last, self.worker) =
             (self.deliveries.saturating_add(1), Some(failure), worker);
-        let is_break = matches!(failure, JobFailure::LostAlone | JobFailure::LostInCompany);
+        let is_break =
+            matches!(failure, JobFailure::KEEP_ALIVE | JobFailure::LostAlone | JobFailure::LostInCompany);
         self.breaks = self.breaks.saturating_add(is_break.into());
         let pause = match failure {
             JobFailure::Interrupted => return Ruling::Return,
@@ -114,7 +115,7 @@ impl Attempts {
 
     /// Returns the worker that gets the job only if there is no other one.
     pub fn avoided(&self) -> Option<u32> {
-        matches!(self.last?, JobFailure::Refused(_) | JobFailure::TooLarge | JobFailure::Overdue)
+        matches!(self.last?, JobFailure::Refused(0x80..) | JobFailure::TooLarge | JobFailure::Overdue)
             .then_some(self.worker)
     }
 
@@ -122,6 +123,9 @@ impl Attempts {
     pub fn reason(&self) -> Option<String> {
         Some(match self.last? {
             JobFailure::DENIED => "no idle worker may read its topic, and too many such jobs wait".to_owned(),
+            JobFailure::KEEP_ALIVE => {
+                "the worker missed its Keep Alive during the job, and may have done it each time".to_owned()
+            }
             JobFailure::Refused(code) => format!("the worker refused it with reason code {code:#04X}"),
             JobFailure::TooLarge => "it exceeds the worker's Maximum Packet Size".to_owned(),
             JobFailure::Overdue => "the worker did not acknowledge it within ack_wait".to_owned(),

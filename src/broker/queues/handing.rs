@@ -74,7 +74,7 @@ impl Queues {
 
     /// Sends the jobs of a queue's inbox to its workers.
     pub(super) fn hand_out(&self, table: &mut Table, id: QueueId, cluster: &Cluster, batch: &mut Batch) {
-        let (Queue { share, group, inbox, filter, limits, .. }, now) =
+        let (Queue { share, group, inbox, filter, prefix, limits, .. }, now) =
             (&mut table.queues[usize::from(id)], batch.now);
         let named = |job: &Offered| {
             let choice = self.choice(job.key, cluster);
@@ -95,7 +95,7 @@ impl Queues {
                     access => access == StoredAccess::ByRules,
                 };
             let token = Arc::new(DeliveryToken::of_copy(share.clone(), to.reporter.clone(), delivery.copy()));
-            let sending = self.send(to, MatchOptions { restricted, ..options }, job, &token, batch);
+            let sending = self.send(to, MatchOptions { restricted, ..options }, prefix, job, &token, batch);
             if !matches!(sending, Sending::Sent) {
                 token.release();
             }
@@ -110,6 +110,7 @@ impl Queues {
         &self,
         to: &WorkerConnection,
         subscription: MatchOptions,
+        prefix: &str,
         job: &Offered,
         token: &Arc<DeliveryToken>,
         batch: &mut Batch,
@@ -123,7 +124,8 @@ impl Queues {
         }
         let delivered = Frames::with_message(&job.message, batch.now, |frames| {
             let occasion = Occasion::Shared(token, Session::is_ready_for);
-            self.delivery.deliver_copy(&to.client, state, &subscription, occasion, frames, batch)
+            let prefix = if subscription.is_prefixed { prefix } else { "" };
+            self.delivery.deliver_stored(&to.client, state, (subscription, prefix), occasion, frames, batch)
         });
         match delivered {
             Some(Ok(Delivered::Sent)) => Sending::Sent,
@@ -205,6 +207,19 @@ impl Table {
                 }
                 _ => {}
             }
+        }
+    }
+
+    /// Handles the end of a connection whose client has missed its Keep Alive. Its deliveries end after this.
+    pub fn handle_keep_alive_missed(&mut self, client: &Arc<Client>, epoch: u64, now: Instant) {
+        let is_it = |it: &WorkerConnection| Arc::ptr_eq(&it.client, client) && it.epoch == epoch;
+        let Some((id, worker)) = self.workers.iter().find(|(_, it)| is_it(&it.connection)) else { return };
+        worker
+            .queues()
+            .for_each(|it| self.queues[usize::from(it)].blocked_worker = Some((client.id().to_owned(), now)));
+        if worker.load() == 1 {
+            self.due.extend(worker.queues());
+            self.end_worker(id, |_| JobFailure::KEEP_ALIVE);
         }
     }
 

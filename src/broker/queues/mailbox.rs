@@ -10,6 +10,7 @@ use tokio::sync::Notify;
 
 use super::inbox::Offered;
 use super::worker::WorkerId;
+use crate::broker::client::Client;
 use crate::broker::client::UnsavedTurn;
 use crate::cluster::wire::Rebalance;
 use crate::message::{LeaseId, ShareOutcome, TokenOrigin};
@@ -28,6 +29,8 @@ pub(super) enum Event {
     Answers(WorkerId, Vec<(LeaseId, ShareOutcome)>),
     /// Another node reports on its leases, or this node does.
     Reports(Option<ReplicaId>, Vec<(LeaseId, ShareOutcome)>),
+    /// The connection with this epoch ends, because its client has missed its Keep Alive.
+    KeepAliveMissed(Arc<Client>, u64),
     Rebalance(ReplicaId, Rebalance),
     Tick,
 }

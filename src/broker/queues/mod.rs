@@ -42,6 +42,7 @@ use rumormq_gossip::ReplicaId;
 
 use crate::backlog::Run;
 use crate::broker::auth::Permissions;
+use crate::broker::client::Client;
 use crate::broker::client::Subscriber;
 use crate::broker::context::{Batch, BrokerContext};
 use crate::broker::delivery::Deliverer;
@@ -124,6 +125,13 @@ impl Queues {
         self.mailbox.post(Event::Worker(Arc::new(share.clone())));
     }
 
+    /// Notes that a client has missed its Keep Alive. Call this before its connection ends.
+    pub fn note_keep_alive_missed(&self, client: &Arc<Client>, epoch: u64) {
+        if self.is_in_use() {
+            self.mailbox.post(Event::KeepAliveMissed(client.clone(), epoch));
+        }
+    }
+
     /// Notes that a worker's session has room again, which other messages had taken.
     pub(crate) fn note_room(&self) {
         self.mailbox.wake();
@@ -203,6 +211,7 @@ impl Queues {
                 }
             }
             Event::Rebalance(from, rebalance) => self.rebalance(table, &from, rebalance, cluster, now),
+            Event::KeepAliveMissed(client, epoch) => table.handle_keep_alive_missed(&client, epoch, now),
             Event::Tick => {
                 self.review_workers(table, cluster, now);
                 for queue in &mut table.queues {

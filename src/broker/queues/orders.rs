@@ -41,6 +41,8 @@ pub struct QueueNumbers {
     pub stuck_for: Option<Duration>,
     /// The client identifier of that worker.
     pub stuck_worker: Option<String>,
+    /// A worker that has lately missed its Keep Alive during a job.
+    pub blocked_worker: Option<String>,
 }
 
 /// A job or a dead letter that an operator looks at.
@@ -85,6 +87,11 @@ impl Queues {
                 unsent: queue.inbox.messages().count(),
                 dead,
                 stuck_for: own.max(worker.map(|(time, _)| time)),
+                blocked_worker: queue
+                    .blocked_worker
+                    .clone()
+                    .filter(|(_, at)| clocks.now < *at + 10 * STUCK)
+                    .map(|(id, _)| id),
                 stuck_worker: worker.map(|(_, id)| id.to_owned()),
             }
         })

@@ -10,6 +10,7 @@ use super::inbox::Inbox;
 use super::ledger::Ledger;
 use super::worker::Workers;
 use crate::broker::client::{Subscriber, UnsavedTurn};
+use crate::broker::naming::JOBS;
 use crate::broker::settings::QueueLimits;
 use crate::log_throttle::LogThrottle;
 use crate::router::ShareGroup;
@@ -37,6 +38,10 @@ pub(super) struct Queue {
     /// The keys of its jobs and of its dead letters.
     pub share: Arc<SubscriptionFilter>,
     pub dead: Arc<SubscriptionFilter>,
+    /// `$jobs/NAME/`.
+    pub prefix: String,
+    /// The last worker that has missed its Keep Alive during a job, and when.
+    pub blocked_worker: Option<(String, Instant)>,
     /// Its filter, its limits and its members, as of the last turn. A forgotten queue has no filter.
     pub filter: Option<TopicFilter>,
     pub limits: QueueLimits,
@@ -89,6 +94,8 @@ impl Queues {
             id,
             share: key(name),
             dead: key(&format!("{name}{DEAD}")),
+            prefix: format!("{JOBS}{name}/"),
+            blocked_worker: None,
             filter: None,
             limits: QueueLimits::default(),
             group: self.group(share),

@@ -6,12 +6,10 @@ use std::time::Duration;
 use serde::{Deserialize, Serialize};
 
 use super::lineage::Lineage;
-use super::readings::{Reading, Readings};
+use super::readings::Readings;
 use super::session_record::SessionRecord;
 use crate::access::{Identity, ListenerScope};
 use crate::cluster::host::MalformedSession;
-use crate::history::{Request, is_reserved};
-use crate::machine::clock;
 use crate::router::MatchOptions;
 use crate::topic::{SubscriptionFilter, TopicFilter};
 
@@ -57,14 +55,16 @@ impl PortableRecord {
 
     /// Returns the record as bytes. Writing to memory does not fail.
     pub fn write(&self) -> Vec<u8> {
-        // The places of the subscriptions with Retain Handling 2 come last. Earlier releases do not read that far.
-        let is_uncorrected =
-            |at: &usize| self.subscriptions[*at].1.corrected_after == MatchOptions::UNCORRECTED;
-        let uncorrected = Vec::from_iter((0..self.subscriptions.len()).filter(is_uncorrected));
+        // The places of the subscriptions with Retain Handling 2, and of those to `$jobs`, come last. Earlier releases do not read that far.
+        let places = |is_meant: fn(&MatchOptions) -> bool| {
+            Vec::from_iter((0..self.subscriptions.len()).filter(|at| is_meant(&self.subscriptions[*at].1)))
+        };
+        let marked =
+            [places(|it| it.corrected_after == MatchOptions::UNCORRECTED), places(|it| it.is_prefixed)];
         let bytes = match &self.scope {
-            _ if !self.readings.is_empty() || !uncorrected.is_empty() => {
+            _ if !self.readings.is_empty() || marked.iter().any(|it| !it.is_empty()) => {
                 let scope = self.scope.as_ref().map_or(("", ""), |it| (&*it.listener, &*it.mountpoint));
-                postcard::to_stdvec(&(self, PortableSubscriptions::new(), scope, &self.readings, uncorrected))
+                postcard::to_stdvec(&(self, PortableSubscriptions::new(), scope, &self.readings, marked))
             }
             None => postcard::to_stdvec(self),
             Some(scope) => postcard::to_stdvec(&(self, PortableSubscriptions::new(), scope)),
@@ -86,35 +86,33 @@ impl PortableRecord {
                 if !rest.is_empty() {
                     let (readings, rest) = postcard::take_from_bytes(rest).map_err(malformed)?;
                     record.readings = readings;
-                    let uncorrected: Vec<usize> = if rest.is_empty() {
-                        Vec::new()
-                    } else {
-                        postcard::from_bytes(rest).map_err(malformed)?
-                    };
-                    for at in uncorrected {
-                        record
-                            .subscriptions
-                            .get_mut(at)
-                            .ok_or(MalformedSession)?
-                            .1
-                            .skip_changes(MatchOptions::UNCORRECTED);
-                    }
+                    let rest = record.mark(rest, |it| it.skip_changes(MatchOptions::UNCORRECTED))?;
+                    record.mark(rest, |it| it.is_prefixed = true)?;
                 }
             }
         }
         Ok(record)
     }
 
-    /// Returns the record of a session without a connection. It is not owed retained messages.
-    pub fn into_record(mut self) -> Result<SessionRecord, MalformedSession> {
-        // A session that 0.1.1 has stored reads its histories anew.
-        for (text, _) in self.subscriptions.iter().filter(|(text, _)| is_reserved(text)) {
-            if let (Ok(filter), Ok(request)) = (TopicFilter::parse(text), Request::parse(text, None)) {
-                self.readings
-                    .entry(filter)
-                    .or_insert_with(|| Reading::new(request.start, clock::cluster_ms() * 1000));
-            }
+    /// Reads a list of places, unless `bytes` is empty, and changes the subscriptions at them. Returns the bytes after the list.
+    fn mark<'a>(
+        &mut self,
+        bytes: &'a [u8],
+        change: fn(&mut MatchOptions),
+    ) -> Result<&'a [u8], MalformedSession> {
+        let (places, rest): (Vec<usize>, _) = if bytes.is_empty() {
+            Default::default()
+        } else {
+            postcard::take_from_bytes(bytes).map_err(|_| MalformedSession)?
+        };
+        for at in places {
+            change(&mut self.subscriptions.get_mut(at).ok_or(MalformedSession)?.1);
         }
+        Ok(rest)
+    }
+
+    /// Returns the record of a session without a connection. It is not owed retained messages.
+    pub fn into_record(self) -> Result<SessionRecord, MalformedSession> {
         let parse = |text: &str| SubscriptionFilter::parse(text).map_err(|_| MalformedSession);
         let identity = match self.username {
             Some(name) => Identity::user(name.into()),
@@ -158,6 +156,7 @@ mod tests {
             retain_as_published: false,
             identifier: None,
             restricted: false,
+            is_prefixed: false,
             corrected_after: 0,
         };
         let bytes = postcard::to_stdvec(&(PortableRecord::default(), vec![("#", with)])).expect("bytes");

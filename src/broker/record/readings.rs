@@ -46,11 +46,20 @@ impl Reading {
 impl SessionRecord {
     /// Returns whether a subscription reads a history, and wants the records of this topic.
     pub fn reads(&self, subscription: &SubscriptionFilter, topic: Topic<'_>) -> bool {
-        let filter = || {
-            Request::parse(subscription.filter.as_str(), None).ok()?.whole_filter(self.identity.mountpoint())
-        };
+        let filter =
+            || Request::parse(subscription.filter.as_str())?.whole_filter(self.identity.mountpoint());
         self.readings.contains_key(&subscription.filter)
-            && filter().is_some_and(|filter| filter.matches(topic))
+            && filter().is_some_and(|filter| filter.matches(topic) || self.recorded_topic(topic).is_some())
+    }
+
+    /// Returns the topic under which a message was recorded, if the session has it under the prefix of one of its replays.
+    pub fn recorded_topic(&self, topic: Topic<'_>) -> Option<String> {
+        let mountpoint = self.identity.mountpoint();
+        let seen = topic.as_str().strip_prefix(mountpoint).filter(|it| it.starts_with('$'))?;
+        let prefixes = self.readings.keys().filter_map(|it| Some(Request::parse(it.as_str())?.prefix));
+        prefixes
+            .filter(|it| !it.is_empty())
+            .find_map(|it| Some(format!("{mountpoint}{}", seen.strip_prefix(it)?)))
     }
 
     /// Takes over the readings of another holding of the session, for the subscriptions that this one has.

@@ -3,6 +3,7 @@
 //! A subscription is in three places: the session's record, the trie, and this node's interest in the cluster. They agree
 //! whenever the client's lock for subscriptions is free. The folder delivers no messages.
 
+mod declared;
 mod exclusive;
 mod leftover_routes;
 mod routes;

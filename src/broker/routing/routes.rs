@@ -11,15 +11,16 @@ use crate::access::edge::edge_name;
 use crate::access::lane::Lane;
 use crate::broker::auth::Operation;
 use crate::broker::client::{Client, Subscriber};
+use crate::broker::naming::JOBS;
 use crate::broker::naming::{Names, Rewritten, is_system};
 use crate::codec::packet::{QoS, ReasonCode, RetainHandling, SubscriptionOptions};
-use crate::history::{Request, is_reserved};
+use crate::history::{Request, history_named_in};
 use crate::machine::clock;
 use crate::router::MatchOptions;
 use crate::topic::{ShareName, SubscriptionFilter, TopicFilter};
 
 /// The beginning of a subscription to a queue.
-const QUEUE: &str = "$queue/";
+pub(super) const QUEUE: &str = "$queue/";
 
 /// The options of an edge's subscriptions. Retained messages are compared, and not sent again.
 pub(crate) const EDGE_OPTIONS: SubscriptionOptions = SubscriptionOptions {
@@ -44,30 +45,72 @@ impl Routing {
             }
             // This is how EMQX 5 reads it.
             Some(filter) => SubscriptionFilter::parse(&format!("$share/{QUEUE}{filter}")),
+            None if let Some(name) = self.jobs_name(client, text)? => SubscriptionFilter::of_queue(name),
             None => SubscriptionFilter::parse(text),
         }
         .map_err(invalid)?;
-        if exclusive && requested.share.is_some() {
+        if exclusive && requested.share.is_some()
+            || requested.share.is_some() && self.jobs_name(client, requested.filter.as_str()) != Ok(None)
+        {
             return Err(ReasonCode::TopicFilterInvalid);
         }
-        if is_reserved(requested.filter.as_str()) {
-            let is_plain = requested.share.is_none() && !exclusive;
-            return is_plain.then_some((requested, false)).ok_or(ReasonCode::TopicFilterInvalid);
+        if self.reads_history(client, requested.filter.as_str()) {
+            (requested.share.is_none() && !exclusive).then_some(()).ok_or(ReasonCode::TopicFilterInvalid)?;
+            return Ok((self.renamed_replay(client, requested.filter)?.into(), false));
         }
         if requested.queue().is_some() {
             return Ok((requested, false));
         }
-        let identity = client.lock().record.identity.clone();
-        requested.filter = mounted_filter(identity.mountpoint(), requested.filter)?;
-        if self.rewrite.concerns_subscriptions() && edge_name(client.id()).is_none() {
-            let names = Names { client_id: client.own_id(), user_name: identity.username() };
-            requested.filter = match self.rewrite.filter(&requested.filter, names) {
-                Rewritten::Same => requested.filter,
-                Rewritten::To(text) => TopicFilter::parse(&text).map_err(invalid)?,
-                Rewritten::Unfit => return Err(ReasonCode::TopicFilterInvalid),
-            };
-        }
+        requested.filter = self.whole_filter(client, requested.filter)?;
         Ok((requested, exclusive))
+    }
+
+    /// Puts the client's mountpoint in front of a filter, and applies the `[[rewrite]]` rules.
+    fn whole_filter(&self, client: &Client, filter: TopicFilter) -> Result<TopicFilter, ReasonCode> {
+        let identity = client.lock().record.identity.clone();
+        let filter = mounted_filter(identity.mountpoint(), filter)?;
+        if !self.rewrite.concerns_subscriptions() || edge_name(client.id()).is_some() {
+            return Ok(filter);
+        }
+        match self
+            .rewrite
+            .filter(&filter, Names { client_id: client.own_id(), user_name: identity.username() })
+        {
+            Rewritten::Same => Ok(filter),
+            Rewritten::To(text) => TopicFilter::parse(&text).map_err(|_| ReasonCode::TopicFilterInvalid),
+            Rewritten::Unfit => Err(ReasonCode::TopicFilterInvalid),
+        }
+    }
+
+    /// Applies the `[[rewrite]]` rules to the FILTER of a subscription to a history. The result has to stay within the mountpoint.
+    fn renamed_replay(&self, client: &Client, replay: TopicFilter) -> Result<TopicFilter, ReasonCode> {
+        let Some(written) =
+            Request::parse(replay.as_str()).and_then(|it| TopicFilter::parse(it.filter?).ok())
+        else {
+            return Ok(replay);
+        };
+        let (head, whole) = (
+            &replay.as_str()[..replay.as_str().len() - written.as_str().len()],
+            self.whole_filter(client, written)?,
+        );
+        let own = whole.as_str().strip_prefix(client.lock().record.identity.mountpoint());
+        own.and_then(|own| TopicFilter::parse(&format!("{head}{own}")).ok())
+            .ok_or(ReasonCode::TopicFilterInvalid)
+    }
+
+    /// Returns the name in `$jobs/NAME/#`, if the client has such a queue. A worker cannot choose among the jobs, so any other filter
+    /// than that of the queue is an error.
+    pub(super) fn jobs_name<'a>(
+        &self,
+        client: &Client,
+        text: &'a str,
+    ) -> Result<Option<&'a str>, ReasonCode> {
+        let Some(rest) = text.strip_prefix(JOBS) else { return Ok(None) };
+        let (name, filter) = rest.split_once('/').unwrap_or((rest, ""));
+        let is_whole = filter == "#" || !filter.is_empty() && self.queue_name(client, rest).is_some();
+        self.queue_filter(client, name)
+            .map(|_| is_whole.then_some(name).ok_or(ReasonCode::TopicFilterInvalid))
+            .transpose()
     }
 
     /// Returns the topic filter that the service is asked about, without the group of a shared subscription.
@@ -80,6 +123,7 @@ impl Routing {
         let shared = text.strip_prefix("$share/").and_then(|shared| shared.split_once('/'));
         let (group, filter) = match text.strip_prefix(QUEUE) {
             Some(rest) => (ShareName::OF_QUEUES, self.queue_name(client, rest).unwrap_or(rest)),
+            None if let Ok(Some(name)) = self.jobs_name(client, text) => (ShareName::OF_QUEUES, name),
             None => shared.unwrap_or(("", text)),
         };
         let of_queue = (group == ShareName::OF_QUEUES).then(|| self.queue_filter(client, filter)).flatten();
@@ -88,7 +132,7 @@ impl Routing {
 
     /// Returns the whole filter of the topics that a subscription reads in a history, if it is such a one.
     fn read_filter(&self, client: &Client, text: &str) -> Option<TopicFilter> {
-        let request = is_reserved(text).then(|| Request::parse(text, None).ok())??;
+        let request = Request::parse(text).filter(|_| self.reads_history(client, text))?;
         let identity = client.lock().record.identity.clone();
         let recorded = self.router.history(request.history).map(|it| it.config.filter.clone());
         let all =
@@ -97,7 +141,7 @@ impl Routing {
     }
 
     /// Returns the name of the queue that the text after `$queue/` stands for: `NAME`, or `NAME/FILTER` as in EMQX 6.
-    fn queue_name<'a>(&self, client: &Client, text: &'a str) -> Option<&'a str> {
+    pub(super) fn queue_name<'a>(&self, client: &Client, text: &'a str) -> Option<&'a str> {
         let (name, written) =
             text.split_once('/').map_or((text, None), |(name, filter)| (name, Some(filter)));
         let whole = self.queue_filter(client, name)?;
@@ -121,7 +165,12 @@ impl Routing {
         connected: bool,
     ) {
         match &filter.share {
-            None => self.router.subscribe(&filter.filter, subscriber, subscription),
+            None => {
+                // The rights of a reader are those for its records. Its filter also matches plain topics if the history is removed.
+                let restricted =
+                    subscription.restricted || history_named_in(filter.filter.as_str()).is_some();
+                self.router.subscribe(&filter.filter, subscriber, MatchOptions { restricted, ..subscription })
+            }
             Some(name) => {
                 let now_ms = clock::cluster_ms();
                 self.router.join(name, &filter.filter, subscriber, subscription, connected, now_ms)

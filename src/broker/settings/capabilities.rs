@@ -23,6 +23,9 @@ pub struct Capabilities {
     pub wildcard_subscriptions: bool,
     /// Whether subscriptions may have identifiers.
     pub subscription_identifiers: bool,
+    /// The copies of a message that matches several subscriptions of a client. `once` sends one copy with all Subscription
+    /// Identifiers. `each` sends a copy for each identifier, which Node-RED needs with MQTT 5.0.
+    pub overlapping_subscriptions: OverlappingSubscriptions,
     /// Longest Keep Alive, in whole seconds. Clients that ask for a longer one, or for none, get this one. It limits how long
     /// the node does not notice that a client has vanished. Clients of 3.1.1 cannot be told, and keep the one that they ask
     /// for. Zero: no limit.
@@ -36,12 +39,34 @@ pub struct Capabilities {
     pub server_reference: Option<ServerReference>,
 }
 
+/// The copies of a message that matches several subscriptions of one client.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum OverlappingSubscriptions {
+    /// One copy, with all Subscription Identifiers.
+    Once,
+    /// A copy for each Subscription Identifier.
+    Each,
+}
+
+impl OverlappingSubscriptions {
+    pub(crate) const ALL: [Self; 2] = [Self::Once, Self::Each];
+
+    pub(crate) fn name(self) -> &'static str {
+        match self {
+            Self::Once => "once",
+            Self::Each => "each",
+        }
+    }
+}
+
 impl Default for Capabilities {
     fn default() -> Self {
         Capabilities {
             max_qos: QoS::ExactlyOnce,
             retain_available: true,
             assign_client_ids: true,
+            overlapping_subscriptions: OverlappingSubscriptions::Once,
             wildcard_subscriptions: true,
             subscription_identifiers: true,
             max_keep_alive: Duration::ZERO,

@@ -7,7 +7,7 @@ mod limits;
 mod queue;
 
 pub use auto_subscribe::AutoSubscription;
-pub use capabilities::{Capabilities, ResponseTopic, ServerReference};
+pub use capabilities::{Capabilities, OverlappingSubscriptions, ResponseTopic, ServerReference};
 pub use extras::Extras;
 pub use limits::{Limits, RateLimits};
 pub(crate) use queue::QueueLimits;

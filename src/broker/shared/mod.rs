@@ -27,7 +27,7 @@ use rebalancing::CrowdedGroups;
 /// The groups of shared subscriptions.
 pub struct ShareGroups {
     context: Arc<BrokerContext>,
-    queues: Arc<Queues>,
+    pub(super) queues: Arc<Queues>,
     storage: Arc<Storage>,
     delivery: Arc<Deliverer>,
     router: Arc<Router<Subscriber>>,

@@ -2,6 +2,7 @@
 //!
 //! A SUBACK is sent when all live nodes have the routes. The folder delivers no messages.
 
+mod declared;
 mod enforcement;
 mod lanes;
 mod long_request;

@@ -5,11 +5,14 @@ use std::sync::Arc;
 use std::time::Instant;
 
 use super::Subscriptions;
+use super::declared::reads_in_other_form;
 use crate::access::acl::Refusal;
 use crate::access::edge::edge_name;
 use crate::access::lane::Lane;
 use crate::broker::client::{Client, Close, Subscriber};
 use crate::broker::context::Batch;
+use crate::broker::context::IncidentKind;
+use crate::broker::naming::JOBS;
 use crate::broker::naming::{is_system, lane_of};
 use crate::broker::record::Reading;
 use crate::broker::routing::{AlreadyClaimed, EDGE_OPTIONS};
@@ -18,7 +21,6 @@ use crate::codec::packet::{
     Packet, PacketId, Properties, PropertySet, QoS, ReasonCode, ReasonCodes, RetainHandling,
     SubscriptionOptions,
 };
-use crate::history::is_reserved;
 use crate::machine::clock;
 use crate::router::MatchOptions;
 use crate::topic::{ShareName, SubscriptionFilter, TopicFilter, discouraged_character};
@@ -42,8 +44,8 @@ pub(crate) struct Subscribed {
     /// The value of the user property with the start of a stream.
     pub(super) offset: Option<Box<str>>,
     pub(super) reasons: Vec<ReasonCode>,
-    /// The reason why a history is not read, for the client.
-    pub(super) problem: Option<&'static str>,
+    /// The reason why a queue or a history is not read, for the client.
+    pub(super) problem: Option<String>,
     /// Filters that the client had not subscribed to before, until the cluster is told of them.
     pub(super) new: Vec<SubscriptionFilter>,
     /// All granted filters, new or not.
@@ -173,7 +175,28 @@ impl Subscriptions {
             }
             (options, subscribed.identifier) = (EDGE_OPTIONS, None);
         }
-        let (filter, exclusive) = self.routing.requested_filter(&subscribed.client, text)?;
+        let (filter, exclusive) =
+            self.routing.requested_filter(&subscribed.client, text).inspect_err(|_| {
+                let problem = match () {
+                    () if text.starts_with(JOBS) => {
+                        "a worker takes all jobs of its queue: write $jobs/NAME/#"
+                    }
+                    () if text.contains("/$jobs/") || text.contains("/$replay/") => {
+                        "a queue or a history is read without $share/ and $exclusive/"
+                    }
+                    () => return,
+                };
+                self.explain_refusal(subscribed, text, problem.to_owned());
+            })?;
+        // The handler of `$jobs/NAME/#` would get nothing, while the client acknowledges each job.
+        if !text.starts_with(JOBS) && reads_in_other_form(&subscribed.client, &filter, text) {
+            self.explain_refusal(
+                subscribed,
+                text,
+                "the client reads this queue as $jobs/NAME/#: unsubscribe from that first".to_owned(),
+            );
+            return Err(ReasonCode::TopicFilterInvalid);
+        }
         if filter.filter.levels().count() > limits.max_filter_levels {
             return Err(ReasonCode::TopicFilterInvalid);
         }
@@ -190,11 +213,14 @@ impl Subscriptions {
         if !capabilities.wildcard_subscriptions && filter.filter.has_wildcards() {
             return Err(ReasonCode::WildcardSubscriptionsNotSupported);
         }
-        let start = is_reserved(filter.filter.as_str()).then(|| {
-            let checked = self.histories.check_subscription(&subscribed.client, &filter.filter, subscribed.offset.as_deref());
+        let start = self.routing.reads_history(&subscribed.client, filter.filter.as_str()).then(|| {
+            let checked = self.histories.check_subscription(
+                &subscribed.client,
+                &filter.filter,
+                subscribed.offset.as_deref(),
+            );
             checked.map_err(|(reason, problem)| {
-                tracing::info!(client = subscribed.client.id(), filter = ?text, "subscription refused: {problem}");
-                subscribed.problem = Some(problem);
+                self.explain_refusal(subscribed, text, problem);
                 reason
             })
         });
@@ -231,6 +257,7 @@ impl Subscriptions {
             retain_as_published: options.retain_as_published,
             identifier: subscribed.identifier,
             restricted: restriction.is_some(),
+            is_prefixed: filter.queue().is_some() && text.starts_with(JOBS),
             // Bridges and edges compare the stored messages by themselves, and pass corrections on.
             corrected_after: match options.retain_handling {
                 RetainHandling::DoNotSend if lane.is_none() => MatchOptions::UNCORRECTED,
@@ -283,6 +310,10 @@ impl Subscriptions {
         let connected = state.attachment.is_some();
         drop(state);
         self.routing.route(&filter, Subscriber(subscribed.client.clone()), subscription, connected);
+        if let Some(advice) = self.routing.doubt_about(&subscribed.client, &filter) {
+            tracing::warn!(client = subscribed.client.id(), filter = ?text, "a subscription may be mistyped: {advice}");
+            subscribed.problem = Some(advice.to_owned());
+        }
         let send_retained = match options.retain_handling {
             RetainHandling::Send => true,
             RetainHandling::SendIfNew => new,
@@ -297,6 +328,17 @@ impl Subscriptions {
         }
         subscribed.granted.push(filter);
         Ok(granted(subscription.qos))
+    }
+
+    /// Tells the client, the log and the client's diagnosis why a subscription to a queue or a history is refused.
+    fn explain_refusal(&self, subscribed: &mut Subscribed, text: &str, problem: String) {
+        tracing::info!(client = subscribed.client.id(), filter = ?text, "subscription refused: {problem}");
+        self.context.incidents.note(
+            subscribed.client.id(),
+            IncidentKind::Denied,
+            format!("{text}: {problem}"),
+        );
+        subscribed.problem = Some(problem);
     }
 
     /// Counts and logs that a client asks for more subscriptions than the setting `limit` allows.
@@ -316,7 +358,7 @@ impl Subscriptions {
             self.context.metrics.suback_timeouts.inc();
             format!("{missed} nodes of the cluster have not confirmed the route yet")
         });
-        let reason = problem.map(str::to_owned).or(reason);
+        let reason = problem.or(reason);
         let mut batch = Batch::new(now);
         let mut state = client.lock();
         if state.epoch != epoch {

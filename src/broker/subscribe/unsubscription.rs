@@ -7,6 +7,7 @@ use std::time::Instant;
 use parking_lot::MutexGuard;
 
 use super::Subscriptions;
+use super::declared::reads_in_other_form;
 use crate::access::edge::edge_name;
 use crate::access::lane::Lane;
 use crate::broker::client::{Client, Close};
@@ -48,6 +49,9 @@ impl Subscriptions {
                         return Err(ReasonCode::ImplementationSpecificError);
                     }
                     _ => {}
+                }
+                if reads_in_other_form(client, &filter, text.as_ref()) {
+                    return Err(ReasonCode::NoSubscriptionExisted);
                 }
                 self.routing.remove_subscription(client, &filter, now).map(|()| filter)
             });

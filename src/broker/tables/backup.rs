@@ -81,7 +81,7 @@ impl ClusterTables {
         let (table, name) = TableSpec::of(key).ok_or(AccessNotRestored::Unknown)?;
         let import = table.backup.ok_or(AccessNotRestored::Unknown)?.import;
         let is_vacant =
-            self.stored(key).is_none_or(|(own, _)| own.is_empty() && table.winner == Winner::LaterWrite);
+            self.stored(key).is_none_or(|(own, _)| own.is_empty() && table.winner == Winner::AnyLaterWrite);
         let entries = match value {
             "" if table.winner == Winner::LaterChangeOrWithdrawal && !self.is_changed_here(key) => {
                 vec![(key.to_owned(), Vec::new())]
@@ -91,7 +91,7 @@ impl ClusterTables {
             }
             _ => Vec::new(),
         };
-        let write = if table.winner == Winner::LaterWrite {
+        let write = if table.winner == Winner::AnyLaterWrite {
             ClusterTables::write_encoded
         } else {
             ClusterTables::write_weakly

@@ -40,7 +40,7 @@ pub(super) struct Row<'a> {
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Winner {
     /// The later write, even if it is an import.
-    LaterWrite,
+    AnyLaterWrite,
     /// The later change by an operator. An import never replaces one.
     LaterChange,
     /// Like `LaterChange`. A value grants a right, so backups also have the withdrawals, which beat the values of other backups.
@@ -88,17 +88,17 @@ const TABLES: &[TableSpec] = {
         table(team::REMOVAL, LaterChange, Forever, apply_to_team)
             .in_backups(BackupSpec { import: T::import_operator_removal, ..VERBATIM }),
         table(team::PASSWORD, LaterChange, Month, apply_to_team),
-        table(team::LOGOUT, LaterWrite, Month, apply_to_team),
-        table(team::AUDIT, LaterWrite, Month, apply_to_team),
+        table(team::LOGOUT, AnyLaterWrite, Month, apply_to_team),
+        table(team::AUDIT, AnyLaterWrite, Month, apply_to_team),
         table(revisions::REVISION, LaterChange, Forever, T::apply_revision)
             .in_backups(BackupSpec { export: T::export_revision, import: T::import_revision }),
-        table(revisions::REPLACED, LaterWrite, Month, T::apply_revision),
+        table(revisions::REPLACED, AnyLaterWrite, Month, T::apply_revision),
         // Imported jobs need their queue, even after a purge.
-        table(queues::QUEUE, LaterWrite, Month, T::apply_queue).in_backups(VERBATIM),
-        table(invitations::INVITATION, LaterWrite, Month, T::apply_invitation),
-        table(invitations::UNINFORMED, LaterWrite, Month, T::apply_uninformed),
-        table(LossReport::PREFIX, LaterWrite, Month, apply_loss_report),
-        table(TAKEN, LaterWrite, Month, |_, row| Some(row.stamp.ms().saturating_add(MONTH_MS))),
+        table(queues::QUEUE, AnyLaterWrite, Month, T::apply_queue).in_backups(VERBATIM),
+        table(invitations::INVITATION, AnyLaterWrite, Month, T::apply_invitation),
+        table(invitations::UNINFORMED, AnyLaterWrite, Month, T::apply_uninformed),
+        table(LossReport::PREFIX, AnyLaterWrite, Month, apply_loss_report),
+        table(TAKEN, AnyLaterWrite, Month, |_, row| Some(row.stamp.ms().saturating_add(MONTH_MS))),
     ]
 };
 

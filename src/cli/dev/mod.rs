@@ -226,7 +226,7 @@ impl Dev {
         for (edge, number) in (1..=self.edges).zip(self.nodes + 1..) {
             let mqtt = ports.mqtt(number - 1);
             text += &format!(
-                "  edge{edge} (node {number})  mqtt {mqtt}  its farm/# is farms/edge{edge}/farm/# at the hub, and in $queue/readings\n"
+                "  edge{edge} (node {number})  mqtt {mqtt}  its farm/# is farms/edge{edge}/farm/# at the hub, and in $jobs/readings/#\n"
             );
         }
         if self.network.bits_per_second.is_some() {
@@ -247,7 +247,7 @@ impl Dev {
         if self.traffic {
             text += &format!(
                 "Read what a sensor has published in the last minute, and then live:\n  \
-                 mosquitto_sub -h 127.0.0.1 -p {} -t '$history/farm/-60s/farm/barn/air' -v\n",
+                 mosquitto_sub -h 127.0.0.1 -p {} -t '$replay/farm/60s/farm/barn/air' -v\n",
                 ports.mqtt(last).port()
             );
         }

@@ -25,11 +25,11 @@ pub(in crate::cli) struct Audit {
     /// Only entries of nodes with this text in their name
     #[arg(long, value_name = "NAME")]
     node: Option<String>,
-    /// Only entries from this time on: an age such as 2h, or a time such as 2027-01-31T08:00:00Z
-    #[arg(long, value_name = "TIME", value_parser = moment)]
+    /// Only entries from this time on: an age such as 2h, yesterday, or a local time such as '2027-01-31 08:00'
+    #[arg(long, value_name = "TIME", value_parser = moment, allow_hyphen_values = true)]
     since: Option<u64>,
     /// Only entries up to this time
-    #[arg(long, value_name = "TIME", value_parser = moment)]
+    #[arg(long, value_name = "TIME", value_parser = moment, allow_hyphen_values = true)]
     until: Option<u64>,
     /// The number of entries; the latest ones are listed
     #[arg(long, value_name = "N", default_value_t = 100, value_parser = clap::value_parser!(u32).range(1..))]

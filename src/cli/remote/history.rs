@@ -25,11 +25,11 @@ pub(in crate::cli) struct History {
     /// Only messages whose topic matches this filter
     #[arg(long, value_name = "FILTER", requires = "name")]
     topic: Option<String>,
-    /// Only messages from this time on: an age such as 2h, or a time such as 2027-01-31T08:00:00Z
-    #[arg(long, value_name = "TIME", value_parser = moment, requires = "name")]
+    /// Only messages from this time on: an age such as 2h, yesterday, or a local time such as '2027-01-31 08:00'
+    #[arg(long, value_name = "TIME", value_parser = moment, allow_hyphen_values = true, requires = "name")]
     since: Option<u64>,
     /// Only messages up to this time
-    #[arg(long, value_name = "TIME", value_parser = moment, requires = "name")]
+    #[arg(long, value_name = "TIME", value_parser = moment, allow_hyphen_values = true, requires = "name")]
     until: Option<u64>,
     /// Only the newest of those messages, up to 10000
     #[arg(long, value_name = "N", requires = "name")]

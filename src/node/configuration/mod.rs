@@ -200,6 +200,9 @@ impl Configuration {
         if access != former_access {
             self.broker.permissions.replace_access(access);
         }
+        if (&config.queue, &config.history) != (&former.config.queue, &former.config.history) {
+            self.broker.subscriptions.renew_all_premature(crate::machine::clock::now());
+        }
         if config.grant != former.config.grant && self.sinks.get().is_some() {
             crate::edge::apply_grants(&self.broker);
         }

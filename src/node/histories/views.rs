@@ -17,7 +17,7 @@ use crate::broker::Broker;
 use crate::history::{Content, Found, HistoryConfig, Keep, LEAD_MAX, Position, Record, SECOND};
 use crate::history::{LOST, POSSIBLY_LOST};
 use crate::machine::clock;
-use crate::thin::ThinCollect;
+use crate::thin::{ThinCollect, ThinSort};
 
 /// The time after which a page ends, and that after which a search for the newest records fails.
 const TIME_MAX: (Duration, Duration) = (Duration::from_secs(2), Duration::from_secs(8));
@@ -81,6 +81,11 @@ impl HistoryReading {
         let floor = search.floor.max(now.saturating_sub(self.broker.histories.max_age_us(&history.config)));
         let stamps = (floor, search.through.min(now + LEAD_MAX));
         match search.last {
+            None if search.is_by_topic => {
+                tokio::time::timeout(TIME_MAX.1, self.page_by_topic(&history.config, &search, stamps))
+                    .await
+                    .map_err(|_| RecordsRefused::TooSlow)
+            }
             None => Ok(self.page(&history.config, &search, stamps).await),
             Some(count) => {
                 let last = self.last(&history.config, &search, stamps, count);
@@ -128,6 +133,49 @@ impl HistoryReading {
         }
         let next = reached.map(|reached| next_page(&format!("{reached}-{through}")));
         RecordsPage { messages, next, gaps: GapView::joined(gaps), missing: pull.missing().collect() }
+    }
+
+    /// Returns the newest record of each topic, as far back as a page and its time allow.
+    async fn page_by_topic(
+        self: &Arc<Self>,
+        history: &HistoryConfig,
+        search: &RecordsSearch,
+        (mut floor, mut through): (u64, u64),
+    ) -> RecordsPage {
+        let (mut newest, mut missing, mut span, began, oldest) =
+            (BTreeMap::<String, RecordView>::new(), Vec::new(), 60 * SECOND, clock::now(), floor);
+        while through > floor && clock::since(began) < TIME_MAX.0 {
+            let from = through.saturating_sub(span).max(floor);
+            let (mut pull, mut position) = (
+                Pull::new(self, history, search.filter.clone(), (Keep::LastOfEachTopic, through)),
+                Position::above(from),
+            );
+            loop {
+                pull.fetch(position.clone()).await;
+                while let Some(found) = pull.merge.take() {
+                    let record =
+                        view_of(found, &mut position, search.payload_max.min(BYTES_MAX.0 / search.limit));
+                    let is_newer =
+                        |it: &RecordView| newest.get(&it.topic).is_none_or(|known| known.at_us < it.at_us);
+                    newest.extend(record.filter(is_newer).map(|it| (it.topic.clone(), it)));
+                }
+                if let Some(surplus) = newest.len().checked_sub(search.limit + 1) {
+                    floor = floor.max(
+                        *Vec::from_iter(newest.values().map(|it| it.at_us)).select_nth_unstable(surplus).1,
+                    );
+                }
+                newest.retain(|_, it| it.at_us > floor);
+                if pull.merge.is_exhausted() {
+                    break;
+                }
+            }
+            (missing, through, span) = (pull.missing().collect(), from, span.saturating_mul(4));
+        }
+        let mut messages = Vec::from_iter(newest.into_values());
+        messages.thin_sort_by_key(|it| it.at_us);
+        let next =
+            Some(through.max(floor)).filter(|it| *it > oldest).map(|it| next_page(&format!("{oldest}-{it}")));
+        RecordsPage { messages, next, gaps: Vec::new(), missing }
     }
 
     /// Reads ever longer times before the end, until they have enough records.

@@ -398,6 +398,12 @@ impl<'a> Findings<'a> {
 
     fn queues(&mut self) {
         for (name, queue) in queues::sum(self.reports().flat_map(|it| &it.queues)) {
+            if let Some(worker) = &queue.blocked_worker {
+                let text = format!(
+                    "The worker {worker:?} has missed its Keep Alive during a job of the queue {name}, so that job is done again."
+                );
+                self.add(false, guide::QUEUE_STUCK, text, "Unless its network has failed, do the work outside the MQTT client's thread, or raise the Keep Alive.");
+            }
             match (queue.stuck_ms.map(|ms| counted(ms / 60_000, "minute")), queue.stuck_worker) {
                 (Some(time), Some(worker)) => {
                     let text = format!(
@@ -408,7 +414,7 @@ impl<'a> Findings<'a> {
                 }
                 (Some(time), None) => {
                     let advice = format!(
-                        "Start a worker that subscribes to $queue/{name}, or restart one that is older than the queue. If it has workers, see `rumormq queues --peek {name}`."
+                        "Start a worker that subscribes to $jobs/{name}/#, or restart one that is older than the queue. If it has workers, see `rumormq queues --peek {name}`."
                     );
                     self.add(
                         false,

@@ -48,6 +48,7 @@ pub(in crate::node) fn of_node(broker: &Broker) -> Vec<QueuePart> {
             denied: numbers.denied as u64,
             stuck_ms: numbers.stuck_for.map(|time| time.as_millis() as u64),
             stuck_worker: numbers.stuck_worker,
+            blocked_worker: numbers.blocked_worker,
         };
         QueuePart { state, unsent: numbers.unsent as u64 }
     };
@@ -57,7 +58,11 @@ pub(in crate::node) fn of_node(broker: &Broker) -> Vec<QueuePart> {
 /// Returns the queues that need an operator, with the numbers of this node.
 pub(super) fn in_trouble(broker: &Broker) -> Vec<QueueStateView> {
     let states = of_node(broker).into_iter().map(|part| part.state);
-    states.filter(|it| it.stuck_ms.is_some() || it.dead_letters > 0 || it.denied > 0).collect()
+    states
+        .filter(|it| {
+            it.stuck_ms.is_some() || it.dead_letters > 0 || it.denied > 0 || it.blocked_worker.is_some()
+        })
+        .collect()
 }
 
 /// Returns the queues with the numbers of all nodes.
@@ -87,6 +92,7 @@ pub(super) fn sum<'a>(parts: impl Iterator<Item = &'a QueueStateView>) -> BTreeM
             sum.in_flight = sum.in_flight.saturating_add(part.in_flight);
             sum.dead_letters = sum.dead_letters.saturating_add(part.dead_letters);
             sum.denied = sum.denied.saturating_add(part.denied);
+            sum.blocked_worker = sum.blocked_worker.take().or_else(|| part.blocked_worker.clone());
             sum.stuck_ms = sum.stuck_ms.max(part.stuck_ms);
             sum.stuck_worker = sum.stuck_worker.take().or_else(|| part.stuck_worker.clone());
         };

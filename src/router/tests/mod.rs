@@ -216,6 +216,7 @@ pub(crate) fn plain(qos: QoS) -> MatchOptions {
         retain_as_published: false,
         identifier: None,
         restricted: false,
+        is_prefixed: false,
         corrected_after: 0,
     }
 }
@@ -250,6 +251,7 @@ fn any_subscription() -> impl Strategy<Value = MatchOptions> {
             retain_as_published,
             identifier: NonZeroU32::new(identifier),
             restricted: false,
+            is_prefixed: false,
             corrected_after: 0,
         },
     )

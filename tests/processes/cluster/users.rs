@@ -48,7 +48,7 @@ fn added_users_log_in_on_every_node_beside_those_of_the_password_file() {
     assert!(logs_in(&nodes[0], "bob", "added"));
     assert!(!logs_in(&nodes[0], "bob", "of the file"));
     assert_eq!(nodes[0].delete("/api/v1/users/bob"), 200);
-    assert!(logs_in(&nodes[1], "bob", "of the file"), "the file counts again");
+    assert!(!logs_in(&nodes[1], "bob", "of the file"), "a removal brings no password back");
     assert!(!logs_in(&nodes[1], "bob", "added"));
     assert_eq!(nodes[0].delete("/api/v1/users/bob"), 404);
 

@@ -94,13 +94,13 @@ fn a_stream_begins_at_an_offset_and_a_mistake_has_a_reason() {
         format!("{:#04x} {}", answer.reasons[0] as u8, answer.properties.reason_string.unwrap_or_default())
     };
     for (filter, offset, reason) in [
-        ("$stream/farm", "yesterday", "stream-offset is"),
-        ("$stream/barn", "earliest", "there is no such history"),
-        ("$history/farm/farm/#", "", "FROM in"),
+        ("$stream/farm", "soon", "stream-offset is"),
+        ("$history/farm/farm/#", "", "FROM is"),
         ("$history/farm/-1h/town/#", "", "the history records no topic"),
     ] {
         assert!(ask(&mut client, filter, offset).starts_with(&format!("0x8f {reason}")), "{filter}");
     }
+    assert!(ask(&mut client, "$stream/barn", "earliest").starts_with("0x02 it names no history"));
     assert_eq!(ask(&mut client, "$stream/farm", &second), "0x01 ");
     client.gets(&format!("PUBLISH 1 q1 farm/a 2 ts:{second}"));
     client.sends(Packet::Publish(publish(7, Q1, "$stream/farm", "forged")));

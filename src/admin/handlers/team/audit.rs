@@ -5,7 +5,7 @@ use axum::extract::State;
 
 use crate::admin::handlers::diagnosis::blocking;
 use crate::admin::parameters::Scope;
-use crate::admin::parameters::{AuditParameters, part};
+use crate::admin::parameters::{AuditParameters, part, time_of};
 use crate::admin::question::{RollCall, ask};
 use crate::admin::refusal::ApiError;
 use crate::admin::shared::ApiView;
@@ -17,7 +17,9 @@ pub(in crate::admin) async fn list(
     State(shared): ApiView,
     given: AuditParameters,
 ) -> Result<Json<AuditPage>, ApiError> {
-    let AuditParameters { operator, kind, node, text, since_ms, until_ms, limit, cursor } = given;
+    let AuditParameters { operator, kind, node, text, since_ms, until_ms, since, until, limit, cursor } =
+        given;
+    let (since_ms, until_ms) = (time_of("since", since, since_ms)?, time_of("until", until, until_ms)?);
     let (filter, PageRange { after, limit }) =
         (AuditFilter { operator, kind, node, text, since_ms, until_ms }, part(limit, cursor)?);
     let node = inspection::of(&shared.view)?;

@@ -27,6 +27,7 @@ pub(super) fn translate_limits(
     to: &mut Output,
 ) -> Result<(), Failure> {
     make_room(database, to);
+    to.set("broker", "overlapping_subscriptions", "\"each\"");
     for (old, key, most) in [
         ("max_inflight_messages", "max_inflight", 65_535),
         ("max_queued_messages", "max_queued_messages", u32::MAX),

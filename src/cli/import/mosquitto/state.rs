@@ -199,6 +199,7 @@ impl<'a> Converter<'a> {
                 retain_as_published: it.options & 8 != 0,
                 identifier: NonZeroU32::new(it.identifier),
                 restricted: false,
+                is_prefixed: false,
                 corrected_after: if it.options & 0x20 != 0 { MatchOptions::UNCORRECTED } else { 0 },
             };
             match SubscriptionFilter::parse(it.filter) {

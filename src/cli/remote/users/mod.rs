@@ -1,6 +1,8 @@
 //! `rumormq users`: adds, removes and lists users on all nodes while these run.
 
-use std::collections::{BTreeMap, BTreeSet};
+mod spreadsheet;
+
+use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
 use clap::{Args, Subcommand};
@@ -13,6 +15,7 @@ use crate::admin::view::{
 use crate::cli::client::{ApiClient, parse, percent_encoded, unparse};
 use crate::cli::failure::Failure;
 use crate::cli::passwd::verifiers;
+use crate::cli::passwd::verifiers_of;
 use crate::cli::table::TextTable;
 use crate::text_file::{self, Kind};
 
@@ -48,7 +51,7 @@ struct Add {
     /// The name of the user
     #[arg(required_unless_present = "file")]
     name: Option<String>,
-    /// Add all users of this password file, with their hashes
+    /// Add all users of a password file, or of a CSV file with the columns name, password, roles and max_connections
     #[arg(long, value_name = "FILE", conflicts_with_all = ["name", "scram"])]
     file: Option<PathBuf>,
     /// Also let the user log in with SCRAM-SHA-256, which does not reveal the password
@@ -124,9 +127,7 @@ impl Add {
     fn execute(self) -> Result<(), Failure> {
         let change = self.rights.change();
         let Some(name) = self.name else {
-            let users = read_users(&self.file.unwrap_or_default())?.into_iter();
-            let users = users.map(|(name, verifiers)| UserChange { name, verifiers, ..change.clone() });
-            return change_all(&self.client, users.collect(), "added");
+            return change_all(&self.client, read_users(&self.file.unwrap_or_default(), &change)?, "added");
         };
         check_name(&name).map_err(|error| Failure::Usage(error.to_string()))?;
         let body = self
@@ -143,8 +144,7 @@ impl Add {
 
 impl Rights {
     fn change(&self) -> UserChange {
-        let roles =
-            self.role.as_ref().map(|roles| roles.iter().filter(|role| !role.is_empty()).cloned().collect());
+        let roles = self.role.as_ref().map(|roles| spreadsheet::roles_in(&roles.join(",")));
         UserChange { roles, max_connections: self.max_connections, ..UserChange::default() }
     }
 }
@@ -159,13 +159,27 @@ impl Named {
     }
 }
 
-/// Returns the verifiers in a password file, by user.
-fn read_users(path: &Path) -> Result<BTreeMap<String, Vec<String>>, Failure> {
+/// Returns the users in a file, with the hashes of their passwords. `given` has the rights of those for which the file has none.
+fn read_users(path: &Path, given: &UserChange) -> Result<Vec<UserChange>, Failure> {
     let text = text_file::read(path, Kind::PASSWORDS)
         .map_err(|error| Failure::File { path: path.to_owned(), error })?;
-    let file =
-        PasswordFile::parse(&text).map_err(|error| Failure::Usage(format!("{}: {error}", path.display())))?;
-    let users = file.names().filter_map(|name| Some((name.to_string(), file.user(name)?.1.verifiers())));
+    let wrong = |error: String| Failure::Usage(format!("{}: {error}", path.display()));
+    if spreadsheet::is_meant(&text) {
+        let (mut users, unused) = spreadsheet::parse(&text, given).map_err(wrong)?;
+        unused.iter().for_each(|column| tell(&format!("rumormq: the column {column:?} is not used")));
+        for user in &mut users {
+            user.verifiers = user.password.take().map_or(Ok(Vec::new()), |it| verifiers_of(&it, false))?;
+        }
+        return Ok(users);
+    }
+    let file = PasswordFile::parse(&text).map_err(|error| wrong(error.to_string()))?;
+    let users = file.names().filter_map(|name| {
+        Some(UserChange {
+            name: name.to_string(),
+            verifiers: file.user(name)?.1.verifiers(),
+            ..given.clone()
+        })
+    });
     Some(users.collect())
         .filter(|_| !file.is_empty())
         .ok_or_else(|| Failure::Usage(format!("{} has no user", path.display())))

@@ -1,0 +1,77 @@
+//! Tells the names of queues and histories from plain topics. `$stream/farm` is reserved only while there is a history `farm`.
+
+use super::Routing;
+use super::routes::QUEUE;
+use crate::broker::client::Client;
+use crate::broker::naming::JOBS;
+use crate::history::{gap_topic, history_named_in};
+use crate::topic::SubscriptionFilter;
+
+/// The least similarity of a mistyped first level, such as `$job` or `$Replay`.
+const SIMILAR: f64 = 0.9;
+
+const OLDER: &str = "it is older than its queue, and gets no jobs: subscribe again";
+const OUTSIDE: &str = "it gets no jobs: check that the queue's filter is below the client's mountpoint";
+const NO_QUEUE: &str =
+    "it names no queue, and is a plain subscription: write $jobs/NAME/# with a name from `rumormq queues`";
+const NO_HISTORY: &str = "it names no history, and is a plain subscription: write $replay/NAME/FROM/FILTER with a name from `rumormq history`";
+
+impl Routing {
+    /// Returns whether a topic is below the name of a queue or a history, so that no client may publish to it.
+    pub(crate) fn is_reserved(&self, topic: &str) -> bool {
+        let queue = topic.strip_prefix(JOBS).and_then(|rest| rest.split('/').next());
+        queue.is_some_and(|name| self.permissions.tables.queue(name).is_some())
+            || history_named_in(topic).is_some_and(|name| self.router.history(name).is_some())
+    }
+
+    /// Returns whether a filter names a history: one that is declared, or one that the client has been reading with it.
+    pub(crate) fn reads_history(&self, client: &Client, text: &str) -> bool {
+        history_named_in(text).is_some_and(|name| {
+            text != gap_topic(name)
+                && (self.router.history(name).is_some()
+                    || client.lock().record.readings.keys().any(|it| it.as_str() == text))
+        })
+    }
+
+    /// Returns the text of a plain subscription that would read a queue or a history if the client made it now.
+    pub(crate) fn declared_since(&self, client: &Client, filter: &SubscriptionFilter) -> Option<String> {
+        as_written(client, filter).filter(|text| {
+            filter.share.is_none()
+                && (self.reads_history(client, text) || self.jobs_name(client, text) != Ok(None))
+        })
+    }
+
+    /// Returns a sentence for the operator if a plain subscription looks as if it were meant for a queue or a history.
+    pub fn doubt_about(&self, client: &Client, filter: &SubscriptionFilter) -> Option<&'static str> {
+        let text = as_written(client, filter)?;
+        let (first, rest) = text.split_once('/')?;
+        let is_like = |word: &str| {
+            strsim::jaro_winkler(&first[..first.floor_char_boundary(16)].to_lowercase(), word) >= SIMILAR
+        };
+        let is_group = text.starts_with(QUEUE);
+        let resembles_queue = || {
+            self.permissions.tables.queues().keys().any(|name| !rest.contains('/') || rest.starts_with(name))
+        };
+        match () {
+            () if self.declared_since(client, filter).is_some() => None,
+            () if is_group && self.queue_name(client, rest).is_some() => Some(OLDER),
+            () if self.is_reserved(&text) => text.starts_with(JOBS).then_some(OUTSIDE),
+            // That is a shared subscription of EMQX 5.
+            () if is_group && !resembles_queue() => None,
+            () if is_like("$jobs") || is_like("$queue") => Some(NO_QUEUE),
+            () => ["$replay", "$history", "$stream"].into_iter().any(is_like).then_some(NO_HISTORY),
+        }
+    }
+}
+
+/// Returns a subscription without the mountpoint, if it begins with `$` and reads neither a queue nor a history.
+fn as_written(client: &Client, SubscriptionFilter { share, filter }: &SubscriptionFilter) -> Option<String> {
+    let is_group = share.as_ref().is_some_and(|name| name.as_str() == "$queue");
+    (is_group || filter.as_str().contains('$')).then_some(())?;
+    let record = &client.lock().record;
+    let own = filter
+        .as_str()
+        .strip_prefix(record.identity.mountpoint())
+        .filter(|_| !record.readings.contains_key(filter))?;
+    if is_group { Some(format!("{QUEUE}{own}")) } else { own.starts_with('$').then(|| own.to_owned()) }
+}

@@ -1,0 +1,74 @@
+//! Subscriptions that were made before their queue or history. Until then, `$jobs/billing/#` was a plain filter.
+
+use std::sync::Arc;
+use std::time::Instant;
+
+use super::Subscriptions;
+use super::subscription::{Requested, Subscribed};
+use crate::broker::client::Client;
+use crate::broker::context::Batch;
+use crate::broker::naming::JOBS;
+use crate::codec::packet::{RetainHandling, SubscriptionOptions};
+use crate::router::MatchOptions;
+use crate::topic::SubscriptionFilter;
+
+impl Subscriptions {
+    /// Makes the connected clients workers and readers of the queues and histories that have just been declared.
+    pub fn renew_all_premature(self: &Arc<Self>, now: Instant) {
+        let mut batch = Batch::new(now);
+        for client in self.sessions.awake() {
+            let epoch =
+                Some(client.lock()).filter(|state| state.attachment.is_some()).map(|state| state.epoch);
+            if let Some(epoch) = epoch {
+                self.renew_premature(&client, epoch, &mut batch);
+            }
+        }
+        batch.finish(&self.context.metrics);
+    }
+
+    /// Subscribes a client again to each plain filter that now names a queue or a history.
+    pub(crate) fn renew_premature(self: &Arc<Self>, client: &Arc<Client>, epoch: u64, batch: &mut Batch) {
+        let candidates = Vec::from_iter(
+            client
+                .lock()
+                .record
+                .subscriptions
+                .iter()
+                .filter(|(it, _)| it.filter.as_str().contains('$'))
+                .map(|(it, options)| (it.clone(), *options)),
+        );
+        for (filter, MatchOptions { qos, no_local, retain_as_published, identifier, .. }) in candidates {
+            let Some(text) = self.routing.declared_since(client, &filter) else { continue };
+            let options = SubscriptionOptions {
+                qos,
+                no_local,
+                retain_as_published,
+                retain_handling: RetainHandling::DoNotSend,
+            };
+            // The service at `acl_url` is asked when jobs and records are handed out.
+            let requested = Requested { text, options, is_forbidden: false };
+            self.add_subscriptions(
+                Subscribed { identifier, ..Subscribed::new(client, epoch, None) },
+                &mut std::iter::once(requested),
+                1,
+                batch,
+            );
+            // A reader without a mountpoint has kept its filter. A later connection does all this again.
+            let changing = client.change_subscriptions();
+            if self.routing.declared_since(client, &filter).is_some() && client.lock().epoch == epoch {
+                self.end_subscriptions(client, vec![filter], changing, None, batch.now);
+            }
+        }
+    }
+}
+
+/// Returns whether a client reads a queue as `$jobs/NAME/#` while `text` says `$queue/NAME`, or the reverse.
+pub(super) fn reads_in_other_form(client: &Client, filter: &SubscriptionFilter, text: &str) -> bool {
+    filter.queue().is_some()
+        && client
+            .lock()
+            .record
+            .subscriptions
+            .get(filter)
+            .is_some_and(|it| it.is_prefixed != text.starts_with(JOBS))
+}

@@ -1,0 +1,40 @@
+//! Makes a copy of a message for each Subscription Identifier, for clients that cannot read one copy with several (3.3.4).
+
+use std::num::NonZeroU32;
+
+use super::frames::Frames;
+use super::{Delivered, Delivery, Session};
+use crate::message::QueuedMessage;
+
+impl Session {
+    /// Sends or queues the copies. Returns the result of the last one.
+    #[cold]
+    pub(super) fn take_each(&mut self, frames: &mut Frames<'_>, delivery: Delivery<'_>) -> Delivered {
+        distinct(delivery.identifiers)
+            .into_iter()
+            .fold(Delivered::Known, |_, it| self.take(frames, Delivery { identifiers: &[it], ..delivery }))
+    }
+
+    /// Queues a message, or its copies, whatever the limits say.
+    pub(super) fn push_copies(&mut self, queued: QueuedMessage) {
+        if !self.sends_each || queued.identifiers().len() < 2 {
+            return self.queue.allocate().push(queued);
+        }
+        for identifier in distinct(queued.identifiers()) {
+            self.queue.allocate().push(QueuedMessage::new(
+                queued.message.clone(),
+                queued.qos,
+                queued.retain,
+                &[identifier],
+            ));
+        }
+    }
+}
+
+/// The filters of one SUBSCRIBE have the same identifier, and get one copy.
+fn distinct(identifiers: &[NonZeroU32]) -> Vec<NonZeroU32> {
+    let mut all = identifiers.to_vec();
+    all.sort_unstable();
+    all.dedup();
+    all
+}
