@@ -164,7 +164,7 @@ export interface Incident {
 export interface Diagnosis {
   client: Client | null;
   away: string | null;
-  subscriptions: { filter: string; qos: number; denied: string | null }[];
+  subscriptions: { filter: string; qos: number; denied: string | null; doubt: string | null }[];
   topic_denied: string | null;
   oldest_ms: number;
   incidents: Incident[];
@@ -189,6 +189,8 @@ export interface Retained {
 export interface Records {
   /** The oldest first. */
   messages: (Omit<Message, "age_ms"> & { at_us: number; client: string })[];
+  next: string | null;
+  gaps: { until_us: number; lost: boolean; possible: boolean }[];
   missing: Missing[];
 }
 

@@ -43,6 +43,8 @@ export async function call<T>(method: "GET" | "POST" | "PATCH" | "DELETE", to: s
   return (await send(method, to, body)).json();
 }
 
+export const textOf = async (to: string): Promise<string> => (await send("GET", to)).text();
+
 /** Passes on the server-sent events of a request, until they end or `signal` says so. */
 export async function stream(
   to: string,

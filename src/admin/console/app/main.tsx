@@ -10,6 +10,7 @@ import { NodePage } from "./cluster/node";
 import { ClusterPage } from "./cluster/page";
 import { EdgesPage } from "./edges/page";
 import { noteAddresses, shortName } from "./format";
+import { HelpPage } from "./help";
 import { link, useRepeated, useRoute } from "./hooks";
 import { advance, type Live, LiveContext } from "./live";
 import { Action, Verdict } from "./parts";
@@ -149,6 +150,8 @@ function Page({ page, subject }: { page: string; subject: string }): JSX.Element
       return <AccessPage />;
     case "team":
       return <TeamPage />;
+    case "help":
+      return <HelpPage anchor={subject} />;
     case "config":
       return <ConfigPage />;
     default:
@@ -171,7 +174,7 @@ function Banner({ error, isWhole }: { error?: Refusal; isWhole: boolean }): JSX.
   const advice = (finding: Finding): JSX.Element => (
     <>
       {finding.advice.split("`").map((part, at) => (at % 2 ? <code>{part}</code> : part))}{" "}
-      {finding.help && `See ${finding.help} in the manual. `}
+      {finding.help && <a href={link("help", finding.help.split("#")[1])}>Help</a>}{" "}
       {PAGE_OF[finding.subject] && <a href={link(PAGE_OF[finding.subject] ?? "")}>Look into it</a>}
       {finding === loss && rights?.may_change && <Action run={clearLosses}>Clear on all nodes</Action>}
     </>

@@ -99,7 +99,7 @@ export function Table({
           <tr>
             {heads.map(({ title, kind }, at) => (
               <td key={title} class={kind} data-title={title}>
-                <span>{row[at] ?? "–"}</span>
+                <span class={hasShortWords(row[at]) ? "words" : undefined}>{row[at] ?? "–"}</span>
               </td>
             ))}
           </tr>
@@ -108,6 +108,9 @@ export function Table({
     </table>
   );
 }
+
+/** Returns whether a cell is text that needs no break within a word, however long the other cells are. */
+const hasShortWords = (cell: ComponentChildren): boolean => typeof cell === "string" && !/\S{23}/.test(cell);
 
 interface InputProps {
   label: string;
@@ -232,7 +235,7 @@ export function Private({ needs, children }: { needs: Right } & Children): Compo
 
 export function NodeLink({ name }: { name: string }): JSX.Element {
   return (
-    <a href={link("nodes", name)} title={name}>
+    <a class="unbroken" href={link("nodes", name)} title={name}>
       {shortName(name)}
     </a>
   );

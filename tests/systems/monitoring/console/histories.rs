@@ -1,6 +1,6 @@
 //! The page of a topic lists and plots the messages that a history has recorded.
 
-use serde_json::Value;
+use serde_json::{Value, json};
 use support::client::{Client, Q1, connect, publish};
 use support::needs::has_program;
 use support::processes::{self, Launch};
@@ -31,6 +31,8 @@ fn recorded_messages_are_listed_as_text_and_plotted() {
 
     let mut browser = Browser::on("histories", &node);
     browser.click("Topics");
+    browser
+        .awaits("document.querySelector('.tree')?.textContent.includes('soil{\"t\": 500}recorded') === true");
     browser.fill("topic", "farm/air");
     for text in ["the history farm", "sensor", r#"{"t": 11}"#, MARKUP] {
         browser.shows(text);
@@ -43,9 +45,24 @@ fn recorded_messages_are_listed_as_text_and_plotted() {
     assert_eq!(browser.evaluate(r#"document.querySelector('main').textContent.includes('"t": 99')"#), false);
     browser.is_accessible();
 
+    let area = browser.evaluate("{ const it = document.querySelector('.u-over'); it.scrollIntoView(); it.getBoundingClientRect().toJSON() }");
+    let [x, y] = ["x", "y"].map(|it| area[it].as_f64().expect("a plot") + 20.0);
+    for (kind, x) in
+        [("mouseMoved", x), ("mousePressed", x), ("mouseMoved", x + 50.0), ("mouseReleased", x + 50.0)]
+    {
+        browser.call(
+            "Input.dispatchMouseEvent",
+            json!({"type": kind, "x": x, "y": y, "button": "left", "clickCount": 1}),
+        );
+    }
+    browser.click("Show the whole span");
+
     browser.fill("time-span", "10080");
     browser.awaits(is_plotted);
     browser.fill("topic", "farm/silent");
     browser.shows("None was recorded in this time.");
+    browser.evaluate("location.hash = '#/help/a-client-cannot-connect'");
+    browser.shows("Two devices share a client identifier.");
+    browser.is_accessible();
     assert_eq!(browser.complaints, [""; 0]);
 }

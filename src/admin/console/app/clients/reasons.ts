@@ -14,6 +14,8 @@ export interface Reason {
 
 /** The age from which a client counts as behind. */
 const BEHIND_MS = 3000;
+/** The beginning of a subscription to a queue or a history. */
+const STORED = /^\$(jobs|replay|history|stream)\//;
 
 /** `topic` is one that it should get, or empty. `used` has the topics in use once they are known, or a part of them. */
 export function reasons(
@@ -61,7 +63,12 @@ export function reasons(
       it.at_ms >= (client.connected_ms ?? 0) - 1000 &&
       !subscriptions.some(({ filter }) => it.reason.startsWith(`${filter}: `)),
   );
-  if (refused) add("bad", "The access rules have denied a subscription.", `${refused.reason}.`);
+  if (refused)
+    add(
+      "bad",
+      STORED.test(refused.reason) ? "A subscription was refused." : "The access rules have denied a subscription.",
+      `${refused.reason}.`,
+    );
   else if (subscriptions.length === 0)
     add("warn", "It has no subscription.", "It has to subscribe, and to do so again after each clean start.");
   if (diagnosis.topic_denied)
@@ -74,6 +81,8 @@ export function reasons(
     );
   }
 
+  for (const { filter, doubt } of subscriptions.filter((it) => it.doubt).slice(0, 3))
+    add("warn", `Its filter ${filter} may be a mistake.`, `The reason: ${doubt?.replaceAll("`", "")}.`);
   for (const denied of diagnosis.denied_publishes.slice(0, 3))
     add(
       "bad",
@@ -91,7 +100,9 @@ export function reasons(
 
   const wanted = topic ? [topic] : used;
   const isComplete = subscriptions.length > 0 && subscriptions.length === client.subscriptions;
-  const idle = subscriptions.filter(({ filter }) => wanted?.every((one) => !matches(filter, one)));
+  const idle = subscriptions.filter(
+    ({ filter, doubt }) => !doubt && !STORED.test(filter) && wanted?.every((one) => !matches(filter, one)),
+  );
   if (topic && isComplete && idle.length === subscriptions.length)
     add("bad", `None of its filters matches ${topic}.`, "Letter case and each slash count.");
   const doubtful = topic ? [] : idle.filter((it) => !it.denied && !it.filter.startsWith("$SYS"));

@@ -3,6 +3,7 @@
 import type { JSX } from "preact";
 import { useEffect, useRef, useState } from "preact/hooks";
 import uPlot from "uplot";
+import { dateAndClock } from "../format";
 import { useWidth } from "../hooks";
 
 export interface Series {
@@ -20,20 +21,22 @@ interface ChartProps {
   format: (value: number) => string;
   /** Whether the values are measured, and not counted, so that the axis need not begin at 0. */
   isMeasured?: boolean;
+  /** Gets the times of a span that is dragged. Such a chart is large. */
+  dragged?: (from: number, to: number) => void;
 }
 
-const HEIGHT = 104;
+const TICK_SECONDS = [1, 2, 5, 10, 15, 30];
 const TICK_MINUTES = [1, 2, 5, 10, 15, 30, 60, 120, 180, 360, 720, 1440, 2880, 4320, 10_080];
 const token = (name: string): string => getComputedStyle(document.documentElement).getPropertyValue(`--${name}`);
 
 /** Returns the time of day, or the date at midnight. */
 function tickLabel(at: number): string {
   const date = new Date(1000 * at);
-  const time = date.toLocaleTimeString("en-GB", { timeStyle: "short" });
+  const time = date.toLocaleTimeString("en-GB", { timeStyle: at % 60 ? "medium" : "short" });
   return time === "00:00" ? date.toLocaleDateString("en-GB", { day: "numeric", month: "short" }) : time;
 }
 
-export function Chart({ title, times, series, format, isMeasured }: ChartProps): JSX.Element {
+export function Chart({ title, times, series, format, isMeasured, dragged }: ChartProps): JSX.Element {
   const [frame, width] = useWidth();
   const plot = useRef<uPlot>(undefined);
   const [pointed, setPointed] = useState<number | null>(null);
@@ -41,15 +44,15 @@ export function Chart({ title, times, series, format, isMeasured }: ChartProps):
   useEffect(() => {
     if (!frame.current || width === 0) return;
     const axis = { stroke: () => token("muted"), font: `11px ${token("font")}`, ticks: { show: false } };
-    const chart = new uPlot(
+    const chart: uPlot = new uPlot(
       {
         width,
-        height: HEIGHT,
+        height: frame.current.clientHeight,
         legend: { show: false },
         padding: [14, 18, 0, 0],
-        cursor: { y: false, drag: { x: false }, points: { show: false } },
+        cursor: { y: false, drag: { x: !!dragged, setScale: false, dist: 5 }, points: dragged ? {} : { show: false } },
         scales: {
-          x: { range: (_, first, last) => [Math.min(first, last - 60), last] },
+          x: { range: (_, first, last) => [Math.min(first, last - (dragged ? 2 : 60)), last] },
           y: isMeasured ? {} : { range: (_, __, most) => [0, Math.max(4, most * 1.15)] },
         },
         axes: [
@@ -57,7 +60,7 @@ export function Chart({ title, times, series, format, isMeasured }: ChartProps):
             ...axis,
             size: 22,
             space: 60,
-            incrs: TICK_MINUTES.map((minutes) => 60 * minutes),
+            incrs: [...(dragged ? TICK_SECONDS : []), ...TICK_MINUTES.map((minutes) => 60 * minutes)],
             grid: { show: false },
             values: (_, ticks) => ticks.map(tickLabel),
           },
@@ -79,7 +82,13 @@ export function Chart({ title, times, series, format, isMeasured }: ChartProps):
             points: { show: isSparse === true, size: 5, fill: () => token(colour) },
           })),
         ],
-        hooks: { setCursor: [({ cursor }) => setPointed(cursor.idx ?? null)] },
+        hooks: {
+          setCursor: [({ cursor }) => setPointed(cursor.idx ?? null)],
+          setSelect: [
+            ({ select: { left, width } }) =>
+              width > 0 && dragged?.(chart.posToVal(left, "x"), chart.posToVal(left + width, "x")),
+          ],
+        },
       },
       data,
       frame.current,
@@ -87,7 +96,7 @@ export function Chart({ title, times, series, format, isMeasured }: ChartProps):
     plot.current = chart;
     return () => chart.destroy();
   }, [width]);
-  useEffect(() => plot.current?.setData(data));
+  useEffect(() => plot.current?.setData(data), [times, series]);
   const shown = ({ values }: Series): string => {
     const value = pointed === null ? values.findLast((value) => value !== null) : values[pointed];
     return value === null || value === undefined ? "–" : format(value);
@@ -97,7 +106,7 @@ export function Chart({ title, times, series, format, isMeasured }: ChartProps):
       `${name || title} at most ${format(values.some((it) => it !== null) ? Math.max(...values.filter((it) => it !== null)) : 0)}`,
   );
   return (
-    <figure class="chart">
+    <figure class={dragged ? "chart large" : "chart"}>
       <figcaption>
         <h3>{title}</h3>
         {series.map((one) => (
@@ -105,6 +114,7 @@ export function Chart({ title, times, series, format, isMeasured }: ChartProps):
             <b>{shown(one)}</b> {one.name}
           </span>
         ))}
+        {dragged && <time>{dateAndClock(1000 * (times.at(pointed ?? -1) ?? 0))}</time>}
       </figcaption>
       <div ref={frame} role="img" aria-label={highest.join(", ")} />
     </figure>

@@ -43,7 +43,9 @@ export function QueueForm({ applied }: { applied: () => void }): JSX.Element {
           />
         ))}
       </div>
-      <Note>Workers subscribe to $queue/{typed.name || "NAME"} with QoS 1. Change or remove a queue under Config.</Note>
+      <Note>
+        Workers subscribe to $jobs/{typed.name || "NAME"}/# with QoS 1. Change or remove a queue under Config.
+      </Note>
       <Change
         to="config"
         body={{ text, base: data?.revision?.id ?? "" }}

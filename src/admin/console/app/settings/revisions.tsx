@@ -3,10 +3,14 @@
 import type { JSX } from "preact";
 import { useState } from "preact/hooks";
 import type { Revision } from "../answers";
-import { dateAndClock } from "../format";
+import { counted, dateAndClock, shortened } from "../format";
 import { usePolled } from "../hooks";
 import { Badge, Problem, Table } from "../parts";
 import { Change, Difference } from "./change";
+
+/** The number of revisions whose changes the list shows, and the lines of each. */
+const EXCERPTS_MAX = 20;
+const LINES_MAX = 4;
 
 /** Returns the author of a revision. A name that a caller has only stated is marked as such. */
 export const authorOf = ({ by, operator }: Revision): string =>
@@ -19,16 +23,19 @@ export function Revisions(): JSX.Element {
   );
   const [chosen, setChosen] = useState("");
   const compared = usePolled<{ difference: string }>(chosen ? `config/revisions/${chosen}` : null, 60_000);
-  const row = (it: Revision): (JSX.Element | string)[] => [
+  const row = (it: Revision, at: number): (JSX.Element | string)[] => [
     <>
-      <button type="button" class="link" onClick={() => setChosen(it.id)}>
+      <button type="button" class="link unbroken" onClick={() => setChosen(it.id)}>
         {it.id}
       </button>{" "}
       {it.id === data?.in_force && <Badge tone="good">in force</Badge>}
     </>,
     <time>{dateAndClock(it.at_ms)}</time>,
     authorOf(it),
-    it.restores ? `restores ${it.restores}: ${it.changes}` : it.changes,
+    <>
+      {it.restores ? `restores ${it.restores}: ${it.changes}` : it.changes}
+      {at < EXCERPTS_MAX && <FirstChanges key={it.id} id={it.id} />}
+    </>,
   ];
   return (
     <>
@@ -55,5 +62,18 @@ export function Revisions(): JSX.Element {
         </>
       )}
     </>
+  );
+}
+
+function FirstChanges({ id }: { id: string }): JSX.Element {
+  const { data } = usePolled<{ difference: string }>(`config/revisions/${id}`, 3_600_000);
+  const lines = data?.difference.split("\n").filter((line) => /^([-+])(?!\1\1)\s*\S/.test(line)) ?? [];
+  return (
+    <code class="difference">
+      {lines.slice(0, LINES_MAX).map((line) => (
+        <span class={line.startsWith("+") ? "added" : "removed"}>{shortened(line, 100)}</span>
+      ))}
+      {lines.length > LINES_MAX && `and ${counted(lines.length - LINES_MAX, "more line")}`}
+    </code>
   );
 }

@@ -1,7 +1,7 @@
 // One topic: its value with a plot of its numbers, its receivers, and a way to publish.
 
 import type { JSX } from "preact";
-import { useEffect, useLayoutEffect, useState } from "preact/hooks";
+import { useEffect, useState } from "preact/hooks";
 import type { Match, Route, Search } from "../answers";
 import { call, path } from "../api";
 import { ago, bytes, indented, number } from "../format";
@@ -12,21 +12,19 @@ import { BEGINNING, WHOLE } from "../payload";
 import type { KnownTopic } from "./known";
 import { addPoint, numbersOf, type Point } from "./numbers";
 import { Plots } from "./plots";
-import { Recorded } from "./recorded";
 import { useSamples } from "./samples";
 
 interface ChosenProps {
-  chosen: string;
+  typed: string;
+  setTyped: (typed: string) => void;
   topics: Map<string, KnownTopic>;
   listens: boolean;
 }
 
-export function Chosen({ chosen, topics, listens }: ChosenProps): JSX.Element {
-  const [typed, setTyped] = useState(chosen);
+export function Chosen({ typed, setTyped, topics, listens }: ChosenProps): JSX.Element {
   const [payload, setPayload] = useState("");
   const [retain, setRetain] = useState(false);
   const [qos, setQos] = useState("1");
-  useLayoutEffect(() => setTyped(chosen), [chosen]);
   const topic = useSettled(typed);
   const known = topics.get(topic);
   const publish = async (): Promise<string> => {
@@ -46,7 +44,7 @@ export function Chosen({ chosen, topics, listens }: ChosenProps): JSX.Element {
     <Card title="One topic" aside={known?.atMs && <small>last value {ago(known.atMs)}</small>}>
       <Field label="Topic" value={typed} set={setTyped} hint="Choose one in the tree, or type it" />
       {topic && <Value key={topic} topic={topic} known={known} listens={listens} />}
-      {topic && <Receivers key={`receivers of ${topic}`} topic={topic} listens={listens} />}
+      {topic && <Receivers key={`receivers of ${topic}`} topic={topic} />}
       <Field label="Payload" value={payload} set={setPayload} lines={2} />
       <div class="row">
         <Choice label="QoS" value={qos} set={setQos} options={["0", "1", "2"].map((it) => [it, it])} />
@@ -106,7 +104,7 @@ function Value({ topic, known, listens }: { topic: string; known?: KnownTopic; l
   );
 }
 
-function Receivers({ topic, listens }: { topic: string; listens: boolean }): JSX.Element {
+function Receivers({ topic }: { topic: string }): JSX.Element {
   const { data, error } = usePolled<Match>(path("match", { topic }));
   const found = usePolled<Search>(path("search", { text: topic, limit: 12 }), 10_000).data;
   const histories = data?.histories ?? [];
@@ -123,9 +121,6 @@ function Receivers({ topic, listens }: { topic: string; listens: boolean }): JSX
     ];
   return (
     <>
-      {histories.length > 0 && (
-        <Recorded topic={topic} histories={histories.map(({ name }) => name)} listens={listens} />
-      )}
       <h3>A publish would reach</h3>
       <Problem text={error?.message} />
       {data && (

@@ -1,7 +1,7 @@
 // The topics that are in use, with their last values.
 
 import { useMemo, useState } from "preact/hooks";
-import type { Missing, Retained, TraceEvent } from "../answers";
+import type { Missing, Records, Retained, TraceEvent } from "../answers";
 import { call, path } from "../api";
 import { number } from "../format";
 import { useRepeated, useTrace } from "../hooks";
@@ -15,6 +15,7 @@ export interface KnownTopic {
   atMs?: number;
   count: number;
   isRetained: boolean;
+  isRecorded?: boolean;
   points: Point[];
 }
 
@@ -45,7 +46,7 @@ interface Ranking {
  * Follows the topics of a filter. With a `text`, it adds only topics that have it. Without `listens` it counts publishes now and
  * then, which a guest may do, and has no live values.
  */
-export function useKnownTopics(filter: string | null, listens: boolean, text = ""): Known {
+export function useKnownTopics(filter: string | null, listens: boolean, text = "", withRecorded = false): Known {
   const { rights } = useLive();
   const own = useMemo(
     () => ({ topics: new Map<string, KnownTopic>(), latest: [] as TraceEvent[], hasForgotten: false }),
@@ -81,6 +82,23 @@ export function useKnownTopics(filter: string | null, listens: boolean, text = "
         setValue(found, payloadOf(message, BEGINNING), Date.now() - (message.age_ms ?? 0));
     }
     return total;
+  });
+  const recorded = useRepeated(withRecorded && rights.may_see_payloads ? key : null, 600_000, async () => {
+    const { histories } = await call<{ histories: { name: string; declared: boolean }[] }>("GET", "histories");
+    const parameters = { topic: filter ?? "", each_topic: "true", limit: LIMIT, payload: BEGINNING };
+    let isPartial = false;
+    for (const { name } of histories.filter((it) => it.declared)) {
+      const { messages, next } = await call<Records>(
+        "GET",
+        path(`histories/${encodeURIComponent(name)}/messages`, parameters),
+      );
+      isPartial ||= next !== null;
+      for (const message of messages.filter((it) => hasText(it.topic, text))) {
+        const found = Object.assign(entry(message.topic), { isRecorded: true });
+        if (!found.payload) setValue(found, payloadOf(message, BEGINNING), message.at_us / 1000);
+      }
+    }
+    return { isPartial };
   });
   // These are neither retained, nor published while nobody subscribes.
   const system = useRepeated(filter && isSystem(filter) ? filter : null, 10_000, async () => {
@@ -118,6 +136,7 @@ export function useKnownTopics(filter: string | null, listens: boolean, text = "
   const gaps = [
     total > LIMIT && `Of ${number(total)} retained topics, these are the first ${number(LIMIT)}.`,
     own.hasForgotten && `The page keeps the ${number(TOPICS_MAX)} topics that it has seen last.`,
+    recorded.data?.isPartial && "Of the recorded topics, these are only those with the newest records.",
     counted.data?.isPartial && "Of the topics that are not retained, these are only the busiest.",
   ].filter((gap) => typeof gap === "string");
   return {
@@ -125,6 +144,6 @@ export function useKnownTopics(filter: string | null, listens: boolean, text = "
     isCounted: counted.data !== undefined,
     gaps,
     missing: system.data?.missing,
-    error: (retained.error ?? system.error)?.message ?? (system.data?.isOff ? SYSTEM_OFF : error),
+    error: (retained.error ?? system.error ?? recorded.error)?.message ?? (system.data?.isOff ? SYSTEM_OFF : error),
   };
 }

@@ -7,7 +7,15 @@ import { Note } from "../parts";
 import { NUMBERS_MAX, type Point } from "./numbers";
 
 /** A chart for each number of the last point, whose payload has `count` numbers. */
-export function Plots({ points, count }: { points: Point[]; count: number }): JSX.Element {
+export function Plots({
+  points,
+  count,
+  dragged,
+}: {
+  points: Point[];
+  count: number;
+  dragged?: (from: number, to: number) => void;
+}): JSX.Element {
   return (
     <>
       <div class="charts">
@@ -19,6 +27,7 @@ export function Plots({ points, count }: { points: Point[]; count: number }): JS
             series={[{ name: "", colour: "accent", values: points.map(([, numbers]) => numbers[name] ?? null) }]}
             format={precise}
             isMeasured
+            dragged={dragged}
           />
         ))}
       </div>

@@ -56,7 +56,7 @@ function Branch({ level, entries, prefix, chosen, isOpen }: TreeProps & { level:
           <code key={own.count} class={own.count > 0 ? "fresh" : undefined}>
             {shortened(own.payload?.text ?? "", 120)}
           </code>
-          {own.isRetained && <small>retained</small>}
+          {own.isRetained ? <small>retained</small> : own.isRecorded && <small>recorded</small>}
         </a>
       )}
       {below.length > 0 && (
