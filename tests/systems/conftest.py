@@ -14,6 +14,7 @@ import pytest
 from kit.lan import Lan
 from kit.network import Namespace, Network, missing
 from kit.nodes import Cluster
+from operated import Site
 
 TARGET = Path(os.environ.get("CARGO_TARGET_DIR") or Path(__file__).parents[2] / "target").resolve()
 BROKEN_PROMISES = pytest.StashKey[list[str]]()
@@ -140,6 +141,12 @@ def check(request):
 def cluster(binary, directory, stack):
     """Three nodes on loopback that do not run yet."""
     return stack.enter_context(closing(Cluster(binary, directory)))
+
+
+@pytest.fixture
+def site(binary, directory, stack):
+    """A maker of nodes on loopback that take an operator's commands."""
+    return Site(binary, directory, stack)
 
 
 @pytest.fixture

@@ -252,7 +252,8 @@ def work_queue(case: Case, page: Page) -> None:
     case.run(machine, page.block())
     queue = lambda: case.view(machine, page.quote("rumormq queues"))["queues"][0]
     case.wait("two jobs wait", lambda: queue()["waiting"] == 2)
-    case.prints("a worker gets both", machine, page.block(), page.quote("orders/1 tea"), page.quote("orders/2 coffee"))
+    case.prints("a worker gets both", machine, page.block(), page.quote("$jobs/billing/orders/1 tea"), "$jobs/billing/orders/2 coffee")
+    page.block("python")  # applications/test_forms.py runs it.
     case.wait("the queue is empty", lambda: queue()["waiting"] == queue()["in_flight"] == 0)
     for option in "show", "retry":
         case.run(machine, page.quote(f"rumormq queues --{option} billing"))
@@ -262,7 +263,7 @@ def replay(case: Case, page: Page) -> None:
     machine = start_home(case)
     machine.write(page.quote("history.toml"), page.block("toml"))
     case.run(machine, page.block())
-    case.prints("both readings are replayed", machine, page.block(), "farm/barn/temperature 18", "farm/barn/temperature 19")
+    case.prints("both readings are replayed", machine, page.block(), *(f"$replay/farm/1h/farm/barn/temperature {it}" for it in (18, 19)))
     case.run(machine, page.block())
     case.shows("both are in the CSV file", machine, "cat farm.csv", r"farm/barn/temperature.*\b1[89]\b", 2)
     case.shows("the history is listed", machine, page.quote("rumormq history"), r"^farm\b")

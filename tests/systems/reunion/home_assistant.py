@@ -12,7 +12,8 @@ from homeassistant import auth, bootstrap, config_entries, core, loader, setup
 from homeassistant.components import mqtt
 
 
-async def main(folder: str, user: str, password: str) -> None:
+async def start(folder: str, answers: dict[str, str | int]) -> tuple[core.HomeAssistant, config_entries.ConfigEntry]:
+    """Starts the core, and sets up the MQTT integration with these answers to its form."""
     hass = core.HomeAssistant(folder)
     hass.config.skip_pip = True
     loader.async_setup(hass)
@@ -22,12 +23,16 @@ async def main(folder: str, user: str, password: str) -> None:
     assert await setup.async_setup_component(hass, "homeassistant", {})
     await hass.async_start()
     form = await hass.config_entries.flow.async_init("mqtt", context={"source": "user"})
-    answers = {"broker": "127.0.0.1", "port": 1883, "username": user, "password": password}
-    result = await hass.config_entries.flow.async_configure(form["flow_id"], answers)
+    result = await hass.config_entries.flow.async_configure(form["flow_id"], {"broker": "127.0.0.1"} | answers)
     assert result["type"] == "create_entry", result
+    return hass, result["result"]
+
+
+async def main(folder: str, user: str, password: str) -> None:
+    hass, entry = await start(folder, {"port": 1883, "username": user, "password": password})
     # With a will, a long partition would end the connection, and the new subscriptions would hide wrong states.
-    hass.config_entries.async_update_entry(result["result"], options={"will_message": {}})
-    assert await hass.config_entries.async_reload(result["result"].entry_id)
+    hass.config_entries.async_update_entry(entry, options={"will_message": {}})
+    assert await hass.config_entries.async_reload(entry.entry_id)
     mqtt.async_subscribe_connection_status(hass, lambda is_up: print(f"connected={is_up}", file=sys.stderr))
     while await asyncio.to_thread(sys.stdin.readline):
         print(json.dumps({it.object_id: it.state for it in hass.states.async_all()}), flush=True)

@@ -1,4 +1,4 @@
-"""Checks that a real Home Assistant shows the truth after partitions. It needs `tests/systems/install home-assistant`."""
+"""Checks that a real Home Assistant shows the truth after partitions. It needs `tests/systems/install applications`."""
 
 import json
 import os
