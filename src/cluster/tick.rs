@@ -112,8 +112,6 @@ pub(super) async fn run(cluster: Arc<Cluster>) {
         }
         let (runs_all, now) = (std::mem::take(&mut is_changed) || is_sweep, clock::now());
         driver.handle_round(runs_all, activity.begin_round(), now);
-        // A forward that has become overdue in this round has to be saved.
-        context.activity.note_if(|| cluster.streams.unsaved_forwards() > 0);
         next_sweep = if runs_all { wakeups::next(now, SWEEP_EVERY) } else { next_sweep };
         due = driver.deadlines.into_iter().flatten().fold(next_sweep, Instant::min);
     }

@@ -76,6 +76,7 @@ impl Storage {
             let change =
                 entry.value().map_or(Change::Cleared(entry.stamp()), |_| Change::Message(entry.clone()));
             self.unsaved.retained.note(entry.key(), Some(change));
+            self.context.activity.note();
         }
     }
 
@@ -83,6 +84,7 @@ impl Storage {
     pub(in crate::broker) fn note_cleared(&self, topic: &[u8], stamp: Option<Stamp>) {
         if self.unsaved.has_disk.load(Ordering::Relaxed) {
             self.unsaved.retained.note(topic, stamp.map(Change::Cleared));
+            self.context.activity.note();
         }
     }
 
