@@ -50,7 +50,9 @@ fn added_users_log_in_on_every_node_beside_those_of_the_password_file() {
     assert_eq!(nodes[0].delete("/api/v1/users/bob"), 200);
     assert!(!logs_in(&nodes[1], "bob", "of the file"), "a removal brings no password back");
     assert!(!logs_in(&nodes[1], "bob", "added"));
-    assert_eq!(nodes[0].delete("/api/v1/users/bob"), 404);
+    assert_eq!(nodes[0].delete("/api/v1/users/bob"), 200);
+    assert!(!logs_in(&nodes[1], "bob", "of the file"), "the name stays disabled");
+    assert_eq!(nodes[0].delete("/api/v1/users/nobody"), 404);
 
     for node in &mut nodes {
         node.terminate();
