@@ -17,7 +17,7 @@ const ADMIN: &[&str] = &["admin"];
 /// The requests that anybody may make, which leave no entry.
 const FOR_GUESTS: &str = "statusPage metrics health readiness cluster stats events watch routes match clients client bans users \
     subscriptions slowSubscribers topTopics retained sites backlogs sinks edges invitations queues histories leaving prometheusTargets openapi \
-    overview mesh history search diagnose retainedTopics systemTopics access rights";
+    overview mesh history search diagnose retainedTopics systemTopics access rights troubleshooting";
 
 /// Returns for a route the callers that may use it, the kind of its entry, and requests that are valid for it: each has
 /// the rest of the path and a body.
