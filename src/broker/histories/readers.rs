@@ -121,7 +121,7 @@ impl Histories {
                 ReasonCode::QuotaExceeded,
                 "this node has too many readers of histories: try another one".to_owned(),
             )),
-            // The same FROM is the same start, even if `today` is another day by now.
+            // A repeated subscription keeps its start, even if `today` is another day by now.
             false => Ok(request.from.and(state.record.readings.get(filter)).map_or(start, |it| it.start)),
         }
     }
