@@ -30,6 +30,13 @@ pub(crate) struct ReadRights {
     service: Option<Arc<ServiceReads>>,
 }
 
+impl ReadRights {
+    /// Returns whether the service at `acl_url` decides about the client's messages.
+    pub fn has_service(&self) -> bool {
+        self.service.is_some()
+    }
+}
+
 /// A subscription to a queue or a history.
 #[derive(Clone, Copy)]
 pub(crate) struct StoredSource<'a> {
@@ -64,8 +71,7 @@ impl Deliverer {
         known: &mut Option<ReadRights>,
         topic: Topic<'_>,
     ) -> StoredAccess {
-        known.take_if(|it| it.generation != self.permissions.generation() || it.filter != *source.filter);
-        let rights = known.get_or_insert_with(|| self.read_rights(client, source));
+        let rights = self.present_rights(client, source, known);
         let Some(own_topic) = topic.as_str().strip_prefix(&*rights.mountpoint) else {
             return StoredAccess::Denied;
         };
@@ -117,6 +123,26 @@ impl Deliverer {
             &mut Frames::new(&renamed, batch.now),
             batch,
         )
+    }
+
+    /// Returns a subscription's rights. `known` caches them until the access rules or the filter change. The client must not be locked.
+    #[inline]
+    pub(crate) fn present_rights<'a>(
+        &self,
+        client: &Client,
+        source: StoredSource<'_>,
+        known: &'a mut Option<ReadRights>,
+    ) -> &'a ReadRights {
+        known.take_if(|it| it.generation != self.permissions.generation() || it.filter != *source.filter);
+        known.get_or_insert_with(|| self.read_rights(client, source))
+    }
+
+    /// Returns whether the cached rights are still valid and show that the access rules allow the topic.
+    #[inline]
+    pub(crate) fn rights_cover(&self, rights: &ReadRights, topic: Topic<'_>) -> bool {
+        rights.covers_filter
+            && rights.generation == self.permissions.generation()
+            && rights.filter.matches(topic)
     }
 
     #[cold]

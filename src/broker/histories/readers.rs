@@ -20,6 +20,7 @@ use crate::machine::clock;
 use crate::message::ApplicationMessage;
 use crate::router::MatchOptions;
 use crate::session::frames::Frames;
+use crate::session::{Delivered, DropReason};
 use crate::topic::{SubscriptionFilter, Topic, TopicFilter};
 
 /// The number of readers from which a node refuses new subscriptions to histories. Sessions that have one are always served.
@@ -166,17 +167,18 @@ impl Histories {
         std::mem::take(&mut *self.new_readers.lock())
     }
 
-    /// Removes a record that a reader may not get. Returns `false` if that is not known until [`Reader::room`] is notified. A filter in
-    /// the subscription was checked with it, and the access rules apply to each record in [`Histories::deliver`].
+    /// Empties a record that the service at `acl_url` denies to a reader. Returns `false` until the service has answered, which
+    /// notifies [`Reader::room`]. The access rules are applied later, in [`Histories::deliver`].
     pub fn screen(&self, reader: &mut Reader, history: &History, found: &mut Found) -> bool {
-        let (true, Content::Record(body)) = (reader.reads_all, &found.content) else { return true };
-        let Some(record) = Record::read(body) else { return true };
         let source = StoredSource {
             subscription: &reader.subscription,
             qos: QoS::AtLeastOnce,
-            filter: &history.config.filter,
+            filter: if reader.reads_all { &history.config.filter } else { &reader.filter },
             answered: &reader.room,
         };
+        let rights = self.delivery.present_rights(&reader.client, source, &mut reader.rights);
+        let (true, Content::Record(body)) = (rights.has_service(), &found.content) else { return true };
+        let Some(record) = Record::read(body) else { return true };
         let access = self.delivery.check_stored(&reader.client, source, &mut reader.rights, record.topic);
         drop(record);
         if access == StoredAccess::Denied {
@@ -196,8 +198,7 @@ impl Histories {
         let Some(options) = client.lock().record.subscriptions.get(&reader.subscription).copied() else {
             return Turn::Ended;
         };
-        // The history may have had another filter than the one that was checked, so each record is.
-        let (options, mut turn) = (MatchOptions { restricted: true, ..options }, Turn::UsedUp);
+        let mut turn = Turn::UsedUp;
         let oldest = self.now().saturating_sub(self.max_age_us(&history.config));
         for count in 0..RECORDS_A_TURN {
             let mut state = client.lock();
@@ -249,7 +250,20 @@ impl Histories {
                     };
                     (reader.is_in_gap, reader.has_begun) = (false, true);
                     history.counts.read.fetch_add(1, Relaxed);
-                    self.send(&client, state, (options, &reader.prefix), &message, &mut batch);
+                    // The record may be from an earlier filter of the history than the one that the subscription was checked with.
+                    let is_covered =
+                        reader.rights.as_ref().is_some_and(|it| self.delivery.rights_cover(it, record.topic));
+                    let options = MatchOptions { restricted: options.restricted || !is_covered, ..options };
+                    let sent = self.send(&client, state, (options, &reader.prefix), &message, &mut batch);
+                    if let Some(Delivered::Dropped(DropReason::PacketTooLarge)) = sent {
+                        self.tell_of_gap(
+                            &client,
+                            client.lock(),
+                            history,
+                            (options, stamp, false),
+                            &mut batch,
+                        );
+                    }
                 }
                 Content::Gap(ended) if is_new && is_missed(*ended) && !reader.is_in_gap => {
                     let is_possible = *ended == POSSIBLY_LOST;
@@ -315,16 +329,18 @@ impl Histories {
         options: (MatchOptions, &str),
         message: &ApplicationMessage<'_>,
         batch: &mut Batch,
-    ) {
+    ) -> Option<Delivered> {
         state.note_record_unsaved();
         // A record that the client may not read is reported there.
-        let _ = self.delivery.deliver_stored(
-            client,
-            state,
-            options,
-            Occasion::Live,
-            &mut Frames::new(message, batch.now),
-            batch,
-        );
+        self.delivery
+            .deliver_stored(
+                client,
+                state,
+                options,
+                Occasion::Live,
+                &mut Frames::new(message, batch.now),
+                batch,
+            )
+            .ok()
     }
 }

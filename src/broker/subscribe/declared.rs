@@ -9,7 +9,6 @@ use crate::broker::client::Client;
 use crate::broker::context::Batch;
 use crate::broker::naming::JOBS;
 use crate::codec::packet::{RetainHandling, SubscriptionOptions};
-use crate::history::Request;
 use crate::router::MatchOptions;
 use crate::topic::SubscriptionFilter;
 
@@ -46,10 +45,8 @@ impl Subscriptions {
                 retain_as_published,
                 retain_handling: RetainHandling::DoNotSend,
             };
-            // The service at `acl_url` is asked about a replay's FILTER only for a SUBSCRIBE, so the client has to send one.
-            let is_forbidden = Request::parse(&text).is_some_and(|it| it.filter.is_some())
-                && self.permissions.service_reads(client, &Arc::default()).is_some();
-            let requested = Requested { text, options, is_forbidden };
+            // The service at `acl_url` is asked when jobs and records are handed out.
+            let requested = Requested { text, options, is_forbidden: false };
             self.add_subscriptions(
                 Subscribed { identifier, ..Subscribed::new(client, epoch, None) },
                 &mut std::iter::once(requested),

@@ -44,6 +44,16 @@ def test_the_service_decides_about_the_topics_of_a_former_or_later_filter(site, 
     assert received(reader, "open/2") == ["open/1", "open/2"]
 
 
+def test_the_service_decides_about_a_replay_that_is_older_than_its_history(site):
+    port = site.serve(lambda _, body: (204 if json.loads(body)["topic"].startswith(("open/", "$replay/")) else 403, "", {}))
+    node = site.node("a", f"--acl-url=http://127.0.0.1:{port}/")
+    reader = node.client("reader", "$replay/x/earliest/#")
+    node.apply(table("history", "#"))
+    node.publish("staff/1")
+    node.publish("open/1")
+    assert received(reader, "open/1") == ["open/1"]
+
+
 def test_a_message_of_an_ended_subscription_is_checked_too(site):
     node = site.node("a", "--new-cluster", "--max-inflight=1")
     node.add_user("bob")

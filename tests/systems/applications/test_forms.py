@@ -115,3 +115,10 @@ def test_the_worker_of_the_guide_outlasts_its_keep_alive(site):
         finally:
             worker.kill()
         assert worker.stdout.read() == b"b'tea'\n"
+
+
+def test_a_record_that_is_too_large_for_the_reader_is_a_gap(site):
+    node = site.node("a")
+    declare(node, "farm/#")
+    node.publish("farm/7", "x" * 500)
+    assert '"until"' in read(node.mqtt, "$replay/x/1h/#", "-V", "5", "-D", "connect", "maximum-packet-size", "200")
