@@ -166,6 +166,10 @@ impl Peers {
         }
         let peer = self.find_or_insert(&replica.name);
         let mut indexes = self.indexes.write();
+        // Another task may have assigned an index since the read lock was released.
+        if let Some(index) = indexes.by_replica.get(replica) {
+            return Some(*index);
+        }
         let free = indexes.peers.iter().position(Option::is_none).unwrap_or(indexes.peers.len());
         let index = PeerIndex::new(free)?;
         let entry = Some((replica.clone(), peer));
