@@ -98,7 +98,7 @@ impl<'a> ApplicationMessage<'a> {
 /// publish.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct PublishId {
-    /// Identifies the replica where the message was published.
+    /// Identifies the incarnation of the node where the message was published.
     pub origin: u64,
     /// The origin's number for the publish.
     pub number: u64,

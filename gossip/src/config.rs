@@ -49,15 +49,15 @@ pub struct Config {
     /// [`forget_after`](Config::forget_after), because a node that returns within that time brings everything it had. A
     /// longer time costs memory for every cleared key.
     pub tombstone_ttl: Duration,
-    /// How long a [retired](crate::Node::retire) key is remembered after every known replica has acknowledged it, but
-    /// no longer than `tombstone_ttl` in all.
+    /// How long a [retired](crate::Node::retire) key is remembered after every known incarnation has acknowledged it,
+    /// but no longer than `tombstone_ttl` in all.
     pub retired_ttl: Duration,
     /// Most tombstones in a lane of this node. Above it the oldest are removed early and counted.
     pub max_tombstones: usize,
-    /// How long this node keeps its own entry after another replica's entry has beaten it. By then the winner should
-    /// have reached every node that learns of the removal.
+    /// How long this node keeps its own entry after another incarnation's entry has beaten it. By then the winner
+    /// should have reached every node that learns of the removal.
     pub prune_after: Duration,
-    /// Survivors take over the entries of a dropped replica in an order given by hash. The first one may not do it,
+    /// Survivors take over the entries of a dropped incarnation in an order given by hash. The first one may not do it,
     /// because it may never have had the entry. Each further one waits this much longer than the one before.
     pub adoption_patience: Duration,
     /// Up to this number of live nodes every node links to every other. Above it a node links to those in its row and
@@ -66,9 +66,9 @@ pub struct Config {
     pub full_mesh_up_to: usize,
     /// How long a link that neither end needs is kept, in case it is needed again.
     pub spare_link_after: Duration,
-    /// Most replicas known at a time. Further ones are refused and counted.
+    /// Most incarnations known at a time. Further ones are refused and counted.
     pub max_members: usize,
-    /// Most dropped replicas that are remembered, so that no third node brings them back. The oldest are forgotten
+    /// Most dropped incarnations that are remembered, so that no third node brings them back. The oldest are forgotten
     /// first.
     pub max_departed: usize,
     /// Memory for deltas that wait for the one before them, in bytes. Above it they are dropped, and requested again

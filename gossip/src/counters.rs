@@ -37,11 +37,11 @@ pub struct Counters {
     pub acks_relayed: u64,
     /// Lanes of older incarnations dropped because the newer one is complete.
     pub superseded: u64,
-    /// Replicas dropped because they were dead for too long.
+    /// Incarnations dropped because they were dead for too long.
     pub forgotten: u64,
     /// Tombstones removed early because there were too many.
     pub tombstones_early: u64,
-    /// Replicas refused because there were too many.
+    /// Incarnations refused because there were too many.
     pub members_refused: u64,
     /// Messages about sets that this node does not have.
     pub unknown_set: u64,

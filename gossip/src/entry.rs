@@ -6,7 +6,7 @@
 //!
 //! If bit 1 of the flags is set, the element is a tombstone: the key has been cleared, and a remark takes the place of
 //! the value. The writer is stated if it is not the owner of the lane. That is so when the writer's own lane was
-//! dropped and another replica took over its entries.
+//! dropped and another incarnation took over its entries.
 
 use std::fmt;
 
@@ -56,7 +56,7 @@ impl Entry {
         Entry::write_parts(key, TOMBSTONE, remark, stamp, writer)
     }
 
-    /// Encodes this entry for the lane of a replica other than its writer.
+    /// Encodes this entry for the lane of an incarnation other than its writer.
     pub(crate) fn adopted(&self, writer: &ReplicaId) -> Element {
         let flags = if self.is_tombstone { TOMBSTONE } else { 0 };
         Entry::write_parts(self.key(), flags, self.body(), self.stamp, Some(writer))

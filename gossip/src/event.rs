@@ -11,8 +11,8 @@ use crate::replica::{Incarnation, ReplicaId};
 /// An event that the application may have to act on.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Event {
-    /// Another replica's lane of a plain set has changed. Events of one lane come in the lane's order. When a lane is
-    /// dropped, everything that it held is in `removed`; a key that another lane still has stays in the set.
+    /// Another incarnation's lane of a plain set has changed. Events of one lane come in the lane's order. When a lane
+    /// is dropped, everything that it held is in `removed`; a key that another lane still has stays in the set.
     Changed {
         /// The set.
         set: SetId,
@@ -21,12 +21,12 @@ pub enum Event {
         /// Elements that were added and removed.
         change: Change,
     },
-    /// A key of a stamped set has another value, because another replica has written or because a lane was dropped.
+    /// A key of a stamped set has another value, because another incarnation has written or because a lane was dropped.
     /// These events, [`Cleared`](Event::Cleared) and the results of this node's own writes together report all changes
     /// in order. An application that applies them always has what [`Node::winners`](crate::Node::winners) returns.
     ///
-    /// If `replaced` was written by this node and `winner` was not, another replica has claimed a key that this node
-    /// held. That is reported once.
+    /// If `replaced` was written by this node and `winner` was not, another incarnation has claimed a key that this
+    /// node held. That is reported once.
     Won {
         /// The set.
         set: SetId,
@@ -35,8 +35,8 @@ pub enum Event {
         /// The previous value; `None` if there was none.
         replaced: Option<Box<Winner>>,
     },
-    /// A key of a stamped set has no value any more: another replica cleared it, or its value was dropped with a
-    /// replica.
+    /// A key of a stamped set has no value any more: another incarnation cleared it, or its value was dropped with an
+    /// incarnation.
     Cleared {
         /// The set.
         set: SetId,
@@ -82,9 +82,9 @@ pub enum Event {
     /// Two incarnations of one node are running at the same time: two nodes were given the same name. Both are kept;
     /// alert the operator.
     Conflict {
-        /// The replica of the lower incarnation.
+        /// The lower incarnation.
         older: ReplicaId,
-        /// The replica of the higher incarnation.
+        /// The higher incarnation.
         newer: ReplicaId,
     },
     /// The application must call [`Node::restart_lane`](crate::Node::restart_lane): other nodes no longer accept this

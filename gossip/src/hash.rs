@@ -2,8 +2,8 @@
 //! order.
 //!
 //! SipHash-1-3 is fixed by its paper (Aumasson and Bernstein, 2012), so nodes on different machines and versions agree.
-//! The key is derived from the replica and the name of the set, in the same way on every node. So equal elements of two
-//! lanes do not cancel out. Nothing here is secret.
+//! The key is derived from the incarnation and the name of the set, in the same way on every node. So equal elements of
+//! two lanes do not cancel out. Nothing here is secret.
 
 use std::hash::Hasher;
 
@@ -47,7 +47,7 @@ impl LaneKey {
     }
 }
 
-/// The sum modulo 2^128 of the hashes of all live elements of a lane. Two replicas that hold a lane at the same
+/// The sum modulo 2^128 of the hashes of all live elements of a lane. Two nodes that hold a lane at the same
 /// sequence number with different sums have diverged.
 #[derive(
     Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, serde::Serialize, serde::Deserialize,

@@ -1,7 +1,7 @@
-//! One replica's part of one set. Its owner writes it, and every other node has a copy.
+//! One incarnation's part of one set. Its owner writes it, and every other node has a copy.
 //!
-//! Invariant: the live dots at sequence number n are a function of (replica, n) alone. So any node that holds a lane at
-//! n can serve it, and two nodes that hold it at n must have equal hashes.
+//! Invariant: the live dots at sequence number n are a function of (incarnation, n) alone. So any node that holds a
+//! lane at n can serve it, and two nodes that hold it at n must have equal hashes.
 
 mod dot_map;
 mod staging;

@@ -7,10 +7,10 @@
 //! One assumption is made about the network: a message that is repeated again and again between two nodes that can
 //! reach each other arrives at last. It need not arrive once, in order, or within any time.
 //!
-//! 1. **Each lane has one writer.** A replica (one start of one node) writes only its own [`Lane`]. Each write, an add
-//!    or a remove, takes the lane's next sequence number. The sequence number of an add is the *dot* of its element. So
-//!    the live elements at number n depend only on the replica and n: two nodes that hold a lane at n hold the same
-//!    elements.
+//! 1. **Each lane has one writer.** An incarnation (one run of one node) writes only its own [`Lane`]. Each write, an
+//!    add or a remove, takes the lane's next sequence number. The sequence number of an add is the *dot* of its
+//!    element. So the live elements at number n depend only on the incarnation and n: two nodes that hold a lane at n
+//!    hold the same elements.
 //! 2. **A missing dot means something.** A copy at n has heard of all dots up to n and of no later one. A dot up to n
 //!    that the copy does not hold was removed, so no record of the removal has to be kept. The numbers of all lanes
 //!    together are a version vector: the causal context of everything that the copies hold.
@@ -26,35 +26,36 @@
 //! 5. **Faults show.** Each interval carries a hash of the state it leads to. If the result has another hash, the
 //!    interval is not applied, an alarm is raised, and a snapshot repairs the copy.
 //!
-//! The set is the union of all lanes: an element is in the set while any replica has a live dot for it. So a remove
-//! takes away what its own writer had added, and never what another replica adds at the same time (an observed-remove
-//! set in which adds win). Merging takes the newer copy of each lane, which is commutative, associative and idempotent.
-//! So [`ReplicatedSet`] is a CRDT: it implements the traits of [`crdts`], and holds what an Orswot would.
+//! The set is the union of all lanes: an element is in the set while any incarnation has a live dot for it. So a remove
+//! takes away what its own writer had added, and never what another incarnation adds at the same time (an
+//! observed-remove set in which adds win). Merging takes the newer copy of each lane, which is commutative, associative
+//! and idempotent. So [`ReplicatedSet`] is a CRDT: it implements the traits of [`crdts`], and holds what an Orswot
+//! would.
 //!
 //! # Members that come and go
 //!
-//! Only the lanes of members count. All nodes agree on the members, too, because of what happens to a replica:
+//! Only the lanes of members count. All nodes agree on the members, too, because of what happens to an incarnation:
 //!
-//! 1. **Each start of a node is a new replica.** A lane has one state at each number only as long as its writer forgets
-//!    no write. So a node that restarts begins a new lane under a higher [`Incarnation`]. The first interval of the new
-//!    lane holds everything that the node has. Other nodes keep the previous lane until they have this interval, so
-//!    nothing is missing in between.
-//! 2. **Dead replicas are kept**, and so are their elements in the application. Their lanes are still compared and
-//!    repaired, from the node that has most of them. So survivors are equal even in what a dead replica had told only
-//!    one of them. A replica that returns brings its current state.
-//! 3. **A replica that leaves is dropped, and no other node brings it back.** Digests and gossip tell all nodes, and
-//!    they remember it. They do not accept the lane again from a node that has not heard of the departure yet.
-//! 4. **A replica that was dead for too long is forgotten** in the same way. Nodes need not agree on the moment,
-//!    because the replica is dead. If it returns, a node that has forgotten it says so ([`Digest::forgotten`]). The
-//!    replica then goes on with a new lane ([`Event::RestartLane`]), which replaces the old one also on nodes that had
-//!    not forgotten it.
+//! 1. **Each start of a node is a new incarnation.** A lane has one state at each number only as long as its writer
+//!    forgets no write. So a node that restarts begins a new lane under a higher [`Incarnation`]. The first interval of
+//!    the new lane holds everything that the node has. Other nodes keep the previous lane until they have this
+//!    interval, so nothing is missing in between.
+//! 2. **Dead incarnations are kept**, and so are their elements in the application. Their lanes are still compared and
+//!    repaired, from the node that has most of them. So survivors are equal even in what a dead incarnation had told
+//!    only one of them. An incarnation that returns brings its current state.
+//! 3. **An incarnation that leaves is dropped, and no other node brings it back.** Digests and gossip tell all nodes,
+//!    and they remember it. They do not accept the lane again from a node that has not heard of the departure yet.
+//! 4. **An incarnation that was dead for too long is forgotten** in the same way. Nodes need not agree on the moment,
+//!    because the incarnation is dead. If it returns, a node that has forgotten it says so ([`Digest::forgotten`]). The
+//!    incarnation then goes on with a new lane ([`Event::RestartLane`]), which replaces the old one also on nodes that
+//!    had not forgotten it.
 //!
 //! # Probes
 //!
-//! The [membership](chitchat) decides which replicas are alive, after SWIM. Each node probes one neighbour about once a
-//! second, and less often on a slow network, so its load does not grow with the cluster. If an answer is missing, the node
-//! repeats the probe, asks others to try, and spreads a suspicion, which the member can refute. A node takes a member for
-//! dead only after its own probes have failed. The members' keys travel when they change.
+//! The [membership](chitchat) decides which incarnations are alive, after SWIM. Each node probes one neighbour about
+//! once a second, and less often on a slow network, so its load does not grow with the cluster. If an answer is
+//! missing, the node repeats the probe, asks others to try, and spreads a suspicion, which the member can refute. A
+//! node takes a member for dead only after its own probes have failed. The members' keys travel when they change.
 //!
 //! # Quiet links
 //!
@@ -81,28 +82,28 @@
 //!
 //! # Sites
 //!
-//! Links and digests stay within a site. Between two sites there is one *line* ([`Node::handle_line_up`]), which loses
-//! nothing while it is up. Its ends say once what they have, and then only what changes. The node that gets a change from
-//! a line pushes it to all its peers. Which lanes a line carries, and whether members of other sites are alive, the
-//! application says.
+//! Links and digests stay within a site. Between two sites there is one *WAN link* ([`Node::handle_line_up`]), which
+//! loses nothing while it is up. Its ends say once what they have, and then only what changes. The node that gets a
+//! change from a WAN link pushes it to all its peers. Which lanes a WAN link carries, and whether members of other
+//! sites are alive, the application says.
 //!
 //! # Keys that several nodes write
 //!
-//! In a *stamped* set ([`SetKind::Stamped`]) a key is a register: its last write wins, whichever replica wrote it. Each
-//! write goes to its writer's lane and spreads like any other, so all of the above holds. In addition:
+//! In a *stamped* set ([`SetKind::Stamped`]) a key is a register: its last write wins, whichever incarnation wrote it.
+//! Each write goes to its writer's lane and spreads like any other, so all of the above holds. In addition:
 //!
 //! 1. **Equal lanes give equal reads.** Every entry has a [`Stamp`] above all stamps that its writer had seen (a hybrid
 //!    logical clock: wall time, unless another node's clock is ahead). Of the entries of a key, in whichever lanes, the
 //!    one with the highest stamp wins. Between equal stamps the writers decide. That is a maximum over the content of
 //!    the lanes, and depends on nothing else.
 //! 2. **Clearing is writing.** A tombstone is an entry without a value. It is kept for [`Config::tombstone_ttl`], and
-//!    for as long as any lane still has an older entry of the key, even the lane of a dead replica. A node that was
+//!    for as long as any lane still has an older entry of the key, even the lane of a dead incarnation. A node that was
 //!    away for less than `tombstone_ttl` still finds the tombstone when it returns, and drops its own older value.
 //! 3. **Beaten entries are removed, winners stay.** A node removes its own entry when another entry beats it and all
 //!    its peers have the winner. No node removes the highest entry of a key. So one entry is left, and no maximum has
 //!    changed.
-//! 4. **Entries of a dropped replica stay.** When a lane is dropped, its winners and tombstones become orphans. They
-//!    still count, until one of the survivors writes them to its own lane with their original stamps and writers.
+//! 4. **Entries of a dropped incarnation stay.** When a lane is dropped, its winners and tombstones become orphans.
+//!    They still count, until one of the survivors writes them to its own lane with their original stamps and writers.
 //!    Survivors need not agree on which of them does: an entry that is in two lanes gives the same maximum, and one of
 //!    the two is pruned.
 //!

@@ -21,8 +21,8 @@ pub struct LinkGraph {
     /// The peers whose answers and reports count until they fall silent.
     quiet: BTreeSet<ReplicaId>,
     reports: BTreeMap<ReplicaId, Report>,
-    /// The peers that name a replica in their report, old reports included. A large cluster has many reports, and for
-    /// most replicas the only question is whether any peer names it at all.
+    /// The peers that name an incarnation in their report, old reports included. A large cluster has many reports, and
+    /// for most incarnations the only question is whether any peer names it at all.
     named_by: HashMap<ReplicaId, Vec<ReplicaId>, BuildHasherDefault<SipHasher13>>,
 }
 
@@ -192,12 +192,12 @@ impl LinkGraph {
         })
     }
 
-    /// Returns the linked peers that reported lately that the replica answers them.
+    /// Returns the linked peers that reported lately that the incarnation answers them.
     pub fn reporters(&self, replica: &ReplicaId, now: Instant) -> impl Iterator<Item = &ReplicaId> {
         self.named(replica).filter(move |peer| self.fresh(peer, now).is_some())
     }
 
-    /// Returns the linked peers that have named the replica, even if long ago.
+    /// Returns the linked peers that have named the incarnation, even if long ago.
     fn named(&self, replica: &ReplicaId) -> impl Iterator<Item = &ReplicaId> {
         self.named_by.get(replica).into_iter().flatten()
     }
@@ -220,9 +220,9 @@ impl LinkGraph {
         through.min_by_key(|peer| self.rank(destination, peer))
     }
 
-    /// Returns the `wanted` replicas that linked peers reach, whether or not they are linked themselves, each with the
-    /// names of these peers. The order of the peers differs from pair to pair, so that the work is shared. Both ends of
-    /// a pair compute the same order.
+    /// Returns the `wanted` incarnations that linked peers reach, whether or not they are linked themselves, each with
+    /// the names of these peers. The order of the peers differs from pair to pair, so that the work is shared. Both
+    /// ends of a pair compute the same order.
     pub fn relays(
         &self,
         wanted: impl Fn(&ReplicaId) -> bool,

@@ -1,4 +1,4 @@
-//! The vocabulary of membership. A failure detector decides which replicas are alive, and its results arrive as
+//! The vocabulary of membership. A failure detector decides which incarnations are alive, and its results arrive as
 //! [`Observation`]s. A detector that has tried all ways also decides the state *suspect*
 //! ([`Node::handle_verdict`](crate::Node::handle_verdict)). Otherwise the node decides that from its links.
 
@@ -8,7 +8,7 @@ use crate::delta::SetId;
 use crate::head::Head;
 use crate::replica::ReplicaId;
 
-/// The state of a replica, as far as this node knows.
+/// The state of an incarnation, as far as this node knows.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum MemberState {
     /// The failure detector takes it for alive. It may still be out of reach.
@@ -24,35 +24,35 @@ pub enum MemberState {
 }
 
 impl MemberState {
-    /// Returns whether the replica takes part: its elements count, and changes are sent to it.
+    /// Returns whether the incarnation takes part: its elements count, and changes are sent to it.
     pub fn is_live(self) -> bool {
         matches!(self, MemberState::Alive | MemberState::Suspect)
     }
 }
 
-/// The state that a replica announces of itself.
+/// The state that an incarnation announces of itself.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Status {
-    /// The replica is running.
+    /// The incarnation is running.
     #[default]
     Running,
-    /// The replica is stopping. This is final for the incarnation, like [`Left`](Status::Left).
+    /// The incarnation is stopping. This is final, like [`Left`](Status::Left).
     Stopped,
-    /// The replica leaves for good.
+    /// The incarnation leaves for good.
     Left,
 }
 
-/// The news that membership gossip has of one replica.
+/// The news that membership gossip has of one incarnation of a node.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Observation {
-    /// The replica.
+    /// The node and its incarnation.
     pub replica: ReplicaId,
     /// Whether the failure detector takes it for alive. An earlier incarnation does not count until it is certain that
     /// it still runs.
     pub alive: bool,
-    /// The state that the replica itself announced.
+    /// The state that the incarnation itself announced.
     pub status: Status,
-    /// The heads of its lanes that the replica itself announced. A lane that is still empty is included. With quiet
+    /// The heads of its lanes that the incarnation itself announced. A lane that is still empty is included. With quiet
     /// links the list may be empty, because their greetings have the heads.
     pub heads: Vec<(SetId, Head)>,
 }

@@ -38,7 +38,7 @@ pub struct Ack {
     pub replica: ReplicaId,
     /// The sequence number that was applied.
     pub seq: u64,
-    /// The replica that applied it.
+    /// The incarnation that applied it.
     pub by: ReplicaId,
     /// The sequence numbers of `by`'s own lanes at that time. The acknowledgement counts only when the receiver has
     /// these. So a receiver that waits for the acknowledgement then has everything that `by` had written before,
@@ -59,17 +59,17 @@ pub struct Pull {
     pub held: u64,
 }
 
-/// The state that a node has applied, the peers that it can reach, and the replicas that have gone. The greeting of a
-/// link is complete; periodic digests leave out lanes that have not changed.
+/// The state that a node has applied, the peers that it can reach, and the incarnations that have gone. The greeting of
+/// a link is complete; periodic digests leave out lanes that have not changed.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Digest {
     /// The head of each lane, as applied by the sender.
     pub applied: Vec<(ReplicaId, Vec<(SetId, Head)>)>,
     /// Peers that answered a ping within the last second.
     pub links: Vec<LinkReport>,
-    /// Replicas that left for good.
+    /// Incarnations that left for good.
     pub left: Vec<ReplicaId>,
-    /// Replicas that a node has forgotten and that have returned, with the same incarnation or an earlier one. They
+    /// Incarnations that a node has forgotten and that have returned, with the same number or an earlier one. They
     /// must begin a new lane under a higher incarnation.
     pub forgotten: Vec<ReplicaId>,
 }

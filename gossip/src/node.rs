@@ -14,10 +14,10 @@
 //! Only `repair` repeats anything, so a lost message costs time and nothing else. `merge` handles what
 //! arrives.
 //!
-//! The other files: `members`, `departed` and `status` know the replicas; `settlement` and `pending_acks` follow a
+//! The other files: `members`, `departed` and `status` know the incarnations; `settlement` and `pending_acks` follow a
 //! change until it has reached all members; `neighbours` decides which links are needed; `registers` has the stamped
 //! sets; `paths` reaches members beyond two links, and `lines` and `far` other sites; `turns` spreads the work for large lanes;
-//! `slot` gives numbers to replicas, so that data of every link and lane fits into tables.
+//! `slot` gives numbers to incarnations, so that data of every link and lane fits into tables.
 
 mod beat;
 mod departed;
@@ -147,9 +147,9 @@ pub struct SetSpec {
 /// The way in which a set is written and read.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum SetKind {
-    /// The union of the elements of all replicas: [`Node::insert`], [`Node::remove`], [`Event::Changed`].
+    /// The union of the elements of all incarnations: [`Node::insert`], [`Node::remove`], [`Event::Changed`].
     Plain,
-    /// Registers that several replicas write and whose last write counts: [`Node::write`], [`Node::clear`],
+    /// Registers that several incarnations write and whose last write counts: [`Node::write`], [`Node::clear`],
     /// [`Node::retire`], [`Event::Won`], [`Event::Cleared`].
     Stamped(Orphans),
 }

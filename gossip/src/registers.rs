@@ -1,5 +1,5 @@
-//! The winners of a stamped set. Several replicas write its keys, each in its own lane, and a key reads as a register
-//! in which the last write wins.
+//! The winners of a stamped set. Several incarnations write its keys, each in its own lane, and a key reads as a
+//! register in which the last write wins.
 //!
 //! Invariant: the winner of a key is the highest of its entries in all lanes and orphans. Entries are ordered by stamp,
 //! then by writer, then tombstones before values (a value that has expired keeps its stamp), then by owner of the lane.
@@ -25,10 +25,10 @@ use adoption::Orphan;
 pub(crate) use tombstones::Expiry;
 use tombstones::Tombstones;
 
-/// The treatment of entries whose replica is dropped.
+/// The treatment of entries whose incarnation is dropped.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Orphans {
-    /// They stay, and another replica takes each of them over into its own lane.
+    /// They stay, and another incarnation takes each of them over into its own lane.
     Adopted,
     /// They are dropped with it.
     Dropped,
@@ -41,7 +41,7 @@ pub struct Winner {
     pub replica: ReplicaId,
     /// The key, the value and the stamp.
     pub entry: Entry,
-    /// Whether the entry's lane was dropped and no replica has taken the entry over yet, as far as is known here.
+    /// Whether the entry's lane was dropped and no incarnation has taken the entry over yet, as far as is known here.
     pub orphan: bool,
 }
 
@@ -169,7 +169,7 @@ impl Registers {
         self.count
     }
 
-    /// Returns the number of entries of dropped lanes that no replica has taken over yet.
+    /// Returns the number of entries of dropped lanes that no incarnation has taken over yet.
     pub fn orphans(&self) -> usize {
         self.orphans.len()
     }
@@ -256,7 +256,7 @@ impl Registers {
 
     // ---- Others' lanes ----
 
-    /// Handles a change of another replica's lane.
+    /// Handles a change of another incarnation's lane.
     pub fn merge(
         &mut self,
         set: &ReplicatedSet,
@@ -302,7 +302,7 @@ impl Registers {
         }
     }
 
-    /// Handles the removal of another replica's lane.
+    /// Handles the removal of another incarnation's lane.
     pub fn drop_lane(
         &mut self,
         set: &ReplicatedSet,
@@ -342,7 +342,7 @@ impl Registers {
         }
     }
 
-    /// Returns the slot of a replica's copy, and assigns one if it has none.
+    /// Returns the slot of an incarnation's copy, and assigns one if it has none.
     fn slot(&mut self, replica: &ReplicaId) -> u32 {
         let found = self.slots.iter().position(|slot| slot.as_ref() == Some(replica));
         let index = found.unwrap_or_else(|| {
@@ -435,7 +435,7 @@ impl Registers {
         }
     }
 
-    /// Begins the own lane anew under another replica id.
+    /// Begins the own lane anew under another incarnation id.
     pub fn restart(&mut self, set: &mut ReplicatedSet, me: ReplicaId) {
         let renumbered: BTreeMap<u64, u64> = set.restart(me).into_iter().collect();
         self.locations.retain(|location| location.slot != OWN);
@@ -446,7 +446,7 @@ impl Registers {
             }
         }
         self.tombstones.renumber(&renumbered);
-        // An entry that had lost against a copy taken over by another replica may win now, because its writer is a
+        // An entry that had lost against a copy taken over by another incarnation may win now, because its writer is a
         // later one. Then only the other copy is removed.
         self.known_losers.clear();
         for (due, dot) in std::mem::take(&mut self.losers) {

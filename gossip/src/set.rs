@@ -1,5 +1,5 @@
-//! The replicated set: the union of all lanes. An element is in the set while any replica has a live dot for it, so an
-//! add wins over a concurrent remove by another replica.
+//! The replicated set: the union of all lanes. An element is in the set while any incarnation has a live dot for it, so
+//! an add wins over a concurrent remove by another incarnation.
 //!
 //! It is an observed-remove set in the sense of Shapiro et al. (2011), kept per writer: merging two copies of a lane
 //! takes the newer one. That makes merging commutative, associative and idempotent.
@@ -16,7 +16,7 @@ use crate::head::Head;
 use crate::lane::{Lane, LaneLimits, Outcome};
 use crate::replica::ReplicaId;
 
-/// All lanes of one set: this replica's own, and copies of the others.
+/// All lanes of one set: this incarnation's own, and copies of the others.
 #[derive(Clone, Debug)]
 pub struct ReplicatedSet {
     id: SetId,
@@ -122,12 +122,12 @@ impl ReplicatedSet {
         self.own().head()
     }
 
-    /// Returns a replica's lane.
+    /// Returns an incarnation's lane.
     pub fn lane(&self, replica: &ReplicaId) -> Option<&Lane> {
         self.lanes.get(replica)
     }
 
-    /// Returns the copy of another replica's lane, and creates an empty one if there is none. Copies are changed by
+    /// Returns the copy of another incarnation's lane, and creates an empty one if there is none. Copies are changed by
     /// merging only.
     pub(crate) fn copy_mut(&mut self, replica: &ReplicaId) -> Option<&mut Lane> {
         if *replica == self.me {
@@ -141,13 +141,13 @@ impl ReplicatedSet {
         )
     }
 
-    /// Returns all lanes, by replica.
+    /// Returns all lanes, by incarnation.
     pub fn lanes(&self) -> impl Iterator<Item = (&ReplicaId, &Lane)> {
         self.lanes.iter()
     }
 
-    /// Continues as another replica: begins a new lane with all elements of the own one, which is dropped. Returns the
-    /// previous and the new dot of each element, ascending.
+    /// Continues as another incarnation: begins a new lane with all elements of the own one, which is dropped. Returns
+    /// the previous and the new dot of each element, ascending.
     pub(crate) fn restart(&mut self, me: ReplicaId) -> Vec<(u64, u64)> {
         let key = LaneKey::new(&me, self.name);
         let mut index = self.index.is_some().then(|| KeyIndex { key, dots: HashTable::new() });
@@ -166,7 +166,7 @@ impl ReplicatedSet {
         renumbered
     }
 
-    /// Removes the copy of another replica's lane and returns it.
+    /// Removes the copy of another incarnation's lane and returns it.
     pub(crate) fn drop_lane(&mut self, replica: &ReplicaId) -> Option<Lane> {
         if *replica == self.me { None } else { self.lanes.remove(replica) }
     }
@@ -177,7 +177,7 @@ impl ReplicatedSet {
         VClock { dots: known.map(|(replica, lane)| (replica.clone(), lane.head().seq)).collect() }
     }
 
-    /// Applies a delta of another replica's lane.
+    /// Applies a delta of another incarnation's lane.
     pub fn merge_delta(&mut self, delta: &Delta) -> Outcome {
         match self.copy_mut(&delta.replica) {
             Some(lane) => lane.apply(&delta.interval),

@@ -1,5 +1,5 @@
-//! The rights of edges: clusters that a hub does not trust, and that it serves as one lasting client each. This module
-//! is pure.
+//! The rights of edges: clusters that a hub does not trust, and that it serves as one persistent session each. This
+//! module is pure.
 
 use std::fmt;
 use std::time::Duration;

@@ -166,7 +166,7 @@ pub trait NodeView: Send + Sync + 'static {
         view::BacklogsView::default()
     }
 
-    /// Returns the other sites, and the lines to them.
+    /// Returns the other sites, and the WAN links to them.
     fn sites(&self) -> Later<view::SitesView> {
         Box::pin(async { view::SitesView::default() })
     }

@@ -1,4 +1,4 @@
-//! The load of a fleet: many devices with lasting sessions that are mostly away, and commands that wait for them.
+//! The load of a fleet: many devices with persistent sessions that are mostly offline, and commands that wait for them.
 //!
 //! The names of devices and topics do not depend on the run, so each step can be a run of its own.
 

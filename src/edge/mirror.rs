@@ -116,7 +116,7 @@ impl Mirror {
             (Control::Inventory { round, digests }, Some(own)) if round == self.last_round => {
                 own.bytes += digests.iter().map(|(topic, _)| topic.len() + ENTRY_BYTES).sum::<usize>();
                 own.inventory.extend(digests);
-                // On a thin line, an inventory may take longer than the time between two rounds.
+                // On a thin WAN link, an inventory may take longer than the time between two rounds.
                 self.next_round = now + ROUND_AFTER.1;
                 self.round.take_if(|own| own.bytes > 2 * INVENTORY_MAX);
             }

@@ -1,4 +1,4 @@
-//! The link between an edge and its hub, as far as it is more than a bridge and a lasting client.
+//! The link between an edge and its hub, as far as it is more than a bridge and a client with a persistent session.
 //!
 //! Messages wait in the two sessions of the link, and the broker holds the edge to its grant. This module adds:
 //!

@@ -188,7 +188,7 @@ impl Service {
             }
             self.subscribed.insert(id, topics);
         }
-        // The session of a revoked edge may still come from a copy.
+        // The session of a revoked edge may still come from a replica.
         !edges.is_empty() || !broker.tables.revoked_edges().is_empty()
     }
 }

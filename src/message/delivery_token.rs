@@ -18,7 +18,7 @@ pub trait TokenOrigin: Send + Sync {
     /// client's lock.
     fn report(&self, copy: u64, outcome: ShareOutcome);
 
-    /// Returns the replica that is the origin.
+    /// Returns the incarnation of the origin.
     fn replica(&self) -> &ReplicaId;
 }
 

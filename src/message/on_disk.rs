@@ -16,7 +16,7 @@ pub struct OnDisk(OnceLock<Box<DiskCopy>>);
 struct DiskCopy {
     number: u64,
     unneeded: Unneeded,
-    /// The number of the last copy of the node's state that has the message.
+    /// The number of the last replica of the node's state that has the message.
     copied: AtomicU64,
 }
 
@@ -29,7 +29,7 @@ impl OnDisk {
             self.0.set(Box::new(DiskCopy { number, unneeded: unneeded.clone(), copied: AtomicU64::new(0) }));
     }
 
-    /// Notes that the copy of the node's state with this number gets the message. Returns whether it had it already.
+    /// Notes that the replica of the node's state with this number gets the message. Returns whether it had it already.
     pub fn note_copied(&self, series: u64) -> bool {
         self.0.get().is_some_and(|copy| copy.copied.swap(series, Ordering::Relaxed) == series)
     }

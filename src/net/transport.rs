@@ -41,7 +41,7 @@ pub trait Transport: AsyncRead + AsyncWrite + Unpin + Send + 'static {
         None
     }
 
-    /// Prepares the connection for a long or thin line.
+    /// Prepares the connection for a long or thin WAN link.
     fn tune_for_line(&self) {}
 }
 

@@ -28,7 +28,7 @@ use crate::text_file::Kind;
 const TRANSFER_MAX: Duration = Duration::from_secs(60);
 /// The most pages that a member keeps. Further transfers wait.
 const PAGES_MAX: usize = 4;
-/// The bytes of the first piece, which crosses a thin line in time, and those of the largest one.
+/// The bytes of the first piece, which crosses a thin WAN link in time, and those of the largest one.
 const PIECE_MIN: usize = 4 << 10;
 const PIECE_MAX: usize = 512 << 10;
 /// Pieces grow while they arrive within this time.

@@ -199,7 +199,7 @@ const TICK: Duration = Duration::from_millis(100);
 const GOODBYE_MAX: Duration = Duration::from_secs(2);
 /// Time for giving a keeper all that a node has which stops.
 const HAND_ON_MAX: Duration = Duration::from_secs(20);
-/// Longest time in which a node that leaves completes its copy, which may cross a thin line.
+/// Longest time in which a node that leaves completes its replica, which may cross a thin WAN link.
 const LAST_COPY_MAX: Duration = Duration::from_secs(600);
 
 /// A running node. If it is dropped without [`Node::stop`], it ends like a crash.

@@ -97,7 +97,7 @@ impl View {
         }
     }
 
-    /// Notes which node has a copy of these clients' sessions.
+    /// Notes which node has a replica of these clients' sessions.
     fn note_copies(&self, clients: &mut [ClientView]) {
         let copy = self.cluster.copies.copy_of(&self.cluster.context.me());
         for client in clients.iter_mut().filter(|client| client.session_expiry_secs > 0) {
@@ -463,7 +463,7 @@ impl NodeView for View {
             );
         }
         let snapshot = self.cluster.sets.status(clock::now());
-        // A line may be slow for hours, and the node serves its own site meanwhile.
+        // A WAN link may be slow for hours, and the node serves its own site meanwhile.
         let near =
             snapshot.members.iter().filter(|member| !self.cluster.context.is_far(&member.replica.name));
         let live = near.filter(|member| member.state.is_some_and(State::is_live));

@@ -1,8 +1,8 @@
-//! Remote replicas as small numbers, and sets of them.
+//! Incarnations of other nodes as small numbers, and sets of them.
 
 use smallvec::SmallVec;
 
-/// The number of a remote replica. The cluster assigns it.
+/// The number of another node's incarnation. The cluster assigns it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct PeerIndex(u16);
 

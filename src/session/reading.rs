@@ -155,8 +155,8 @@ impl Session {
         self.positions().map(|_| self.export_positions(&mut SessionPart::default(), &[]))
     }
 
-    /// Notes that the session continues from the copy of a lost node. `own` is the part of that node. It may have used
-    /// packet identifiers that the copy does not know.
+    /// Notes that the session continues from the replica of a lost node. `own` is the part of that node. It may have
+    /// used packet identifiers that the replica does not know.
     pub fn continue_from_copy(&mut self, own: &mut SessionPart) {
         self.avoid_ids();
         self.inherit(self.export_positions(own, &[]), false);

@@ -155,7 +155,7 @@ impl Session {
         }
     }
 
-    /// Gives each message a number, which it keeps on disks, in copies and on other nodes. Returns the highest number
+    /// Gives each message a number, which it keeps on disks, in replicas and on other nodes. Returns the highest number
     /// so far.
     pub fn number_messages(&mut self) -> u64 {
         let waiting = self.queue.if_allocated().into_iter().flat_map(|queue| queue.after_mut(u64::MAX - 1));

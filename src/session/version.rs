@@ -1,9 +1,9 @@
-//! The version of a holding: one node's state of a session, in memory, on a disk or in a copy.
+//! The version of a holding: one node's state of a session, in memory, on a disk or in a replica.
 //!
 //! A session numbers its messages. A *line* is a run of these numbers that one holding after the other has given. A
-//! holding that may have a twin, because it comes from a disk or a copy, begins a new line. So a line and a number name
-//! a message in all holdings, and two holdings merge like an OR-set: a message that a holding has had and does not have
-//! any more is acknowledged.
+//! holding that may have a twin, because it comes from a disk or a replica, begins a new line. So a line and a number
+//! name a message in all holdings, and two holdings merge like an OR-set: a message that a holding has had and does not
+//! have any more is acknowledged.
 
 use serde::{Deserialize, Serialize};
 
@@ -109,7 +109,7 @@ impl Version {
     }
 
     /// Returns whether the owner with this claim has handed the holding over. If that owner has ended without the
-    /// receipt, its disk and its copy have a remnant of the session, with nothing that this holding has not got.
+    /// receipt, its disk and its replica have a remnant of the session, with nothing that this holding has not got.
     pub fn has_moved_from(&self, claim: u64) -> bool {
         self.moved_from.contains(&claim)
     }

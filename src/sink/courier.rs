@@ -18,7 +18,7 @@ use crate::machine::clock;
 use crate::rules::Row;
 use crate::sensitive::Sensitive;
 
-/// The bytes of the first batch. A batch takes about [`PACE`], so that it does not hold up a thin line.
+/// The bytes of the first batch. A batch takes about [`PACE`], so that it does not hold up a thin WAN link.
 const FIRST_BYTES: usize = 16 << 10;
 const PACE: Duration = Duration::from_secs(1);
 /// The longest reason of a refusal in an answer, in bytes. The answer has room for those of a whole batch.

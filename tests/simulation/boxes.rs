@@ -21,7 +21,7 @@ pub const QUEUE_GROUP: &str = "$share/$queued/q";
 pub const QUEUE: &str = "$queue/q";
 /// All messages that boxes send up, at the hub.
 pub const FROM_BOXES: &str = "edges/+/up";
-/// A line of 256 kbit/s with a round trip of 600 ms.
+/// A WAN link of 256 kbit/s with a round trip of 600 ms.
 const UPLINK: Line = Line { delay: 300, loss: 0.02, rate: 32 };
 
 pub struct Boxes {

@@ -1,5 +1,5 @@
-//! A device: a client, mostly with a lasting session, which publishes now and then, announces itself with a retained message,
-//! and has a will that takes the announcement back. The first device watches the wills of all.
+//! A device: a client, mostly with a persistent session, which publishes now and then, announces itself with a retained
+//! message, and has a will that takes the announcement back. The first device watches the wills of all.
 
 use std::collections::BTreeSet;
 use std::io;

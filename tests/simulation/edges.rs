@@ -218,7 +218,7 @@ impl Pair {
         self.0.each_ref().map(|client| script.payloads(client).iter().map(word).collect())
     }
 
-    /// Cuts the line, and waits until both ends know it.
+    /// Cuts the WAN link, and waits until both ends know it.
     fn cut(script: &mut Script) {
         script.separate(&[1], &[BOX], true);
         script.nodes.world.run(80_000);
@@ -243,7 +243,7 @@ fn urgent_messages_overtake_a_backlog_in_both_directions_once_and_in_order() {
         script.nodes.world.run(30_000);
         for mut got in pair.got(script) {
             assert_eq!(got.remove(0), "waited");
-            // The simulated line queues 256 KiB, which are about 60 of these messages.
+            // The simulated WAN link queues 256 KiB, which are about 60 of these messages.
             got.remove(got[..150].iter().position(|it| it == "live").expect("it overtakes"));
             assert_eq!(got, (0..300).map(|number| number.to_string()).collect::<Vec<_>>());
         }

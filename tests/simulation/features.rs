@@ -22,7 +22,8 @@ pub enum Feature {
     CleanWorker,
     /// Two sites each have a client `printer`, for messages of `local_topics`.
     Twins,
-    /// The lines between sites are thin and long. Devices stay in their sites, and publish bulk while these are cut off.
+    /// The WAN links between sites are thin and long. Devices stay in their sites, and publish bulk while these are cut
+    /// off.
     ThinLines,
     /// Two of the sites have only one node.
     LoneNodes,

@@ -150,7 +150,7 @@ pub struct Incident {
     pub ended: Option<Millis>,
     /// Whether the node has a data directory.
     pub has_disk: bool,
-    /// Whether the node has said `session_copies` 2 just before, or has had all the time to make a copy.
+    /// Whether the node has said `session_copies` 2 just before, or has had all the time to make a replica.
     pub had_copy: bool,
 }
 

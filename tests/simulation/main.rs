@@ -6,7 +6,7 @@
 //! | [`nodes`] | starts, stops and asks the nodes |
 //! | [`layout`] | puts them into sites |
 //! | [`wiring`] | connects them as a random graph that changes |
-//! | [`device`] | is a client with a lasting session and a will |
+//! | [`device`] | is a client with a persistent session and a will |
 //! | [`operator`] | causes faults at random |
 //! | [`boxes`] | are edges of the cluster, with faults of their own |
 //! | [`features`] | has the settings and clients that only some scenarios have |

@@ -42,7 +42,7 @@ impl Connection {
         Connection::open_for(node, login, EXPIRY_SECS).await
     }
 
-    /// Like [`Connection::open`]. A lasting session has this expiry interval.
+    /// Like [`Connection::open`]. A persistent session has this expiry interval.
     pub async fn open_for(
         node: HostId,
         login: Login<'_>,

@@ -236,7 +236,8 @@ fn a_message_for_an_emptied_node_is_stored_although_that_node_takes_it_before_it
     });
 }
 
-/// Starts a second node on a line that takes far longer than `join_grace` for the routes, and publishes there at once.
+/// Starts a second node on a network link that takes far longer than `join_grace` for the routes, and publishes there
+/// at once.
 fn joins_on_a_thin_line(seed: u64, layout: Option<Layout>, rate: u64) {
     let (script, mut random) = (&mut Script::with_layout(seed, 1, layout, |_| {}), Random::of(seed, 1));
     let client = script.subscriber(1, "c", "a");

@@ -20,9 +20,9 @@ use crate::world::{Contents, HostId, Line, Millis};
 const MEMBERS_MAX: usize = 5;
 /// The longest time that a stop, a start or a drain may take.
 const PATIENCE: Millis = 300_000;
-/// A line that is long, thin and lossy.
+/// A network link that is long, thin and lossy.
 const POOR: Line = Line { delay: 40, loss: 0.1, rate: 100 };
-/// The time without faults after which each node has a copy.
+/// The time without faults after which each node has a replica.
 const CALM: Millis = 30_000;
 /// How far ahead a clock is that is far ahead.
 pub const MONTH: i64 = 30 * 24 * 3_600_000;
@@ -65,7 +65,7 @@ pub enum Fault {
     CutSite,
     /// It does not reach this node.
     CutFrom(HostId),
-    /// Its lines to other nodes are [poor](POOR).
+    /// Its network links to other nodes are [poor](POOR).
     PoorLines,
     SlowDisk,
     FullDisk,
@@ -401,7 +401,8 @@ impl Operator {
         }
     }
 
-    /// Returns whether a node's sessions have a copy, or must have one: no fault is recent, and its site has another node.
+    /// Returns whether a node's sessions have a replica, or must have one: no fault is recent, and its site has another
+    /// node.
     fn has_copy(&mut self, node: HostId) -> bool {
         let says_so = self.nodes.metric(node, "session_copies") == Some(2.0);
         let (history, members) = (&self.plant.lock().history, self.nodes.members());

@@ -1,4 +1,4 @@
-//! Sessions that are behind in the streams of another site, and read on over a thin line.
+//! Sessions that are behind in the streams of another site, and read on over a thin WAN link.
 
 use std::ops::Range;
 
@@ -32,7 +32,7 @@ pub fn publish(script: &mut Script, publisher: &Client, topic: &str, numbers: Ra
     payloads(numbers).iter().for_each(|payload| script.publish(publisher, topic, payload, false));
 }
 
-/// Leaves a session on node 1, cuts the line, and publishes 3 MB for it in the shop. Returns the publisher.
+/// Leaves a session on node 1, cuts the WAN link, and publishes 3 MB for it in the shop. Returns the publisher.
 fn outage(script: &mut Script) -> Client {
     let device = script.connect(1, lasting("device"));
     script.subscribe(&device, "t");
@@ -164,7 +164,7 @@ fn messages_of_local_topics_do_not_follow_a_session_to_another_site() {
     });
 }
 
-/// The keeper takes its node for lost, and delivers that node's stream on a faster line.
+/// The keeper takes its node for lost, and delivers that node's stream on a faster WAN link.
 #[test]
 #[ignore = "slow"]
 fn an_heir_that_overtakes_its_origin_costs_a_group_no_message() {

@@ -28,7 +28,7 @@ const DEVICES: HostId = 0;
 const INSPECTOR: HostId = 255;
 /// The time after the last fault in which everything has to arrive.
 const SETTLE: Millis = 90_000;
-/// A line of 64 kbit/s with a round trip of 600 ms.
+/// A WAN link of 64 kbit/s with a round trip of 600 ms.
 const THIN: Line = Line { delay: 300, loss: 0.0, rate: 8 };
 const HABITS: [Habit; 11] = {
     use Habit::*;
@@ -216,7 +216,7 @@ impl Scenario {
         operator.finish();
         operator.wait(20_000);
         plant.lock().stage = Stage::Settling;
-        // Bulk has twice the time that the line needs for it.
+        // Bulk has twice the time that the WAN link needs for it.
         let end = operator.now() + 2 * (plant.lock().bulky * BULK_BYTES) as Millis / THIN.rate;
         while operator.now() < end && awaits_bulk(&plant.lock().history) {
             operator.wait(5_000);
@@ -285,7 +285,7 @@ impl Scenario {
     }
 }
 
-/// Returns whether a bulky message for a lasting session is acknowledged and has not arrived.
+/// Returns whether a bulky message for a persistent session is acknowledged and has not arrived.
 fn awaits_bulk(history: &History) -> bool {
     let is_awaited = |it: &Message| matches!(it.kind, Kind::Direct(to) if history.devices[to].lasts() && history.arrivals(it, to).is_empty());
     history.messages.iter().any(|it| it.is_bulky && it.acknowledged.is_some() && is_awaited(it))

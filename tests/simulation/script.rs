@@ -145,7 +145,7 @@ impl Script {
         self.view(node).members.iter().rfind(|it| it.name == name_of(of).as_str()).map(|it| it.state)
     }
 
-    /// Returns the node that has the copy of this one.
+    /// Returns the node that has the replica of this one.
     pub fn keeper_of(&mut self, node: HostId) -> HostId {
         self.nodes.keeper_of(node).expect("the node has a keeper")
     }
@@ -162,7 +162,7 @@ impl Script {
         self.awaits("all converge", limit, |script| members.iter().all(|node| is_whole(script.view(*node))));
     }
 
-    /// Cuts or heals all lines between two groups of nodes.
+    /// Cuts or heals all network links between two groups of nodes.
     pub fn separate(&mut self, one: &[HostId], other: &[HostId], is_cut: bool) {
         for (one, other) in one.iter().flat_map(|one| other.iter().map(move |other| (*one, *other))) {
             [(one, other), (other, one)]
@@ -175,7 +175,7 @@ impl Script {
         self.connect_for(node, login, EXPIRY_SECS)
     }
 
-    /// Like [`Script::connect`]. A lasting session has this expiry interval.
+    /// Like [`Script::connect`]. A persistent session has this expiry interval.
     pub fn connect_for(&mut self, node: HostId, login: Login<'static>, expiry_secs: u32) -> Client {
         self.last_client += 1;
         let (orders, ordered) = mpsc::unbounded_channel();

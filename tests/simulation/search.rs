@@ -146,7 +146,8 @@ pub fn run_fresh_seeds() {
     }
 }
 
-/// Returns the features of a seed in a search. Half of the seeds have a named network; the others can have a mesh and poor lines.
+/// Returns the features of a seed in a search. Half of the seeds have a named network; the others can have a mesh and
+/// poor network links.
 fn drawn_features(seed: u64) -> Vec<Feature> {
     let network = NETWORKS.get(Random::of(seed, 20).below(2 * NETWORKS.len()));
     Feature::random(seed).into_iter().chain(network.copied().map(Feature::Network)).collect()

@@ -19,7 +19,7 @@ fn far_target(config: &mut Config) {
     config.local_topics = vec![rumormq::topic::TopicFilter::parse("out").expect("a filter")];
 }
 
-/// Starts three nodes that have no line to the target's site, and returns the subscriber there.
+/// Starts three nodes that have no WAN link to the target's site, and returns the subscriber there.
 fn cut_off(seed: u64) -> (Script, Client) {
     let mut script = Script::with_layout(seed, 5, Some(Layout::TWO), far_target);
     let reader = script.subscriber(2, "reader", "out");

@@ -1,4 +1,4 @@
-//! Sites: what crosses a line, who waits for it, and what happens without it.
+//! Sites: what crosses a WAN link, who waits for it, and what happens without it.
 
 use std::ops::Range;
 use std::time::Duration;
@@ -49,7 +49,7 @@ pub fn gets(script: &mut Script, client: &Client, expected: &[String], limit: Mi
     );
 }
 
-/// Returns the bytes that cross the lines of a site meanwhile, in both directions.
+/// Returns the bytes that cross the WAN links of a site meanwhile, in both directions.
 pub fn crossing(script: &mut Script, site: usize, work: impl FnOnce(&mut Script)) -> u64 {
     let (layout, last) = (script.nodes.layout.expect("sites"), script.nodes.members().len());
     script.nodes.world.network().carried.clear();
@@ -348,7 +348,7 @@ fn the_last_node_of_a_site_leaves_only_when_another_site_has_its_sessions() {
         script.nodes.world.kill(device.host);
         publish(script, 2, "t", 0..3);
 
-        // At first the node does not know that the line is gone.
+        // At first the node does not know that the WAN link is gone.
         script.separate(&[1], &[2], true);
         assert!(script.nodes.leave(2, false));
         script.awaits("it stops", 90_000, |script| !script.nodes.world.is_running(2));

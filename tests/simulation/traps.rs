@@ -11,7 +11,7 @@ use crate::world::{Contents, HostId};
 /// The nodes of the cloud, with the one that may join.
 const CLOUD: [HostId; 3] = [1, 3, 5];
 
-/// Leaves a session on node 1, and cuts the line.
+/// Leaves a session on node 1, and cuts the WAN link.
 fn begin_outage(script: &mut Script) {
     let device = script.connect(1, lasting("device"));
     script.subscribe(&device, "t");

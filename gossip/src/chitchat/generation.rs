@@ -27,7 +27,7 @@ pub(super) fn answers_probes(generation: u64) -> bool {
     generation & u64::from(PROBES) != 0
 }
 
-/// Returns the replica of an id, or `None` if its name is not a valid node name.
+/// Returns the incarnation of an id, or `None` if its name is not a valid node name.
 pub(super) fn replica(id: &ChitchatId) -> Option<ReplicaId> {
     let name = NodeName::parse(&id.node_id).ok()?;
     Some(ReplicaId { name, incarnation: Incarnation(id.generation_id >> RESTART_BITS) })

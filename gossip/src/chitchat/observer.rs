@@ -103,7 +103,7 @@ impl Observer {
     /// Reads the present state.
     pub(super) fn handle_state<'a>(&mut self, now: Instant, sightings: impl Iterator<Item = Sighting<'a>>) {
         self.now = now;
-        // A replica that restarted chitchat has several generations. The highest one has its keys.
+        // An incarnation that restarted chitchat has several generations. The highest one has its keys.
         let mut speaking: BTreeMap<ReplicaId, Sighting<'a>> = BTreeMap::new();
         for mut sighting in sightings.filter(|sighting| sighting.replica != self.me) {
             if let Some(other) = speaking.get_mut(&sighting.replica) {

@@ -23,7 +23,7 @@ struct Node {
     observed: mpsc::Receiver<Observation>,
     me: ReplicaId,
     address: SocketAddr,
-    /// The last observation of each other replica.
+    /// The last observation of each other incarnation.
     others: BTreeMap<ReplicaId, Observation>,
     /// All observations.
     history: Vec<(Instant, Observation)>,

@@ -237,7 +237,7 @@ impl Node {
     }
 }
 
-/// Returns whether a digest has all lanes: then it names every replica to which its sender reports a link.
+/// Returns whether a digest has all lanes: then it names every incarnation to which its sender reports a link.
 pub(super) fn is_complete(hello: &Digest) -> bool {
     let named: BTreeSet<&ReplicaId> = hello.applied.iter().map(|(replica, _)| replica).collect();
     hello.links.iter().all(|link| named.contains(&link.peer))
@@ -296,7 +296,7 @@ mod tests {
         ReplicaId { name, incarnation: Incarnation(1) }
     }
 
-    /// A node of a grid, linked to the replicas 1 to `peers`.
+    /// A node of a grid, linked to the incarnations 1 to `peers`.
     fn node(peers: usize, now: Instant) -> Node {
         let config = Config { full_mesh_up_to: 1, max_members: 10, ..Config::default() };
         let mut node = Node::new(config, replica(0), &[SetSpec::plain("routes")], now);

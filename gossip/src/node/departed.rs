@@ -1,10 +1,10 @@
-//! Replicas that were dropped, and those of them that have returned.
+//! Incarnations that were dropped, and those of them that have returned.
 
 use std::collections::{BTreeMap, VecDeque};
 
 use crate::replica::{Incarnation, NodeName, ReplicaId};
 
-/// The dropped replicas: the highest incarnation of each name.
+/// The dropped incarnations: the highest one of each name.
 #[derive(Debug)]
 pub(super) struct Departed {
     by_name: BTreeMap<NodeName, (Incarnation, DropReason)>,
@@ -14,9 +14,9 @@ pub(super) struct Departed {
 
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(super) enum DropReason {
-    /// The replica left for good.
+    /// The incarnation left for good.
     Left,
-    /// The replica was dead for too long.
+    /// The incarnation was dead for too long.
     Forgotten,
 }
 
@@ -42,30 +42,31 @@ impl Departed {
         }
     }
 
-    /// Returns whether the replica, or a later one with its name, was dropped.
+    /// Returns whether the incarnation, or a later one with its name, was dropped.
     pub fn contains(&self, replica: &ReplicaId) -> bool {
         self.by_name.get(&replica.name).is_some_and(|(incarnation, _)| *incarnation >= replica.incarnation)
     }
 
-    /// Returns the incarnation of the dropped replica with this name, if it is later than `replica`.
+    /// Returns the number of the dropped incarnation with this name, if it is later than `replica`.
     pub fn later_than(&self, replica: &ReplicaId) -> Option<Incarnation> {
         let (incarnation, _) = self.by_name.get(&replica.name)?;
         (*incarnation > replica.incarnation).then_some(*incarnation)
     }
 
-    /// Returns the replica with this name that was dropped for being dead too long, if it is `replica` or a later one.
+    /// Returns the incarnation with this name that was dropped for being dead too long, if it is `replica` or a later
+    /// one.
     pub fn forgotten(&self, replica: &ReplicaId) -> Option<ReplicaId> {
         let (incarnation, departure) = *self.by_name.get(&replica.name)?;
         let fits = departure == DropReason::Forgotten && incarnation >= replica.incarnation;
         fits.then(|| ReplicaId { name: replica.name.clone(), incarnation })
     }
 
-    /// Returns whether exactly this replica was dropped for being dead too long.
+    /// Returns whether exactly this incarnation was dropped for being dead too long.
     pub fn is_forgotten(&self, replica: &ReplicaId) -> bool {
         self.by_name.get(&replica.name) == Some(&(replica.incarnation, DropReason::Forgotten))
     }
 
-    /// Returns whether the replica, or a later one with its name, has left for good.
+    /// Returns whether the incarnation, or a later one with its name, has left for good.
     pub fn has_left(&self, replica: &ReplicaId) -> bool {
         let last = self.by_name.get(&replica.name);
         last.is_some_and(|(incarnation, departure)| {
@@ -73,7 +74,7 @@ impl Departed {
         })
     }
 
-    /// Returns the replicas that left for good, the latest first.
+    /// Returns the incarnations that left for good, the latest first.
     pub fn left(&self) -> impl Iterator<Item = ReplicaId> {
         self.order.iter().rev().filter_map(|name| match self.by_name.get(name)? {
             (incarnation, DropReason::Left) => {
@@ -97,12 +98,12 @@ impl Revoked {
         self.replicas.entry(forgotten.clone()).or_default();
     }
 
-    /// Notes that heartbeats of a replica that was forgotten here arrive again.
+    /// Notes that heartbeats of an incarnation that was forgotten here arrive again.
     pub fn mark_heard(&mut self, forgotten: ReplicaId) {
         self.replicas.insert(forgotten, true);
     }
 
-    /// Notes that no heartbeats of the replica arrive.
+    /// Notes that no heartbeats of the incarnation arrive.
     pub fn mark_silent(&mut self, replica: &ReplicaId) {
         if let Some(beats) = self.replicas.get_mut(replica) {
             *beats = false;

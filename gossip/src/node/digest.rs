@@ -10,7 +10,7 @@ use crate::head::Head;
 use crate::message::{Digest, Hello, LinkReport, Message, MessageError};
 use crate::replica::ReplicaId;
 
-/// Most departed replicas in one digest. Repeating more of them in every round is not worth its cost.
+/// Most departed incarnations in one digest. Repeating more of them in every round is not worth its cost.
 pub(super) const MAX_LEFT: usize = 256;
 
 impl Node {
@@ -48,7 +48,7 @@ impl Node {
         }
     }
 
-    /// Returns the heads of a replica's lanes. A lane counts as empty only if its owner has said so.
+    /// Returns the heads of an incarnation's lanes. A lane counts as empty only if its owner has said so.
     pub(super) fn heads_of(&self, replica: &ReplicaId, with_empty: bool) -> Vec<(SetId, Head)> {
         let is_empty =
             |set| with_empty && self.members.get(replica).is_none_or(|member| member.is_said_empty(set));
@@ -133,8 +133,8 @@ impl Node {
             .unwrap_or_default();
         for (replica, heads) in &digest.applied {
             let admitted = self.admit(replica, now);
-            // A replica that the peer reaches counts as alive from now on, not from the next review on, because changes
-            // wait for its lane.
+            // An incarnation that the peer reaches counts as alive from now on, not from the next review on, because
+            // changes wait for its lane.
             if self.members.get(replica).is_some_and(|member| member.state.is_none()) {
                 self.review_member(replica, now);
             }

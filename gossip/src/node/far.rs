@@ -1,7 +1,7 @@
 //! Members in other sites. This node has no link to them, and the application says whether they are alive.
 //!
-//! They acknowledge a change only when they are asked, because that costs bytes on a line: for a change that is to wait
-//! for all sites, and now and then for tombstones.
+//! They acknowledge a change only when they are asked, because that costs bytes on a WAN link: for a change that is to
+//! wait for all sites, and now and then for tombstones.
 
 use std::collections::BTreeSet;
 use std::time::{Duration, Instant};
@@ -59,7 +59,7 @@ impl Node {
         self.config.max_members = self.config.max_members.max(count);
     }
 
-    /// Names the nodes of this site that hold lines. Every node of the site links to them.
+    /// Names the nodes of this site that hold WAN links. Every node of the site links to them.
     pub fn set_line_holders(&mut self, holders: BTreeSet<NodeName>) {
         self.line_holders = holders;
     }

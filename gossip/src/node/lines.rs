@@ -1,8 +1,8 @@
-//! Lines: reliable, ordered connections to nodes of other sites, which carry only what has changed.
+//! WAN links: reliable, ordered connections to nodes of other sites, which carry only what has changed.
 //!
-//! A line has no periodic messages and no acknowledgements. Its writer asks for the next message when it has room, so
-//! changes of one key that wait for a slow line cross it once. A lane that reaches the other end on another way is not
-//! pushed. Its head is announced some seconds after a change, and the other end requests what it still lacks.
+//! A WAN link has no periodic messages and no acknowledgements. Its writer asks for the next message when it has room,
+//! so changes of one key that wait for a slow WAN link cross it once. A lane that reaches the other end on another way
+//! is not pushed. Its head is announced some seconds after a change, and the other end requests what it still lacks.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -15,27 +15,27 @@ use crate::head::Head;
 use crate::message::{Digest, Message, MessageError};
 use crate::replica::ReplicaId;
 
-/// Size of one delta on a line, in bytes.
+/// Size of one delta on a WAN link, in bytes.
 const DELTA_BYTES: usize = 64 << 10;
 /// The time after a change at which a lane that is not pushed is announced.
 const ANNOUNCE_AFTER: Duration = Duration::from_secs(5);
 /// The time in which an announced change arrives on its usual way.
 const ARRIVES_WITHIN: Duration = Duration::from_secs(5);
-/// How long a request on a line may stay unanswered. A line loses nothing, so it is only slow.
+/// How long a request on a WAN link may stay unanswered. A WAN link loses nothing, so it is only slow.
 pub(super) const PULL_TIMEOUT: Duration = Duration::from_secs(60);
 
 type LaneId = (SetId, ReplicaId);
 
-/// The sets that cross lines. All others stay within their site.
+/// The sets that cross WAN links. All others stay within their site.
 #[derive(Clone, Debug, Default)]
 pub struct LineSets {
     /// The sets whose changes overtake others, in the order in which they are sent.
     pub urgent: Vec<SetId>,
-    /// The sets that share a line with the application's data.
+    /// The sets that share a WAN link with the application's data.
     pub bulk: Vec<SetId>,
 }
 
-/// The state of one line.
+/// The state of one WAN link.
 pub(super) struct Line {
     /// The versions of the lanes at the other end, once all that was sent has arrived.
     pub has: Versions,
@@ -49,7 +49,7 @@ pub(super) struct Line {
     unpushed: BTreeSet<ReplicaId>,
     unannounced: BTreeSet<LaneId>,
     announce_at: Option<Instant>,
-    /// The replicas that have left, and those that are forgotten and back, as last sent.
+    /// The incarnations that have left, and those that are forgotten and back, as last sent.
     told: (Vec<ReplicaId>, Vec<ReplicaId>),
     has_departures: bool,
 }
@@ -72,12 +72,13 @@ impl Line {
 }
 
 impl Node {
-    /// Says which sets cross lines. Call this before the first line opens.
+    /// Says which sets cross WAN links. Call this before the first WAN link opens.
     pub fn set_line_sets(&mut self, sets: LineSets) {
         self.line_sets = sets;
     }
 
-    /// Handles a new line to `peer`, which replaces any other to it. Returns `false` if there is no room for the peer.
+    /// Handles a new WAN link to `peer`, which replaces any other to it. Returns `false` if there is no room for the
+    /// peer.
     pub fn handle_line_up(&mut self, peer: ReplicaId, now: Instant) -> bool {
         self.handle_line_down(&peer, now);
         let line = Line {
@@ -94,7 +95,7 @@ impl Node {
             has_departures: true,
         };
         self.lines.insert(peer.clone(), line);
-        // A peer that has left or was forgotten keeps its line: it must be told so.
+        // A peer that has left or was forgotten keeps its WAN link: it must be told so.
         if !self.admit(&peer, now) && !self.departed.contains(&peer) {
             self.lines.remove(&peer);
             return false;
@@ -103,7 +104,7 @@ impl Node {
         true
     }
 
-    /// Handles the end of the line to `peer`.
+    /// Handles the end of the WAN link to `peer`.
     pub fn handle_line_down(&mut self, peer: &ReplicaId, now: Instant) {
         self.stir(now);
         if self.lines.remove(peer).is_some() {
@@ -112,7 +113,7 @@ impl Node {
         }
     }
 
-    /// Says which replicas' lanes reach `peer` on another way than its line.
+    /// Says which incarnations' lanes reach `peer` on another way than its WAN link.
     pub fn set_unpushed(&mut self, peer: &ReplicaId, replicas: BTreeSet<ReplicaId>, now: Instant) {
         let sets: Vec<SetId> = self.crossing_sets().collect();
         let Some(line) = self.lines.get_mut(peer) else { return };
@@ -122,7 +123,8 @@ impl Node {
         }
     }
 
-    /// Handles a message from the line to `from`. An error means that the peer broke the protocol: close the line.
+    /// Handles a message from the WAN link to `from`. An error means that the peer broke the protocol: close the WAN
+    /// link.
     pub fn handle_line_message(
         &mut self,
         from: &ReplicaId,
@@ -158,7 +160,7 @@ impl Node {
         }
     }
 
-    /// Returns the other ends of the lines for which [`Node::poll_line`] may have a message.
+    /// Returns the other ends of the WAN links for which [`Node::poll_line`] may have a message.
     pub fn lines_with_work(&self, now: Instant) -> impl Iterator<Item = &ReplicaId> {
         let has_work = move |line: &Line| {
             let is_due = line.announce_at.is_some_and(|at| at <= now) || line.has_departures;
@@ -167,13 +169,13 @@ impl Node {
         self.lines.iter().filter(move |(_, line)| has_work(line)).map(|(peer, _)| peer)
     }
 
-    /// Returns whether the other end of any line has still to say what it has.
+    /// Returns whether the other end of any WAN link has still to say what it has.
     pub fn awaits_line_greeting(&self) -> bool {
         self.lines.values().any(|line| !line.is_greeted)
     }
 
-    /// Returns the next urgent message for the line to `peer`, or the next other one. Requests of this node come from
-    /// [`Node::poll_transmit`].
+    /// Returns the next urgent message for the WAN link to `peer`, or the next other one. Requests of this node come
+    /// from [`Node::poll_transmit`].
     pub fn poll_line(&mut self, peer: &ReplicaId, is_urgent: bool, now: Instant) -> Option<Message> {
         let line = self.lines.get_mut(peer)?;
         if is_urgent && !std::mem::replace(&mut line.has_greeted, true) {
@@ -184,7 +186,7 @@ impl Node {
         }
         let sets = if is_urgent { &self.line_sets.urgent } else { &self.line_sets.bulk };
         let delta = sets.clone().into_iter().find_map(|set| self.next_line_delta(peer, set));
-        // The news that a replica has left follows the routes of the nodes that have its sessions now.
+        // The news that an incarnation has left follows the routes of the nodes that have its sessions now.
         delta.map(Message::Delta).or_else(|| is_urgent.then(|| self.next_line_digest(peer, now)).flatten())
     }
 
@@ -196,7 +198,8 @@ impl Node {
         }
     }
 
-    /// Checks whether lines have to tell of replicas that have left or must begin a new lane. Called periodically.
+    /// Checks whether WAN links have to tell of incarnations that have left or must begin a new lane. Called
+    /// periodically.
     pub(super) fn review_lines(&mut self) {
         if !self.lines.is_empty() {
             let departures = self.departures();

@@ -1,7 +1,7 @@
-//! The known replicas: their states, and when each is dropped.
+//! The known incarnations: their states, and when each is dropped.
 //!
-//! A replica has a [`Member`] exactly as long as its lanes may be merged. [`Departed`](super::departed::Departed) has
-//! the replicas that must not come back through a node that still has them.
+//! An incarnation has a [`Member`] exactly as long as its lanes may be merged. [`Departed`](super::departed::Departed)
+//! has the incarnations that must not come back through a node that still has them.
 
 use std::time::{Duration, Instant};
 
@@ -23,7 +23,7 @@ use crate::set::ReplicatedSet;
 /// The round trips within which the membership has judged a new member.
 const VERDICT_ROUND_TRIPS: u32 = 64;
 
-/// This node's knowledge of another replica.
+/// This node's knowledge of another incarnation.
 #[derive(Debug)]
 pub(super) struct Member {
     pub slot: Slot,
@@ -114,7 +114,7 @@ impl Member {
         self.status == Status::Running && self.alive == Some(true)
     }
 
-    /// Returns whether the replica was first heard of so recently that some of its links may not have been reported
+    /// Returns whether the incarnation was first heard of so recently that some of its links may not have been reported
     /// yet.
     pub fn is_new(&self, now: Instant) -> bool {
         now.saturating_duration_since(self.first_seen) < Duration::from_secs(3)
@@ -191,7 +191,7 @@ impl Member {
         self.lagging.fill(None);
     }
 
-    /// Returns whether everything that the replica had at its start has arrived here.
+    /// Returns whether everything that the incarnation had at its start has arrived here.
     fn is_restored(&self, mut sets: impl Iterator<Item = SetId>, applied: impl Fn(SetId) -> u64) -> bool {
         sets.all(|set| applied(set) > 0 || self.is_said_empty(set))
     }
@@ -201,7 +201,7 @@ impl Member {
     }
 
     /// Returns the state that follows from the evidence. `vouched` says whether a live node had an answer of the
-    /// replica, `just_unlinked` whether the only link to it ended a moment ago.
+    /// incarnation, `just_unlinked` whether the only link to it ended a moment ago.
     fn state_now(&self, vouched: bool, just_unlinked: bool) -> Option<MemberState> {
         match (self.status, self.alive) {
             (Status::Left, _) => Some(MemberState::Left),
@@ -213,20 +213,20 @@ impl Member {
             (Status::Running, None) if vouched => Some(MemberState::Alive),
             // Two nodes that have just met may replace the link on which they met by one in the other direction.
             (Status::Running, None) if just_unlinked => self.state.map(|_| MemberState::Suspect),
-            // The replica is known from a link that is silent now, and no heartbeats have arrived yet.
+            // The incarnation is known from a link that is silent now, and no heartbeats have arrived yet.
             (Status::Running, None) => self.state.map(|_| MemberState::Dead),
         }
     }
 }
 
 impl Node {
-    /// Handles news of a replica from membership gossip.
+    /// Handles news of an incarnation from membership gossip.
     pub fn handle_observation(&mut self, observation: Observation, now: Instant) {
         self.observe(observation, None, now);
     }
 
-    /// Like [`Node::handle_observation`], for a failure detector that has tried all ways to the replica. The links of other nodes
-    /// then do not keep a dead replica suspect. `is_suspected` makes a live one suspect.
+    /// Like [`Node::handle_observation`], for a failure detector that has tried all ways to the incarnation. The links
+    /// of other nodes then do not keep a dead incarnation suspect. `is_suspected` makes a live one suspect.
     pub fn handle_verdict(&mut self, observation: Observation, is_suspected: bool, now: Instant) {
         self.observe(observation, Some(is_suspected), now);
     }
@@ -251,7 +251,7 @@ impl Node {
         }
         if let Some(member) = self.members.get_mut(&replica) {
             (member.alive, member.is_suspected) = (Some(alive), is_suspected);
-            // A replica can run again only as another incarnation. So a message that says that it runs is older than
+            // A node can run again only as another incarnation. So a message that says that it runs is older than
             // its last one.
             if member.status != Status::Stopped {
                 member.status = status;
@@ -266,12 +266,12 @@ impl Node {
         self.supersede(&replica.name, now);
     }
 
-    /// Makes the replica a member if its lanes may be merged. Returns whether they may.
+    /// Makes the incarnation a member if its lanes may be merged. Returns whether they may.
     pub(super) fn admit(&mut self, replica: &ReplicaId, now: Instant) -> bool {
         self.admit_with(replica, false, now)
     }
 
-    /// Like [`admit`](Node::admit). `alive` says whether heartbeats of the replica arrive.
+    /// Like [`admit`](Node::admit). `alive` says whether heartbeats of the incarnation arrive.
     fn admit_with(&mut self, replica: &ReplicaId, alive: bool, now: Instant) -> bool {
         if *replica == self.me || self.members.contains_key(replica) {
             return true;
@@ -306,16 +306,16 @@ impl Node {
         true
     }
 
-    /// Returns whether this node believes other nodes that such a replica exists or existed.
+    /// Returns whether this node believes other nodes that such an incarnation exists or existed.
     pub(super) fn is_credible(&self, replica: &ReplicaId) -> bool {
         replica.incarnation <= Incarnation::MAX_HEARSAY
             || *replica == self.me
             || self.members.contains_key(replica)
     }
 
-    /// Returns whether a live node had an answer of the replica lately: this node, the last one on a
-    /// [path](Node::handle_paths), or a linked peer that reports the answer and is heard of itself. The report of a peer that has fallen silent does not count, because the replica
-    /// may have failed together with it.
+    /// Returns whether a live node had an answer of the incarnation lately: this node, the last one on a
+    /// [path](Node::handle_paths), or a linked peer that reports the answer and is heard of itself. The report of a
+    /// peer that has fallen silent does not count, because the incarnation may have failed together with it.
     pub fn vouches_for(&self, replica: &ReplicaId, now: Instant) -> bool {
         let beats = |peer: &ReplicaId| self.members.get(peer).is_some_and(|peer| peer.alive == Some(true));
         self.graph.answers(replica, now)
@@ -323,7 +323,7 @@ impl Node {
             || self.graph.reporters(replica, now).any(|peer| self.graph.answers(peer, now) || beats(peer))
     }
 
-    /// Returns the newest known incarnation of the replica's node, if it is newer than the replica.
+    /// Returns the newest known incarnation of the node of `replica`, if it is newer than `replica`.
     fn newer_than(&self, replica: &ReplicaId) -> Option<ReplicaId> {
         let newest = self.incarnations(&replica.name).last().map(|(replica, _)| replica);
         let own = (self.me.name == replica.name).then_some(&self.me);
@@ -338,7 +338,8 @@ impl Node {
         self.members.range(any(0)..=any(u64::MAX))
     }
 
-    /// Notes that some node has a replica's lane in the state `head`. `is_owner` says whether that node owns the lane.
+    /// Notes that some node has an incarnation's lane in the state `head`. `is_owner` says whether that node owns the
+    /// lane.
     pub(super) fn note_head(
         &mut self,
         set: SetId,
@@ -367,7 +368,7 @@ impl Node {
         }
     }
 
-    /// Returns the last replica of each name that has left for good, the latest departure first.
+    /// Returns the last incarnation of each name that has left for good, the latest departure first.
     pub fn left(&self) -> impl Iterator<Item = ReplicaId> {
         self.departed.left()
     }
@@ -379,7 +380,7 @@ impl Node {
         }
     }
 
-    /// Handles the news that a replica has left for good.
+    /// Handles the news that an incarnation has left for good.
     pub(super) fn handle_left(&mut self, replica: &ReplicaId, now: Instant) {
         if !self.is_credible(replica) {
             return;
@@ -389,7 +390,7 @@ impl Node {
             self.ask_restart(RestartReason::Outdone, replica.incarnation);
             return;
         }
-        // The replica may have returned after it was forgotten, and have left before it began a new lane.
+        // The incarnation may have returned after it was forgotten, and have left before it began a new lane.
         if self.departed.is_forgotten(replica) {
             self.revoked.remove_name(&replica.name);
         }
@@ -399,7 +400,7 @@ impl Node {
         self.drop_in_turns(replica, Ending::Left, now);
     }
 
-    /// Drops a replica at once, and remembers why.
+    /// Drops an incarnation at once, and remembers why.
     pub(super) fn end_member(&mut self, replica: &ReplicaId, ending: Ending, now: Instant) {
         match ending {
             Ending::Superseded => self.counters.superseded += 1,
@@ -412,7 +413,7 @@ impl Node {
         self.drop_member(replica, None, now);
     }
 
-    /// Drops a replica that has left, and the earlier starts of its node.
+    /// Drops an incarnation that has left, and the earlier incarnations of its node.
     fn drop_left(&mut self, replica: &ReplicaId, now: Instant) {
         self.departed.insert(replica, DropReason::Left);
         self.drop_member(replica, Some(MemberState::Left), now);
@@ -561,14 +562,14 @@ impl Node {
         }
     }
 
-    /// Returns whether the replica's elements can take the place of those of earlier starts. For this node itself that is
-    /// true.
+    /// Returns whether the incarnation's elements can take the place of those of earlier incarnations. For this node
+    /// itself that is true.
     pub(super) fn has_all_of(&self, replica: &ReplicaId) -> bool {
         let applied = |set| self.lane(set, replica).map_or(0, |lane| lane.head().seq);
         self.members.get(replica).is_none_or(|member| member.is_restored(self.awaited_sets(), applied))
     }
 
-    /// Returns whether the replica still needs the elements of its node's earlier starts.
+    /// Returns whether the incarnation still needs the elements of its node's earlier incarnations.
     fn holds_for(&self, replica: &ReplicaId, now: Instant) -> bool {
         let holds = |member: &Member| {
             !member.has_settled && now.saturating_duration_since(member.first_seen) < self.hold
@@ -576,8 +577,8 @@ impl Node {
         self.members.get(replica).is_some_and(holds)
     }
 
-    /// Returns whether this node has entries that it cannot give a replica which has just started: orphans, and those
-    /// of the replica's earlier starts.
+    /// Returns whether this node has entries that it cannot give an incarnation which has just started: orphans, and
+    /// those of its node's earlier incarnations.
     pub fn withholds_from(&self, replica: &ReplicaId) -> bool {
         let adopts = |(set, registers): (&ReplicatedSet, &Option<Registers>)| {
             let Some(registers) = registers.as_ref().filter(|it| it.adopts()) else { return false };
@@ -595,27 +596,27 @@ impl Node {
         self.hold = at_most;
     }
 
-    /// Keeps replicas that have not been live for [`Config::forget_after`](crate::Config::forget_after), until
-    /// [`Node::forget`] is called for them. This is for applications that wait longer for some replicas.
+    /// Keeps incarnations that have not been live for [`Config::forget_after`](crate::Config::forget_after), until
+    /// [`Node::forget`] is called for them. This is for applications that wait longer for some incarnations.
     pub fn leave_forgetting_to_caller(&mut self) {
         self.forgets = false;
     }
 
-    /// Returns the replicas that have not been live for [`Config::forget_after`](crate::Config::forget_after), each
+    /// Returns the incarnations that have not been live for [`Config::forget_after`](crate::Config::forget_after), each
     /// with the time for which that has been so.
     pub fn overdue(&self, now: Instant) -> impl Iterator<Item = (&ReplicaId, Duration)> {
         let down = self.members.iter().filter_map(move |(replica, it)| Some((replica, it.down_for(now)?)));
         down.filter(|(_, time)| *time >= self.config.forget_after)
     }
 
-    /// Drops a replica that has been away for too long. If it returns, it must begin a new lane.
+    /// Drops an incarnation that has been down or unreachable for too long. If it returns, it must begin a new lane.
     pub fn forget(&mut self, replica: &ReplicaId, now: Instant) {
         if self.members.contains_key(replica) {
             self.drop_in_turns(replica, Ending::Forgotten, now);
         }
     }
 
-    /// Handles the news that a replica needs the elements of its node's earlier starts no longer.
+    /// Handles the news that an incarnation needs the elements of its node's earlier incarnations no longer.
     pub fn handle_settled(&mut self, replica: &ReplicaId, now: Instant) {
         if self
             .members
@@ -644,8 +645,8 @@ impl Node {
         }
     }
 
-    /// Returns whether the replica has been known for so long that the end of an earlier or a later incarnation would
-    /// have been noticed.
+    /// Returns whether the incarnation has been known for so long that the end of an earlier or a later incarnation
+    /// would have been noticed.
     fn is_established(&self, replica: &ReplicaId, now: Instant) -> bool {
         let since = self.members.get(replica).map_or(self.started, |member| member.first_seen);
         now.saturating_duration_since(since) > 6 * self.config.evidence_window
@@ -663,8 +664,8 @@ impl Node {
         }
     }
 
-    /// Drops a replica with its lanes. The application is told of this even if the replica's state was never known,
-    /// because it may have seen changes of its lanes.
+    /// Drops an incarnation with its lanes. The application is told of this even if the incarnation's state was never
+    /// known, because it may have seen changes of its lanes.
     pub(super) fn drop_member(&mut self, replica: &ReplicaId, to: Option<MemberState>, now: Instant) {
         self.stir(now);
         self.withdrawals.iter_mut().for_each(|it| _ = it.remove(replica));

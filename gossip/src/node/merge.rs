@@ -217,7 +217,7 @@ impl Node {
         heads: &[(SetId, u64)],
         now: Instant,
     ) {
-        // Nothing is noted about unknown replicas: a peer could name any number of them.
+        // Nothing is noted about unknown incarnations: a peer could name any number of them.
         let Some(lane) = self.slot(replica) else { return };
         let is_pushed = self.links.get_mut(peer).is_some_and(|link| link.has_applied(set, lane, seq));
         if *replica == self.me {

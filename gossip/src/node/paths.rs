@@ -32,7 +32,7 @@ impl Paths {
         self.set.is_some()
     }
 
-    /// Returns whether acknowledgements, convergence and the start of a replica wait for a set.
+    /// Returns whether acknowledgements, convergence and the start of an incarnation wait for a set.
     pub fn is_awaited(&self, set: SetId) -> bool {
         self.set != Some(set)
     }

@@ -17,7 +17,7 @@ use crate::replica::ReplicaId;
 /// another node does.
 const FEW_LINKS: usize = 8;
 
-/// A replica's lanes, as they are pushed to one peer.
+/// An incarnation's lanes, as they are pushed to one peer.
 #[derive(Debug)]
 pub(super) struct Pushes {
     replica: ReplicaId,
@@ -83,7 +83,7 @@ impl Link {
         }
     }
 
-    /// Forgets the lanes of a dropped replica.
+    /// Forgets the lanes of a dropped incarnation.
     pub(super) fn forget_lane(&mut self, lane: Slot) {
         self.pushes.remove(&lane);
         self.applied.forget(lane);
@@ -147,7 +147,7 @@ impl Node {
         let Some(lane) = self.slot(replica) else { return };
         for peer in peers {
             let push = self.links.get_mut(&peer).and_then(|link| link.push_or_begin(set, replica, lane));
-            // The line has collected the changes already, and data that follows them there must not overtake them.
+            // The WAN link has collected the changes already, and data that follows them there must not overtake them.
             if let Some(push) = push.filter(|_| is_from_line) {
                 push.in_flight = 0;
             }

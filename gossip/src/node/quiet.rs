@@ -20,7 +20,7 @@ use crate::delta::SetId;
 use crate::message::{Ask, Beat, Digest, Hello, Message};
 use crate::replica::ReplicaId;
 
-/// After a change, reviews go on for so many evidence windows. By then a new replica counts as established.
+/// After a change, reviews go on for so many evidence windows. By then a new incarnation counts as established.
 const WAKEFUL_WINDOWS: u32 = 7;
 /// After that, the time between two reviews while any member has no working link.
 const SLOW_REVIEW: Duration = Duration::from_secs(5);
@@ -41,7 +41,7 @@ pub(super) struct Told {
     pub asked_round: Option<u64>,
 }
 
-/// The replicas that have left, and those that are forgotten and back.
+/// The incarnations that have left, and those that are forgotten and back.
 type Departures = (Vec<ReplicaId>, Vec<ReplicaId>);
 
 impl Node {
@@ -261,5 +261,5 @@ impl Node {
     }
 }
 
-/// A replica with the sequence numbers of its lanes that are not empty.
+/// An incarnation with the sequence numbers of its lanes that are not empty.
 type WrittenLanes = (ReplicaId, Slot, Vec<(SetId, u64)>);

@@ -87,7 +87,7 @@ impl Node {
     /// the value that counts is not in this node's lane.
     ///
     /// Like [`clear`](Node::clear) it writes a tombstone, because a node that is cut off may still have an older value.
-    /// This tombstone is removed [`Config::retired_ttl`](crate::Config::retired_ttl) after every known replica has
+    /// This tombstone is removed [`Config::retired_ttl`](crate::Config::retired_ttl) after every known incarnation has
     /// acknowledged it and has removed its own entries of the key.
     ///
     /// # Panics
@@ -274,7 +274,7 @@ impl Node {
         self.stamped(set).1.count()
     }
 
-    /// Returns the number of entries of dropped replicas that no node has taken over yet, as far as is known here.
+    /// Returns the number of entries of dropped incarnations that no node has taken over yet, as far as is known here.
     ///
     /// # Panics
     /// If there is no such set, or it is not stamped.
@@ -282,8 +282,8 @@ impl Node {
         self.stamped(set).1.orphans()
     }
 
-    /// Takes over the entries of dropped replicas from now on without waiting for this node's turn. A node that is
-    /// about to end calls this, because nodes that have started since a replica was dropped lack its entries.
+    /// Takes over the entries of dropped incarnations from now on without waiting for this node's turn. A node that is
+    /// about to end calls this, because nodes that have started since an incarnation was dropped lack its entries.
     pub fn adopt_at_once(&mut self) {
         self.config.adoption_patience = std::time::Duration::ZERO;
     }

@@ -1,9 +1,9 @@
-//! Small numbers for replicas. Data that a node keeps for every combination of link and lane is in tables. Maps by name
-//! would take most of the memory and time of a node in a large cluster.
+//! Small numbers for incarnations. Data that a node keeps for every combination of link and lane is in tables. Maps by
+//! name would take most of the memory and time of a node in a large cluster.
 
 use crate::delta::SetId;
 
-/// The number of a replica in tables, for as long as it is a member.
+/// The number of an incarnation in tables, for as long as it is a member.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) struct Slot(u32);
 
@@ -33,7 +33,7 @@ impl Slots {
     }
 }
 
-/// The sequence numbers that a peer has applied of each replica's lane, for each set.
+/// The sequence numbers that a peer has applied of each incarnation's lane, for each set.
 #[derive(Debug)]
 pub(super) struct Versions {
     sets: usize,

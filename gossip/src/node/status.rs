@@ -21,7 +21,7 @@ pub enum LinkState {
     None,
 }
 
-/// The state of one replica's lane in one set on this node.
+/// The state of one incarnation's lane in one set on this node.
 #[derive(Clone, Debug, PartialEq)]
 pub struct LaneStatus {
     /// The set.
@@ -43,10 +43,10 @@ impl LaneStatus {
     }
 }
 
-/// The state of another replica.
+/// The state of another incarnation.
 #[derive(Clone, Debug, PartialEq)]
 pub struct MemberStatus {
-    /// The replica.
+    /// The node and its incarnation.
     pub replica: ReplicaId,
     /// `None` if only third nodes have mentioned it.
     pub state: Option<MemberState>,
@@ -61,7 +61,7 @@ pub struct MemberStatus {
 }
 
 impl Node {
-    /// Returns all other known replicas, by name and incarnation.
+    /// Returns all other known incarnations, by name and number.
     pub fn members(&self, now: Instant) -> Vec<MemberStatus> {
         let lane = |replica: &ReplicaId, member: &super::Member, set: SetId| {
             let applied = self.lane(set, replica).map_or(Head::default(), |lane| lane.head());
@@ -88,25 +88,25 @@ impl Node {
         self.members.iter().map(status).collect()
     }
 
-    /// Returns whether a replica, or a later one of its node, is known to have left for good.
+    /// Returns whether an incarnation, or a later one of its node, is known to have left for good.
     pub fn has_left(&self, replica: &ReplicaId) -> bool {
         self.departed.has_left(replica)
     }
 
-    /// Returns the other replicas in a state that `is_wanted` accepts, by name and incarnation.
+    /// Returns the other incarnations in a state that `is_wanted` accepts, by name and number.
     pub fn members_in(&self, is_wanted: impl Fn(MemberState) -> bool) -> impl Iterator<Item = &ReplicaId> {
         let wanted = move |member: &super::Member| member.state.is_some_and(&is_wanted);
         self.members.iter().filter(move |(_, member)| wanted(member)).map(|(replica, _)| replica)
     }
 
-    /// Returns the other replicas that have not left, by name and incarnation. Some of them may be known only from
+    /// Returns the other incarnations that have not left, by name and number. Some of them may be known only from
     /// other nodes, which have their lanes.
     pub fn replicas(&self) -> impl Iterator<Item = &ReplicaId> {
         let has_left = |member: &super::Member| member.state == Some(MemberState::Left);
         self.members.iter().filter(move |(_, member)| !has_left(member)).map(|(replica, _)| replica)
     }
 
-    /// Returns whether lanes of this replica are merged.
+    /// Returns whether lanes of this incarnation are merged.
     pub fn is_member(&self, replica: &ReplicaId) -> bool {
         self.members.contains_key(replica)
     }
@@ -128,8 +128,8 @@ impl Node {
         names.into_iter().filter(|name| count(name) > 1).count()
     }
 
-    /// Returns whether a replica's elements count: it is live, or a newer incarnation of it is live and has not
-    /// restored everything yet.
+    /// Returns whether an incarnation's elements count: it is live, or a newer incarnation of its node is live and has
+    /// not restored everything yet.
     pub fn is_visible(&self, replica: &ReplicaId) -> bool {
         *replica == self.me
             || self
@@ -138,10 +138,10 @@ impl Node {
     }
 
     /// Returns whether this node has applied the newest known state of every live member in every set, all hashes
-    /// agree, and no replica must begin a new lane. For a member whose state is not known, the state that linked peers
-    /// have is enough.
+    /// agree, and no incarnation must begin a new lane. For a member whose state is not known, the state that linked
+    /// peers have is enough.
     pub fn converged(&self) -> bool {
-        // If no linked peer has a state of a replica that may be dead, that state may never arrive.
+        // If no linked peer has a state of an incarnation that may be dead, that state may never arrive.
         let expected = |member: &super::Member, set| match member.state {
             None => {
                 let lines = self.lines.values().map(|line| line.has.get(set, member.slot));
@@ -161,7 +161,7 @@ impl Node {
             && self.members.iter().all(|(replica, member)| !counts(member) || up_to_date(replica, member))
     }
 
-    /// Returns the elements of all lanes of a set, by replica. `also_hidden` includes those of members that are not
+    /// Returns the elements of all lanes of a set, by incarnation. `also_hidden` includes those of members that are not
     /// visible.
     ///
     /// # Panics
@@ -172,7 +172,7 @@ impl Node {
         shown.flat_map(|(replica, lane)| lane.all_counting().map(move |(_, element)| (replica, element)))
     }
 
-    /// Returns the elements of one replica's lane.
+    /// Returns the elements of one incarnation's lane.
     ///
     /// # Panics
     /// If there is no such set.
@@ -180,12 +180,13 @@ impl Node {
         self.lane(set, replica).into_iter().flat_map(|lane| lane.all_counting().map(|(_, element)| element))
     }
 
-    /// Returns the state of a replica's lane on this node.
+    /// Returns the state of an incarnation's lane on this node.
     pub fn applied(&self, set: SetId, replica: &ReplicaId) -> Option<Head> {
         Some(self.lane(set, replica)?.head())
     }
 
-    /// Returns the dot up to which the pieces of an unfinished transfer of a replica's lane have arrived, if there is one.
+    /// Returns the dot up to which the pieces of an unfinished transfer of an incarnation's lane have arrived, if there
+    /// is one.
     pub fn staged(&self, set: SetId, replica: &ReplicaId) -> Option<u64> {
         self.lane(set, replica).filter(|lane| lane.is_staging()).map(|lane| lane.wanted_from().0.covered)
     }

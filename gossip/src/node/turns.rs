@@ -14,10 +14,10 @@ const PAUSE: Duration = Duration::from_millis(10);
 /// A turn withdraws one element of each lane for this many bytes of [`Config::max_delta_bytes`](crate::Config::max_delta_bytes).
 const ELEMENT_BYTES: usize = 256;
 
-/// The replicas whose elements are being withdrawn, each with the time of its next turn.
+/// The incarnations whose elements are being withdrawn, each with the time of its next turn.
 pub(super) type Withdrawals = BTreeMap<ReplicaId, (Instant, Ending)>;
 
-/// The reason why a replica is dropped. Of two reasons, the greater one counts.
+/// The reason why an incarnation is dropped. Of two reasons, the greater one counts.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Ending {
     Superseded,
@@ -29,7 +29,7 @@ impl Node {
     /// Spreads the events of large lanes over many calls. This is for applications in which other work waits for a call.
     ///
     /// - Each piece of a lane's first interval counts when it arrives. If the transfer fails, its pieces are taken back.
-    /// - A replica that a later start has superseded loses its elements part by part, and is dropped then.
+    /// - An incarnation that a later one has superseded loses its elements part by part, and is dropped then.
     /// - So does one that is forgotten or said to have left, as long as it is the only node that is not live.
     ///
     /// Heads and acknowledgements still tell only of whole states. Sets with [adopted](crate::Orphans::Adopted) entries are
@@ -61,7 +61,7 @@ impl Node {
         }
     }
 
-    /// Drops a replica, or takes the next step towards that if one is due.
+    /// Drops an incarnation, or takes the next step towards that if one is due.
     pub(super) fn drop_in_turns(&mut self, replica: &ReplicaId, ending: Ending, now: Instant) {
         let begun = self.withdrawals.as_ref().and_then(|it| it.get(replica));
         let (due, ending) = begun.map_or((now, ending), |(due, earlier)| (*due, ending.max(*earlier)));
@@ -73,8 +73,8 @@ impl Node {
         }
     }
 
-    /// Returns whether a replica is not live, and all other nodes are. Another one that is away may have the elements that
-    /// replace the replica's, so the application must learn at once that these go.
+    /// Returns whether an incarnation is not live, and all other nodes are. Another node that is down may have the
+    /// elements that replace the incarnation's, so the application must learn at once that these go.
     fn is_alone_away(&self, replica: &ReplicaId) -> bool {
         self.members.get(replica).is_some_and(|member| !member.is_live())
             && self.members.iter().all(|(other, member)| other.name == replica.name || member.is_live())
@@ -95,7 +95,7 @@ impl Node {
         has_more
     }
 
-    /// Returns whether a replica of this node is being dropped [in turns](Node::work_in_turns).
+    /// Returns whether an incarnation of this node is being dropped [in turns](Node::work_in_turns).
     pub fn withdraws(&self, name: &NodeName) -> bool {
         self.withdrawals.iter().flat_map(BTreeMap::keys).any(|replica| replica.name == *name)
     }

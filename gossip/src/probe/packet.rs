@@ -64,7 +64,7 @@ pub(super) struct Rumour {
 }
 
 impl MemberId {
-    /// Returns the id of a replica, which is the same on every machine.
+    /// Returns the id of an incarnation, which is the same on every machine.
     pub fn of(replica: &ReplicaId) -> MemberId {
         let mut hasher = SipHasher13::new_with_keys(replica.incarnation.0, 0);
         hasher.write(replica.name.as_str().as_bytes());

@@ -1,4 +1,4 @@
-//! Adoption: the entries of a dropped replica stay readable, and a survivor takes over each of them.
+//! Adoption: the entries of a dropped incarnation stay readable, and a survivor takes over each of them.
 //!
 //! All survivors compute the same order of survivors for a key, by hash. The first one takes the entry over at once. It
 //! may be gone, or may never have had the entry; then the others follow one by one. If two survivors see different
@@ -33,7 +33,7 @@ impl Registers {
         self.next_orphan += 1;
     }
 
-    /// Returns whether the entries of a dropped replica stay.
+    /// Returns whether the entries of a dropped incarnation stay.
     pub fn adopts(&self) -> bool {
         self.policy == Orphans::Adopted
     }

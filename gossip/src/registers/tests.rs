@@ -1,4 +1,4 @@
-//! Random histories of a few replicas, compared with an oracle that knows the content of every lane.
+//! Random histories of a few nodes, compared with an oracle that knows the content of every lane.
 
 use std::collections::BTreeMap;
 
@@ -23,7 +23,7 @@ fn write_of(winner: &Winner) -> (Stamp, ReplicaId, Option<Vec<u8>>) {
     (winner.entry.stamp(), winner.replica.clone(), winner.entry.value().map(<[u8]>::to_vec))
 }
 
-/// One replica, with the state that its application has put together from events and results alone.
+/// One node, with the state that its application has put together from events and results alone.
 struct Copy {
     set: ReplicatedSet,
     registers: Registers,
@@ -241,7 +241,7 @@ impl World {
         if self.copies[at].is_dead {
             return;
         }
-        // The state of the other replicas, as links and digests tell.
+        // The state of the other nodes, as links and digests tell.
         let mut applied: BTreeMap<ReplicaId, u64> = BTreeMap::new();
         for of in (0..REPLICAS).map(replica) {
             let has = |copy: &Copy| copy.set.lane(&of).map_or(0, |lane| lane.head().seq);
@@ -268,7 +268,7 @@ impl World {
         }
     }
 
-    /// Exchanges everything between live replicas until nothing changes any more.
+    /// Exchanges everything between live nodes until nothing changes any more.
     fn converge(&mut self) -> Result<(), TestCaseError> {
         for at in 0..REPLICAS {
             for of in 0..REPLICAS {
@@ -325,7 +325,7 @@ proptest! {
         }
     }
 
-    /// Replicas die and are dropped at any time. A write that counted on a live replica is neither lost nor beaten by
+    /// Replicas die and are dropped at any time. A write that counted on a live node is neither lost nor beaten by
     /// an older one, and in the end all survivors have equal winners, in live lanes.
     #[test]
     fn entries_of_dropped_replicas_are_taken_over(history in history(true)) {
@@ -353,7 +353,7 @@ proptest! {
     }
 }
 
-/// A replica took over an entry of a node that was thought to be gone, and that returns under a later incarnation.
+/// A survivor took over an entry of a node that was thought to be gone, and that returns under a later incarnation.
 #[test]
 fn one_of_two_copies_stays_when_the_writer_restarts() {
     let mut world = World::new(Orphans::Adopted);

@@ -11,10 +11,10 @@ use crate::set::ReplicatedSet;
 pub(super) struct Tombstones {
     /// Tombstones of cleared keys.
     cleared: VecDeque<(Instant, u64)>,
-    /// Tombstones of retired keys. They wait until every replica has acknowledged them, up to a deadline.
+    /// Tombstones of retired keys. They wait until every incarnation has acknowledged them, up to a deadline.
     retired: VecDeque<Retired>,
-    /// Tombstones of retired keys that every replica has acknowledged. They stay for a while, because a node may learn
-    /// of their removal before it learns of the removal of the entries that they have beaten.
+    /// Tombstones of retired keys that every incarnation has acknowledged. They stay for a while, because a node may
+    /// learn of their removal before it learns of the removal of the entries that they have beaten.
     known: VecDeque<(Instant, u64)>,
     live: usize,
 }
@@ -71,7 +71,7 @@ impl Tombstones {
 /// The conditions under which tombstones are removed.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Expiry {
-    /// The sequence number up to which all known replicas have applied the own lane.
+    /// The sequence number up to which all known incarnations have applied the own lane.
     pub acknowledged: u64,
     /// How long a retired key's tombstone stays after that.
     pub retired_ttl: Duration,
@@ -88,7 +88,8 @@ impl Registers {
         self.tombstones.compact(set);
     }
 
-    /// Schedules the removal of a new tombstone once every replica has acknowledged it, and at the latest at `at_most`.
+    /// Schedules the removal of a new tombstone once every incarnation has acknowledged it, and at the latest at
+    /// `at_most`.
     pub fn retired(&mut self, set: &ReplicatedSet, dot: u64, at_most: Instant, now: Instant) {
         let due = (now + 10 * PAUSE).min(at_most);
         self.tombstones.retired.push_back(Retired { due, dot, at_most });

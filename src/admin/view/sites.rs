@@ -1,4 +1,4 @@
-//! Sites, and the lines between them.
+//! Sites, and the WAN links between them.
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};

@@ -41,7 +41,7 @@ pub(super) struct Cables {
     cut: watch::Sender<Pairs>,
     /// The rate, delay and loss of all cables.
     pub network: Arc<EmulatedNetwork>,
-    /// The lines between the sites.
+    /// The WAN links between the sites.
     pub lines: Arc<Lines>,
     /// The tasks that carry the traffic. They end when this is dropped.
     _carriers: JoinSet<()>,

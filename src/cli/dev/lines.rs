@@ -1,4 +1,4 @@
-//! The lines between the sites of a development cluster, which can be made slow and thin.
+//! The WAN links between the sites of a development cluster, which can be made slow and thin.
 
 use std::io;
 use std::sync::atomic::{AtomicU16, Ordering};
@@ -12,7 +12,7 @@ use tokio::time::{Instant, sleep_until};
 const PIECE: usize = 1400;
 const PIECES_MAX: usize = 4096;
 
-/// The quality of all lines.
+/// The quality of all WAN links.
 pub(super) struct Lines {
     nodes_in_site: u16,
     /// The round trip in milliseconds.
@@ -22,7 +22,7 @@ pub(super) struct Lines {
 }
 
 impl Lines {
-    /// Creates lines of 150 ms between sites of this size.
+    /// Creates WAN links of 150 ms between sites of this size.
     pub fn new(nodes_in_site: u16) -> Lines {
         Lines { nodes_in_site, round_trip_ms: 150.into(), rate: 0.into() }
     }
@@ -32,7 +32,7 @@ impl Lines {
         node / self.nodes_in_site
     }
 
-    /// Passes bytes on as a line does, until one end closes.
+    /// Passes bytes on as a WAN link does, until one end closes.
     pub async fn delay(
         &self,
         mut from: impl AsyncReadExt + Unpin,

@@ -1,4 +1,4 @@
-//! `rumormq sites`: lists the other sites, and the lines to them.
+//! `rumormq sites`: lists the other sites, and the WAN links to them.
 
 use clap::Args;
 

@@ -39,7 +39,7 @@ impl SocketWriter {
 }
 
 impl SocketControl {
-    /// Prepares the connection for a long line that loses packets: BBR does not take a loss for congestion.
+    /// Prepares the connection for a long WAN link that loses packets: BBR does not take a loss for congestion.
     pub fn tune_for_line(&self) {
         self.keep_short(true);
         if let Err(error) = self.use_bbr() {

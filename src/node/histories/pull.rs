@@ -155,7 +155,7 @@ impl Pull {
         }
         self.is_replay &= has_more || !self.failing.is_empty();
         let questions = reading.pulls.load(Relaxed).max(1) * self.nodes;
-        // A thin line does not carry a large answer in time.
+        // A thin WAN link does not carry a large answer in time.
         let bytes = if is_late { self.query.bytes / 4 } else { self.query.bytes << u8::from(has_more) };
         self.query.bytes = bytes.min(BUFFER_BYTES / questions).clamp(ANSWER_BYTES.0, ANSWER_BYTES.1);
         let crowd = questions.div_ceil(QUESTIONS_A_PAUSE) as u32;

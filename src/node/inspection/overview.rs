@@ -26,7 +26,7 @@ use crate::thin::{ThinCollect, ThinSort};
 const REPORT_HOLDS: Duration = Duration::from_secs(20);
 /// The peers without trouble that a report has.
 const BUSIEST: usize = 8;
-/// The most backlogs without a copy that a report has.
+/// The most backlogs without a replica that a report has.
 const DECLINED_MAX: usize = 8;
 
 /// The values on which nodes should agree, by setting.
@@ -59,7 +59,7 @@ pub(super) struct Reports {
 
 impl Inspector {
     pub(super) async fn gather(self: Arc<Self>, wait: Option<Duration>, audience: Audience) -> OverviewView {
-        // Lines may be metered.
+        // WAN links may be metered.
         let pauses = [(Group::Own, 300), (Group::Site, 300), (Group::OtherSites, 5000)];
         let rounds = pauses.map(|(group, pause_ms)| {
             self.round(group, wait.map_or(Duration::ZERO, |_| Duration::from_millis(pause_ms)))

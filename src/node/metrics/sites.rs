@@ -1,4 +1,4 @@
-//! Metrics of the other sites, and of the lines to them.
+//! Metrics of the other sites, and of the WAN links to them.
 
 use std::sync::atomic::{AtomicU64, Ordering};
 

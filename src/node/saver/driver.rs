@@ -30,7 +30,7 @@ const STEP_MAX: Duration = Duration::from_secs(30);
 pub(super) struct Driver {
     saver: Saver,
     disk: Option<DiskWriter>,
-    /// The copy on the keeper, with the older state that it has still to get.
+    /// The replica on the keeper, with the older state that it has still to get.
     copy: Option<(CopyTarget, FullSync)>,
     /// The part of the changes that the keeper gets.
     scope: CopyScope,
@@ -220,7 +220,7 @@ impl Driver {
         self.handle_batch(changes, saving);
     }
 
-    /// Writes the whole state to the disk again, and begins the copy anew.
+    /// Writes the whole state to the disk again, and begins the replica anew.
     fn write_all(&mut self) {
         self.end_copying();
         self.cluster.copies.begin_copy_anew();
@@ -301,7 +301,7 @@ impl Driver {
         flushes.into_iter().flatten().for_each(|done| _ = done.send(()));
     }
 
-    /// Chooses the node that has the copy. If the former one is lost, the copy begins anew on another node.
+    /// Chooses the node that has the replica. If the former one is lost, the replica begins anew on another node.
     fn choose_keeper(&mut self) {
         let now = clock::now();
         if self.has_ended || self.copy.is_none() && self.searched_at.is_some_and(|at| now < at + CHECK_EVERY)
@@ -363,13 +363,13 @@ impl Driver {
         due
     }
 
-    /// Ends the copy. Clients do not wait for it any more.
+    /// Ends the replica. Clients do not wait for it any more.
     fn end_copying(&mut self) {
         (self.copy, self.saver.copy) = (None, None);
         self.show_states();
     }
 
-    /// Ends the copy for good. Origins keep the forwards that it does not have.
+    /// Ends the replica for good. Origins keep the forwards that it does not have.
     fn stop_copying(&mut self) {
         self.has_ended = true;
         self.cluster.streams.hold();
@@ -395,7 +395,7 @@ impl Driver {
             tracing::trace!(target: "rumormq::custody", machine = "saver", state);
             let is_awaited = keeper.is_some_and(KeeperState::is_awaited);
             if former.is_some_and(KeeperState::is_awaited) && !is_awaited && !self.has_ended {
-                // The keeper may continue the sessions in its copy, so these are ready for a merge.
+                // The keeper may continue the sessions in its replica, so these are ready for a merge.
                 self.broker.sessions.expect_stale_sessions();
             }
             self.broker.storage.wait_for_copy(is_awaited);

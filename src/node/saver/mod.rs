@@ -1,4 +1,4 @@
-//! Collects the broker's changes and stores them: in the data directory, and on another node that has a copy.
+//! Collects the broker's changes and stores them: in the data directory, and on another node that has a replica.
 //!
 //! [`custody::saver`](crate::custody::saver) decides. `driver` feeds it, and `disk` runs its jobs.
 
@@ -25,9 +25,9 @@ use crate::store::{DataDir, Fsync, StateFile, StoreError, Sync};
 use disk::DiskWriter;
 use driver::Driver;
 
-/// The time between two searches for a node that can have the copy.
+/// The time between two searches for a node that can have the replica.
 const CHECK_EVERY: Duration = Duration::from_millis(20);
-/// The time after which a copy that gets no further counts as stuck.
+/// The time after which a replica that gets no further counts as stuck.
 const STALL_MAX: Duration = Duration::from_secs(5);
 
 /// The data directory of a node.
@@ -95,7 +95,7 @@ impl Saver {
     }
 
     /// Saves all changes, and waits until all that the node answers for is on another node. After `deadline`, it waits
-    /// only while copies get on.
+    /// only while replicas make progress.
     pub(super) async fn flush(&self, cluster: &Cluster, deadline: Instant) {
         let mut patience = Patience::new(deadline, STALL_MAX);
         loop {
@@ -112,7 +112,7 @@ impl Saver {
         self.ask(Request::CopyAll).await;
     }
 
-    /// Sends the keeper nothing more, because it takes over its copy.
+    /// Sends the keeper nothing more, because it takes over its replica.
     pub(super) async fn end_copy(&self) {
         self.ask(Request::EndCopy).await;
     }

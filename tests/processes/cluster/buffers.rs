@@ -217,7 +217,7 @@ fn drain(messages: u32, link: Option<&str>) {
         let received = received.expect("it is drained");
         assert_eq!(received.len(), messages as usize);
         assert_eq!(received, numbers(0..messages), "in order, each once");
-        // A slow line also carries the changes for the keeper.
+        // A slow network link also carries the changes for the keeper.
         let factor = if link.is_some() { 2 } else { 1 };
         for (slowest, most) in [(zero, 1000), (other, 1000), (suback, 1500)] {
             let slowest = slowest.join().expect("it is served");

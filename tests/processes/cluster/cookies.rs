@@ -147,7 +147,7 @@ fn a_failed_reload_changes_nothing() {
     await_converged(&[&one, &two]);
 }
 
-/// Waits until a node that has just started has a lasting link with this one, because both may have dialled each other.
+/// Waits until a node that has just started has a stable link with this one, because both may have dialled each other.
 /// Returns how many links have ended here.
 fn settled_links(node: &Process) -> usize {
     let (ended, mut last) = (|| node.log().matches("link down").count(), None);

@@ -62,7 +62,7 @@ fn lanes(node: &Process) -> BTreeMap<(String, u64), String> {
         let head = member.sets.get("retained")?.applied.clone()?;
         Some(((member.name, member.incarnation), format!("{}:{}", head.seq, head.hash)))
     });
-    // An unknown replica is equal to one that has written nothing.
+    // An unknown incarnation is equal to one that has written nothing.
     lanes.filter(|(_, head)| !head.starts_with("0:")).collect()
 }
 

@@ -27,7 +27,7 @@ pub fn open(node: &Process, connect: Connect<'_>, present: bool) -> Client {
     client
 }
 
-/// Starts two nodes that have no copies of each other's sessions. So each side of a partition has only its own ones.
+/// Starts two nodes that have no replicas of each other's sessions. So each side of a partition has only its own ones.
 fn two_hosts() -> Option<Vec<(Arc<Namespace>, Process)>> {
     hosts_with::<2>(|launch| launch.flag("--session-copies", "1"))
 }
@@ -492,7 +492,7 @@ fn takeover_after_a_partition_tells_the_older_connection() {
     newer.waits();
 }
 
-/// The node that has the session is paused. There is no copy, which might arrive within the timeout or not.
+/// The node that has the session is paused. There is no replica, which might arrive within the timeout or not.
 #[test]
 #[ignore = "slow"]
 fn takeover_costs_no_more_than_its_timeout_where_the_owner_is_silent() {

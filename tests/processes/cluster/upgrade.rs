@@ -20,7 +20,7 @@ use crate::cluster::leave::{http, rumormq};
 use crate::cluster::mixed_versions::released;
 use crate::cluster::takeover::open;
 
-/// The longest time for anything that waits for a line or a sink to be tried again.
+/// The longest time for anything that waits for a WAN link or a sink to be tried again.
 const RETRIED: Duration = Duration::from_secs(120);
 
 /// A publisher's name, and the number of one of its messages.

@@ -86,7 +86,7 @@ fn publishes_that_need_the_disk_are_refused_while_it_is_full() {
     }
 }
 
-/// Publishes a number in 10 kB for the stored session. Returns `None` if the connection ends before the answer.
+/// Publishes a number in 10 kB for the persistent session. Returns `None` if the connection ends before the answer.
 fn publish_one(node: &Process, number: u32) -> Option<ReasonCode> {
     let mut client = Client::connect(node.mqtt_addr(), connect("publisher"));
     client.try_sends(Packet::Publish(publish(1, Q1, "stored", &format!("{number:>10000}")))).ok()?;

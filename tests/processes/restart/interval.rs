@@ -23,7 +23,7 @@ fn a_kill_loses_nothing() {
     run(3);
 }
 
-/// Starts a node and two others. The second of them has the copy of its sessions.
+/// Starts a node and two others. The second of them has the replica of its sessions.
 fn start_copied(dir: &DataDir) -> (Process, [Process; 2]) {
     let node = dir.launch("n1").start();
     let mut others = ["n2", "n3"].map(|name| Launch::new(name).join(node.cluster_addr()).start());
@@ -35,7 +35,7 @@ fn start_copied(dir: &DataDir) -> (Process, [Process; 2]) {
     (node, others)
 }
 
-/// The node that has the copy is lost, and the next one is silent. Clients do not wait for that.
+/// The node that has the replica is lost, and the next one is silent. Clients do not wait for that.
 #[test]
 #[ignore = "slow"]
 fn messages_reach_the_disk_while_a_new_keeper_is_silent() {
@@ -61,7 +61,7 @@ fn messages_reach_the_disk_while_a_new_keeper_is_silent() {
     }
 }
 
-/// Messages for another node wait on this node's disk. The node that has the copy of its sessions does not answer.
+/// Messages for another node wait on this node's disk. The node that has the replica of its sessions does not answer.
 #[test]
 fn buffered_messages_reach_the_disk_while_the_keeper_is_silent() {
     let dir = DataDir::new("buffered-silent-keeper");

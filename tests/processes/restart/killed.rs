@@ -229,7 +229,7 @@ fn messages_published_meanwhile_arrive() {
 fn a_session_that_continued_on_another_node_is_not_replaced() {
     let dir = DataDir::new("elsewhere");
     let other = Launch::new("n2").start();
-    // With a copy, the other node would have the session.
+    // With a replica, the other node would have the session.
     let launch = dir.launch("n1").flag("--session-copies", "1").join(other.cluster_addr());
     let mut node = launch.start();
     support::processes::await_converged(&[&node, &other]);

@@ -20,7 +20,7 @@ fn a_restarted_node_still_knows_what_moved_sessions_wait_for() {
         let launch = Launch::within(&hosts[at], name);
         let launch = launch.flag("--data-dir", dir.0.join(name).to_str().expect("text"));
         let launch = launch.cookie("the cookie of this cluster");
-        // A copy on a third node would have the messages, too.
+        // A replica on a third node would have the messages, too.
         let launch = launch.flag("--session-copies", "1");
         seed.iter().fold(launch, |launch, seed| launch.join(seed.cluster_addr())).start()
     };

@@ -1,4 +1,4 @@
-//! A node whose machine is gone for good, with its sessions: another node has a copy of them.
+//! A node whose machine is gone for good, with its sessions: another node has a replica of them.
 
 use std::time::{Duration, Instant};
 
@@ -44,7 +44,7 @@ fn wills_outlive_the_machine_and_the_process() {
         }
     }
     awaits("everything is kept", PATIENCE, || restarted.metric("unsaved_changes", &[]) == 0.0);
-    std::thread::sleep(Duration::from_secs(1)); // Nobody waits for the copy of a will.
+    std::thread::sleep(Duration::from_secs(1)); // Nobody waits for the replica of a will.
     lost.kill();
     restarted.kill();
     restarted.restart();
@@ -69,7 +69,7 @@ fn topics(listener: &mut Client, count: usize) -> Vec<String> {
     heard
 }
 
-/// Without copies of sessions, another node still has the wills. When the node is back with its sessions, it does not
+/// Without replicas of sessions, another node still has the wills. When the node is back with its sessions, it does not
 /// publish them again.
 #[test]
 #[ignore = "slow"]
@@ -93,7 +93,7 @@ fn wills_are_published_once_without_copies_of_sessions() {
     leaves.sends(Packet::PingReq);
     leaves.gets("PINGRESP");
     leaves.disconnects();
-    std::thread::sleep(Duration::from_secs(2)); // Nobody waits for the copy of a will.
+    std::thread::sleep(Duration::from_secs(2)); // Nobody waits for the replica of a will.
     lost.kill();
     let _back = ["returns", "returns-too"]
         .map(|id| Client::connect(witness.mqtt_addr(), Connect { clean_start: true, ..connect(id) }));
@@ -176,7 +176,7 @@ fn sessions_outlive_the_node_that_they_move_to() {
     }
 }
 
-/// The machine is lost before the others have heard who has the copy.
+/// The machine is lost before the others have heard who has the replica.
 #[test]
 #[ignore = "slow"]
 fn a_session_is_found_without_knowing_who_has_its_copy() {

@@ -412,7 +412,7 @@ fn unfinished_connects_share_their_memory() {
     node.awaits("the third to be read", || held() >= 50_000);
 }
 
-/// On a slow line, one packet takes longer than the keep alive allows for silence.
+/// On a slow network link, one packet takes longer than the keep alive allows for silence.
 #[test]
 fn a_large_packet_on_a_slow_line_arrives() {
     let node = Node::start();

@@ -260,8 +260,9 @@ impl Judge<'_> {
         }
     }
 
-    /// Returns whether a report is that of an outdated copy, and a possible keeper was killed just after the copy's machine
-    /// was lost, or stood still then. That keeper cannot know whether it has the last changes. This excuses no missing message.
+    /// Returns whether a report is that of an outdated replica, and a possible keeper was killed just after the
+    /// replica's machine was lost, or stood still then. That keeper cannot know whether it has the last changes. This
+    /// excuses no missing message.
     fn may_lack_end_of_copy(&self, loss: &Exit) -> bool {
         let history = self.history;
         let before = || history.incidents.iter().filter(|it| it.time.start <= loss.at);

@@ -20,15 +20,15 @@ const IDLE_PING: Millis = 40_000;
 const REROUTE: Millis = 2_400;
 /// The most recent changes that a node's disk may lack when its process ends, with a slow disk.
 const UNWRITTEN: Millis = 2_000;
-/// The longest time in which the copies of one session meet again after a split.
+/// The longest time in which the copies of one session meet again after a partition.
 pub const MERGE: Millis = 30_000;
 /// The longest pause of TCP on a connection that a device has not given up.
 const REPEAT: Millis = 15_000;
 /// The time after which a keeper takes the sessions of a node that is away, with their wills.
 pub const TAKEOVER: Millis = 60_000;
-/// The time in which another line replaces one whose end is gone, or in which a line is back after a cut.
+/// The time in which another WAN link replaces one whose end is gone, or in which a WAN link is back after a partition.
 const NEW_LINE: Millis = 20_000;
-/// The time in which a subscription crosses a thin line that is full, as docs/reference/sites.md says.
+/// The time in which a subscription crosses a thin WAN link that is full, as docs/reference/sites.md says.
 const FULL_LINE: Millis = 15_000;
 /// The time before a node is ready in which it takes part in the cluster.
 const START: Millis = 1_000;
@@ -52,7 +52,7 @@ fn destroyed(incident: &Incident) -> Option<Range<Millis>> {
     destroyed_of_copies(incident).filter(|_| !(incident.fault == Fault::Kill && incident.has_disk))
 }
 
-/// Like [`destroyed`], for the copies that a node has as a keeper. It confirms these before it writes them.
+/// Like [`destroyed`], for the replicas that a node has as a keeper. It confirms these before it writes them.
 fn destroyed_of_copies(incident: &Incident) -> Option<Range<Millis>> {
     let at = incident.time.start;
     match incident.fault {
@@ -195,7 +195,7 @@ impl<'a> Excuses<'a> {
             if is_apart(incident) || incident.fault.ends_process() && is_alone {
                 splits.push(lasting(incident));
             }
-            // Sites are apart until a line is back, and for as long as all nodes of one are away.
+            // Sites are apart until a WAN link is back, and for as long as all nodes of one are down.
             if let Some(layout) = history.layout
                 && (is_apart(incident) || incident.fault.ends_process())
             {
@@ -284,7 +284,7 @@ impl<'a> Excuses<'a> {
         let Some(layout) = self.history.layout else { return subscribed };
         let crossed = subscribed.saturating_add(8 * layout.line.delay + 500);
         let splits = self.splits.iter().filter(|split| overlap(split, &(subscribed..crossed)));
-        // The backlog of a split fills a thin line.
+        // The backlog of a partition fills a thin WAN link.
         let delay = if self.history.has(Feature::ThinLines) { FULL_LINE } else { 0 };
         splits.map(|split| split.end.max(subscribed.saturating_add(delay))).fold(crossed, Millis::max)
     }

@@ -63,7 +63,7 @@ pub enum Broken {
     Apart,
     /// A node that was stopped took long to be ready again, although no other fault was recent.
     SlowStart,
-    /// A node has no copy of its sessions at the end.
+    /// A node has no replica of its sessions at the end.
     NoCopy,
     /// A node still keeps the routes of an earlier start of a member at the end.
     Unsettled,
@@ -101,12 +101,12 @@ impl Judge<'_> {
             let Range { start, end } = restart.time;
             let is_calm = others.iter().all(|it| it.time.start > end || it.time.end + NOTICE < start);
             let limit = match self.history.layout {
-                // Each round of questions takes seconds on a full line, so the start may take all of `join_grace`.
+                // Each round of questions takes seconds on a full WAN link, so the start may take all of `join_grace`.
                 Some(_) if self.history.has(Feature::ThinLines) => 3 * NOTICE,
                 Some(_) => 2 * NOTICE,
                 None => NOTICE,
             };
-            // A start waits for copies, which a keeper without room declines.
+            // A start waits for replicas, which a keeper without room declines.
             if is_calm && self.history.room != Room::Tight && end > restart.ended.unwrap_or(start) + limit {
                 self.findings.push(Finding {
                     broken: Broken::SlowStart,

@@ -1,4 +1,4 @@
-//! Brokers that hang up on a packet, and lines that break.
+//! Brokers that hang up on a packet, and network links that break.
 
 use rumormq::codec::packet::Packet;
 use support::client::{Q0, Q1, Q2};

@@ -1,4 +1,4 @@
-//! A line between a bridge and a broker, which a test can cut.
+//! A network link between a bridge and a broker, which a test can cut.
 
 use std::io::{Read, Write};
 use std::net::{Shutdown, SocketAddr, TcpListener, TcpStream};
@@ -8,7 +8,8 @@ use std::sync::{Arc, Mutex};
 use rumormq::codec;
 use rumormq::codec::packet::{Packet, ProtocolVersion};
 
-/// Decides whether the line hangs up on a packet of the bridge. It also gets the bytes of the connection so far.
+/// Decides whether the network link hangs up on a packet of the bridge. It also gets the bytes of the connection so
+/// far.
 type Rule = Box<dyn FnMut(&Packet<'_>, usize) -> bool + Send>;
 
 /// A proxy on loopback.

@@ -111,7 +111,7 @@ fn a_removed_bridge_ends_if_another_node_has_its_session() {
     let mut node = Launch::new("n1").flag("--config", &file.path()).join(other.cluster_addr()).start();
     await_converged(&[&node, &other]);
     awaits("the other node has a copy", LONG, || node.metric("session_copies", &[]) == 2.0);
-    // On the session's own node, the acknowledgement says that the copy has the message.
+    // On the session's own node, the acknowledgement says that the replica has the message.
     send(node.mqtt_addr(), Q1, "t", "waits");
     node.kill();
     node.wait();

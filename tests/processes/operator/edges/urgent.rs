@@ -1,4 +1,4 @@
-//! The urgent lane, when an operator replaces or revokes a box. The simulation has the tests with a line.
+//! The urgent lane, when an operator replaces or revokes a box. The simulation has the tests with a WAN link.
 
 use support::processes::{PATIENCE, awaits};
 

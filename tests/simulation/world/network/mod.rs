@@ -113,7 +113,8 @@ pub struct Network {
     pub without_power: BTreeSet<HostId>,
     /// The ways on which no connection opens and no datagram passes, as towards a machine behind NAT.
     pub walls: BTreeSet<(HostId, HostId)>,
-    /// The bytes that were sent on each line, with the heads of their packets and of the acknowledgements of these.
+    /// The bytes that were sent on each network link, with the heads of their packets and of the acknowledgements of
+    /// these.
     pub carried: BTreeMap<(HostId, HostId), u64>,
     /// The addresses of machines on a second network, which may change. A connection falls silent when an end loses its address.
     pub leases: BTreeMap<HostId, IpAddr>,

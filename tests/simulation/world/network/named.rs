@@ -1,6 +1,7 @@
 //! The traffic between nodes on a named network, which an [`Emulator`] carries.
 //!
-//! Cuts, walls and the loss of a [`Line`](super::Line) apply on top of it. The delay and the rate of a line do not.
+//! Cuts, walls and the loss of a [`Line`](super::Line) apply on top of it. The delay and the rate of a network link do
+//! not.
 
 use std::collections::BTreeMap;
 use std::io;

@@ -173,7 +173,7 @@ impl Way<'_> {
         if self.takers.iter().any(is_lost) {
             return Some(Excuse::Exempt("buffered on a node that died"));
         }
-        // Its sessions came back from a copy on another node. That has no routes for them before they do.
+        // Its sessions came back from a replica on another node. That has no routes for them before they do.
         if troubles.forgot(holder, self.sent, due) {
             return Some(Excuse::Exempt("session on a node that died"));
         }
