@@ -30,28 +30,28 @@ use crate::topic::Topic;
 
 /// The broker's side of an open connection.
 pub struct ClientConnection {
-    /// The client.
     pub client: Arc<Client>,
-    /// The number that distinguishes the client's connections.
+    /// The number of this connection within the session. If the session has another epoch, it has left this connection.
     pub epoch: u64,
     aliases: TopicAliases,
     authorizer: Authorizer,
-    /// `None` while the client does not publish.
+    /// Cached matches and rewrites for the topics of recent publishes. `None` while the client does not publish.
     recent: Option<Box<RecentTopics>>,
-    /// The limits that the client was told.
+    /// The limits that were in force when the connection was accepted. CONNACK has told them to the client.
     limits: Arc<Limits>,
     /// The state of re-authentication. `None` if the client used no Authentication Method.
     reauthentication: Option<Box<ReAuthentication>>,
-    /// The rest of the last packet, if that has used up its turn.
+    /// The remaining filters of a SUBSCRIBE or UNSUBSCRIBE that was too long to handle without yielding to other tasks.
     long_request: Option<Box<LongRequest>>,
     /// The client's listener, if it has a mountpoint.
     mounted: Option<Arc<ListenerScope>>,
     /// Whether the client is a bridge of 3.1 or 3.1.1. Its subscriptions get the options that bridges of 5.0 request.
     is_bridge: bool,
-    /// Whether the client has sent [`KEEP_ORDER`](super::KEEP_ORDER), and the refused publish that it has to repeat.
+    /// Whether the client has promised with [`KEEP_ORDER`](super::KEEP_ORDER) to repeat a publish that is refused for
+    /// lack of room. Until it repeats `first_refused`, its other QoS 1 and 2 publishes are refused, too.
     keeps_order: bool,
     first_refused: Option<PacketId>,
-    /// `None` unless the connection is an end of the link of an edge.
+    /// Checks the publishes on a connection between an edge node and its hub. `None` for all other connections.
     edge: Option<Box<EdgeGuard>>,
 }
 
@@ -95,7 +95,7 @@ impl ClientConnection {
         }
     }
 
-    /// Creates the state of a connection that was just accepted, with the rules for its client.
+    /// Creates the state of a connection that was just accepted, including the access rules for its client.
     pub fn of(broker: &Broker, connected: Connected) -> ClientConnection {
         let reauthentication = connected.method.map(|method| Box::new(ReAuthentication::new(method)));
         let Connected { client, epoch, limits, is_bridge, keeps_order, edge, has_urgent_lane, .. } =
@@ -119,10 +119,10 @@ impl ClientConnection {
         if let Some(link) = self.edge.as_ref().map(|guard| guard.link())
             && let Some(rights) = &link.rights
         {
-            // The grant may have changed while the session was on its way.
+            // The edge's grant may have changed while its session was moving between nodes.
             broker.subscriptions.apply_rules_to(&self.client, false, batch);
             if let Some(filters) = link.diverted() {
-                // If this has to wait, the module `edge` completes it.
+                // If the filters cannot be left to the urgent session yet, the module `edge` tries again later.
                 broker.subscriptions.divert(&self.client, &filters);
                 broker.subscriptions.end_former_diversions(&self.client);
                 broker.publishing.publish_state(&edge_topic(&rights.name, "state"), b"1");
@@ -130,9 +130,8 @@ impl ClientConnection {
         }
     }
 
-    /// Returns whether the packet has to wait until the operator's service has said whether the client may do this.
-    /// Call this before [`ClientConnection::handle_packet`], and again when [`ClientConnection::poll_authorization`] is
-    /// ready.
+    /// Returns whether the packet has to wait for a verdict of the authorization service (`acl_url`). Call this before
+    /// [`ClientConnection::handle_packet`], and again when [`ClientConnection::poll_authorization`] is ready.
     #[inline]
     pub fn awaits_authorization(&mut self, broker: &Broker, packet: &Packet<'_>, now: Instant) -> bool {
         self.authorizer.has_service(&broker.permissions, &self.client)
@@ -145,7 +144,7 @@ impl ClientConnection {
             Packet::Publish(publish) => {
                 let of_alias = || topic_of_alias(&self.aliases, self.mounted.as_deref(), publish);
                 let topic = publish.topic.map(|topic| topic.as_str()).or_else(of_alias);
-                let Some(topic) = topic else { return false }; // It is a violation.
+                let Some(topic) = topic else { return false }; // `handle_packet` refuses it.
                 let action = Action::Publish { qos: publish.qos as u8, retain: publish.retain };
                 self.authorizer.request(std::iter::once((action, topic)), now)
             }
@@ -160,12 +159,12 @@ impl ClientConnection {
         }
     }
 
-    /// Returns whether the verdicts that a packet waits for are there. The task is woken when they are.
+    /// Polls for the verdicts of the authorization service (`acl_url`) that the next packet waits for.
     pub fn poll_authorization(&mut self, cx: &mut Context<'_>) -> Poll<()> {
         self.authorizer.poll(cx)
     }
 
-    /// Handles a packet. `backing` has the bytes that the packet borrows from, if they can be kept.
+    /// Handles a packet. `backing` is the buffer that the packet borrows from, if a message may keep a reference to it.
     #[inline(always)]
     pub fn handle_packet(
         &mut self,
@@ -200,9 +199,9 @@ impl ClientConnection {
         Ok(())
     }
 
-    /// Handles the plain acknowledgements at the beginning of `input`, as far as the turn lasts, and returns the rest. A
-    /// busy client sends many in a row, and here they share one lock. Packets that are watched are left to
-    /// [`ClientConnection::handle_packet`].
+    /// Handles the plain PUBACK, PUBREC, PUBREL and PUBCOMP packets at the beginning of `input`, until the task has to
+    /// yield. Returns the remaining bytes. A busy client sends many in a row, and here they share one lock. While
+    /// clients are traced or watched for slowness, all packets are left to [`ClientConnection::handle_packet`].
     pub fn handle_plain_acks<'a>(&self, broker: &Broker, mut input: &'a [u8], batch: &mut Batch) -> &'a [u8] {
         if is_watched(broker) {
             return input;
@@ -236,8 +235,8 @@ impl ClientConnection {
         broker.context.blocks.note_exit(Exit::Receipt, Receiver::Client(self.client.id()), names);
     }
 
-    /// Handles a packet that does not belong to the delivery of a message. These are apart, so that the frequent ones
-    /// cost no call.
+    /// Handles any packet other than PUBLISH and its acknowledgements. This is a separate function, so that the code
+    /// for those frequent packets can be inlined.
     fn handle_rare(
         &mut self,
         broker: &Arc<Broker>,
@@ -277,7 +276,7 @@ impl ClientConnection {
                 batch.touch(&self.client);
             }
             Packet::Unsubscribe(unsubscribe) => {
-                // UNSUBACK has no such reason code, and in 3.1.1 none at all. So the packet is refused as a whole.
+                // UNSUBACK has no reason code for too many filters, and none at all in 3.1.1. So the connection ends.
                 if unsubscribe.filters.len() > self.limits.max_filters_per_subscribe {
                     return Err(End::Violation(ReasonCode::QuotaExceeded));
                 }
@@ -372,7 +371,8 @@ impl ClientConnection {
         }
     }
 
-    /// Continues a packet that needs several turns. Returns whether there was one: then this turn must handle no other.
+    /// Handles the next filters of an unfinished SUBSCRIBE or UNSUBSCRIBE. Returns `true` if there was such a packet:
+    /// the caller must then yield before it handles another packet.
     #[inline]
     pub fn continue_long_request(&mut self, broker: &Arc<Broker>, batch: &mut Batch) -> bool {
         let Some(request) = self.long_request.take() else { return false };
@@ -422,7 +422,8 @@ impl ClientConnection {
         if waits { Some(Hold::OtherNodes) } else { is_not_reading.then_some(Hold::UnreadAnswers) }
     }
 
-    /// Handles a publish of a client with this mountpoint. Topic aliases stand for whole topics.
+    /// Puts the client's mountpoint in front of a publish's topic, and handles the publish. Topic aliases therefore
+    /// stand for topics that include the mountpoint.
     fn handle_mounted(
         &mut self,
         mountpoint: &str,
@@ -553,7 +554,7 @@ impl ClientConnection {
     }
 
     fn handle_disconnect(&self, disconnect: &Disconnect<'_>) -> End {
-        // The will and the expiry of an edge are the hub's.
+        // The hub sets the will and the session expiry of an edge node, so DISCONNECT changes neither.
         if self.edge.is_some() {
             return End::Disconnected(Ending { publish_will: true, expiry_secs: None, cause: "normal" });
         }
@@ -588,11 +589,11 @@ fn without_mountpoint<'a>(topic: &'a str, mounted: Option<&ListenerScope>) -> &'
     mounted.and_then(|scope| topic.strip_prefix(&*scope.mountpoint)).unwrap_or(topic)
 }
 
-/// Returns the SUBSCRIBE of a bridge with the options that the bridge bit stands for.
+/// Returns the SUBSCRIBE of an MQTT 3 bridge with the options that it implies: No Local and Retain As Published.
 fn of_bridge<'a>(subscribe: &Subscribe<'a>) -> Subscribe<'a> {
     let mut subscribe = subscribe.clone();
     for (filter, options) in &mut subscribe.filters {
-        // [MQTT-3.8.3-4]
+        // No Local is a protocol error on a shared subscription [MQTT-3.8.3-4].
         options.no_local = !filter.starts_with("$share/");
         options.retain_as_published = true;
     }

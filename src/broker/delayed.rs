@@ -17,7 +17,8 @@ pub const MAX_DELAY_SECS: u64 = 4_294_967;
 
 const PREFIX: &str = "$delayed/";
 
-/// The waiting messages. The limits refuse new publishes, and drop no message that any node has acknowledged.
+/// The delayed messages that are not due yet. The limits only refuse new publishes: a message that any node has
+/// acknowledged is never dropped.
 #[derive(Debug)]
 pub struct Delayed {
     max_messages: usize,
@@ -33,10 +34,10 @@ struct Waiting {
     /// By due time; messages with the same time are in the order of their arrival.
     messages: BTreeMap<Key, Entry>,
     arrived: u64,
-    /// The highest number of a message from before the node's start.
+    /// The highest number of a message that was restored from an earlier incarnation of this node.
     restored: u64,
     bytes: usize,
-    /// Whether another node is about to take the messages over.
+    /// Whether publishing is suspended, because the keeper is about to take the delayed messages over.
     is_held: bool,
     /// Messages that were added or removed since [`Delayed::take_unsaved`]. `None` if they are not stored.
     unsaved: Option<Vec<Key>>,
@@ -52,12 +53,11 @@ pub(super) struct Entry {
     pub publisher: Weak<Client>,
 }
 
-/// There is no room for another message.
+/// The error when another delayed message would exceed `max_delayed_messages` or `max_delayed_bytes`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct DelayedFull;
 
 impl Delayed {
-    /// Creates an empty list.
     pub(crate) fn new(max_messages: usize, max_bytes: usize, metrics: &Metrics) -> Delayed {
         let refused = metrics.messages_dropped.with_label_values(&["delayed_full"]);
         Delayed { max_messages, max_bytes, refused, waiting: Mutex::default() }
@@ -68,12 +68,12 @@ impl Delayed {
         self.waiting.lock().messages.len()
     }
 
-    /// Begins to note which messages are added and removed.
+    /// Begins to track which messages are added and removed, so that these changes can be saved.
     pub fn note_unsaved(&self) {
         self.waiting.lock().unsaved.get_or_insert_default();
     }
 
-    /// Notes all messages, as if they had just been added.
+    /// Marks all waiting messages as unsaved, so that the next save writes them all.
     pub fn note_all_unsaved(&self) {
         let mut waiting = self.waiting.lock();
         let all: Vec<Key> = waiting.messages.keys().copied().collect();
@@ -103,8 +103,8 @@ impl Delayed {
         waiting.messages.insert((due, number), Entry { message, publisher: Weak::new() });
     }
 
-    /// Lets the numbers of new messages begin with the node's start, in milliseconds since 1970. A keeper may name those of an
-    /// earlier start at any time.
+    /// Numbers new messages from the node's start time (milliseconds since 1970). The numbers must exceed those of
+    /// earlier incarnations, because a keeper may refer to those at any time.
     pub fn begin_numbers(&self, started_ms: u64) {
         let mut waiting = self.waiting.lock();
         waiting.arrived = waiting.arrived.max(started_ms.min(1 << 42) << 20);
@@ -126,7 +126,7 @@ impl Delayed {
         Ok(())
     }
 
-    /// Keeps a message that has waited on another node, whatever the limits say.
+    /// Takes over a delayed message from another node, even beyond the limits. It is due `due_ms` after `now`.
     pub(crate) fn adopt(&self, due_ms: u64, message: PortableMessage, now: Instant) {
         let left = Duration::from_millis(due_ms).min(Duration::from_secs(MAX_DELAY_SECS));
         if let Some(message) = message.into_message(now) {
@@ -134,8 +134,8 @@ impl Delayed {
         }
     }
 
-    /// Drops the messages with numbers up to this one, because another node publishes them. With `only_restored`,
-    /// those of this start stay.
+    /// Drops the messages with numbers up to `last`, because another node publishes them. With `only_restored`, the
+    /// messages that this incarnation has added stay.
     pub(crate) fn forget_through(&self, last: u64, only_restored: bool) {
         let mut waiting = self.waiting.lock();
         let last = if only_restored { last.min(waiting.restored) } else { last };
@@ -146,7 +146,7 @@ impl Delayed {
         }
     }
 
-    /// Publishes no further message, because the keeper is about to take them over. Returns whether there are any.
+    /// Stops publishing delayed messages, because the keeper is about to take them over. Returns whether any wait.
     pub fn hold(&self) -> bool {
         let mut waiting = self.waiting.lock();
         waiting.is_held = true;
@@ -168,6 +168,7 @@ impl Waiting {
     fn insert(&mut self, due: Instant, entry: Entry) {
         self.bytes += entry.message.size();
         self.arrived += 1;
+        debug_assert!(self.arrived > self.restored, "a new message has the number of a restored one");
         self.messages.insert((due, self.arrived), entry);
         self.note((due, self.arrived));
     }

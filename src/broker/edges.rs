@@ -1,4 +1,4 @@
-//! The connections at the two ends of an edge's link. At the hub, a guard holds each publish of the edge to its grant.
+//! The connection between an edge node and its hub, at both ends. The hub checks each publish against the edge's grant.
 //!
 //! Messages to [`EDGE_CONTROL`] wait in the inbox of their link, for the module `edge`.
 
@@ -24,9 +24,10 @@ use crate::rules::EDGE_TIME;
 use crate::sparkplug::{BIRTH_MARK, BirthWitness, certified_birth};
 use crate::topic::{Topic, TopicFilter};
 
-/// The user property in which the hub names the edge of a message.
+/// The user property in which the hub records which edge node a message came from.
 const EDGE_MARK: &str = "rumormq-edge";
-/// The most bytes and messages in the inbox of a link. Further ones are dropped, and the next comparison makes up for them.
+/// The most bytes and control messages in the inbox of an edge link. Further messages are dropped; the next comparison
+/// of retained messages between edge node and hub makes up for them.
 const INBOX_MAX: (usize, usize) = (8 << 20, 1024);
 /// The shortest time between two counts of an edge's retained messages.
 const COUNT_EVERY: Duration = Duration::from_secs(10);
@@ -40,27 +41,27 @@ pub struct EdgeLinks {
     retained: Arc<RetainedMessages>,
     opened: Mutex<Vec<Weak<EdgeLink>>>,
     changed: Notify,
-    /// The version of the edges at the last tick.
+    /// The change counter of the edges and grants, as the last tick has seen it.
     version: AtomicU64,
 }
 
-/// One connection of a link. It is dropped with that connection.
+/// One connection between an edge node and its hub. The value is dropped when the connection ends.
 pub struct EdgeLink {
-    /// The session at this end.
+    /// The session that serves the connection on this node.
     pub client: Arc<Client>,
     /// The rights with which the edge was let in. `None` if this node is the edge.
     pub rights: Option<EdgeRights>,
-    /// Whether the edge has said that it uses the urgent lane. Earlier releases have none.
+    /// Whether the edge node has said that it opens a second session for urgent topics. Earlier releases do not.
     pub has_urgent_lane: bool,
     epoch: u64,
     inbox: Mutex<(usize, Vec<Vec<u8>>)>,
     is_full: AtomicBool,
 }
 
-/// Checks the publishes of one such connection.
+/// Checks the publishes that arrive on one connection between an edge node and its hub.
 pub(super) struct EdgeGuard {
     link: Arc<EdgeLink>,
-    /// The version of the edges at which the rights were last found unchanged.
+    /// The change counter of the edges and grants when this edge's rights were last found unchanged.
     version: Option<u64>,
     /// The number and the bytes of the edge's retained messages, and when they were counted.
     retained: Option<(usize, usize, Instant)>,
@@ -68,13 +69,13 @@ pub(super) struct EdgeGuard {
     births: BirthWitness,
 }
 
-/// The verdict of an [`EdgeGuard`].
+/// The decision of an [`EdgeGuard`] about a publish.
 pub(super) enum Admission<'a> {
     /// The message is published as it is.
     Unchanged,
     /// The message is published with these properties and this retain flag.
     Stamped(Box<PropertySet<'a>>, bool),
-    /// The message is not published: it is in the inbox, or refused.
+    /// The message is only acknowledged, with this reason code. It is a control message, or is ignored or refused.
     Answered(ReasonCode),
 }
 
@@ -94,7 +95,7 @@ impl EdgeLinks {
         }
     }
 
-    /// Returns the guard of a new connection, if that is an end of a link.
+    /// Registers a new connection between an edge node and its hub, and returns its guard. `None` for other clients.
     pub(super) fn open(
         &self,
         client: &Arc<Client>,
@@ -167,13 +168,13 @@ impl EdgeLinks {
 }
 
 impl EdgeLink {
-    /// Returns the lane of this connection.
+    /// Returns whether this connection carries the edge's ordinary or its urgent topics.
     pub fn lane(&self) -> Lane {
         Lane::of_session(self.client.id()).0
     }
 
-    /// Returns the filters that the session leaves to the urgent one, if this is the hub's end of the ordinary lane and
-    /// no later connection has taken the session.
+    /// Returns the filters that the edge's ordinary session has to leave to its urgent session. Returns `None` unless
+    /// this is the current connection of the ordinary session, at the hub.
     pub fn diverted(&self) -> Option<Vec<String>> {
         let is_current = self.lane() == Lane::Ordinary && self.client.lock().epoch == self.epoch;
         let rights = self.rights.as_ref().filter(|_| is_current)?;
@@ -201,7 +202,8 @@ impl EdgeGuard {
         &self.link
     }
 
-    /// Returns whether the edge has other rights by now, or none. Then it must connect again before it publishes.
+    /// Returns whether the edge's rights have changed or were revoked since it connected. Then the edge node must
+    /// connect again before it publishes.
     pub fn is_outdated(&mut self, links: &EdgeLinks) -> bool {
         let (Some(rights), version) = (&self.link.rights, Some(links.permissions.tables.edges_version()))
         else {
@@ -213,7 +215,8 @@ impl EdgeGuard {
         is_outdated
     }
 
-    /// Decides about a publish. `is_aware` says whether this node keeps certificates of Sparkplug.
+    /// Decides whether a message from the other end is published, and with which properties. `is_aware` says whether
+    /// this node retains Sparkplug births as certificates.
     pub fn admit<'a>(
         &'a mut self,
         links: &EdgeLinks,
@@ -255,7 +258,7 @@ impl EdgeGuard {
         let mut set = marked();
         set.user_properties.retain(|(name, _)| *name != EDGE_MARK);
         set.user_properties.push((EDGE_MARK, edge));
-        // Otherwise an edge could have a service of the hub write to another edge.
+        // Remove a response topic outside the grant. With it, an edge could make a hub's service write to another edge.
         if let Some(response) = set.response_topic.take_if(|response| !rights.topics.takes_answers(*response))
             && warnings.admit(now).is_some()
         {
@@ -265,11 +268,11 @@ impl EdgeGuard {
                 "a request goes on without its response topic: give the edge's [[grant]] that topic in down"
             );
         }
-        // The birth itself would make the same certificate, which the grant does not count.
+        // A Sparkplug certificate is exempt from the grant's limits: publishing the birth would create it anyway.
         let retain =
             message.retain && (certified.is_some() || has_room(retained, links, rights, message, now));
         if message.retain && !retain {
-            // The former value is not the last one any more.
+            // The new message is not retained, so the topic's retained message is out of date.
             links.retained.clear(message.topic, now);
             links.context.metrics.messages_dropped.with_label_values(&["retained_full"]).inc();
             if !link.is_full.swap(true, Ordering::Relaxed) {
@@ -306,7 +309,7 @@ fn has_room(
         let after = (rest.0 + new.iter().count(), rest.1 + new.unwrap_or(0));
         let fits = new.is_none()
             || after.0 <= rights.grant.max_retained_messages && after.1 <= rights.grant.max_retained_bytes;
-        // Messages expire, and others may clear them.
+        // An old count may be too high, as retained messages expire or are cleared. So count again before refusing.
         if fits || now.saturating_duration_since(*at) < COUNT_EVERY {
             (*messages, *bytes) = if fits { after } else { rest };
             return fits;

@@ -1,4 +1,4 @@
-//! The ends of sessions, and of wills and tokens that wait for their time.
+//! Ends sessions, and handles their timers: session expiry, will delay and JWT expiry.
 
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -109,17 +109,17 @@ impl SessionEndings {
         }
     }
 
-    /// Ends a session whose time is over. Another holding of its client's last connection goes by its own clock: that
-    /// connection may still be open beyond a cut.
+    /// Ends a session that has expired. Other nodes that have the session as of the client's last connection keep it
+    /// until their own timers fire, because that connection may still be open across a partition.
     fn expire_session(&self, client: &Arc<Client>, state: ClientGuard<'_>, batch: &mut Batch) {
         let (blocks, receiver) = (&self.context.blocks, Receiver::Client(client.id()));
         if is_of_edge_link(client.id()) {
-            // Later messages do not wait for the edge either, and count as one.
+            // Messages published after the expiry will not reach the other end either. They count as one more loss.
             let mut owed = state.session.owed();
             owed.add(&Publishes::unnamed(1));
             blocks.note_exit(Exit::Loss(LossReason::Grant), receiver, || owed);
         } else if state.record.expiry >= self.context.limits().max_session_expiry {
-            // The client has not chosen the operator's limit.
+            // The expiry is the operator's limit and not the client's choice, so the waiting messages count as lost.
             blocks.note_exit(Exit::Loss(LossReason::Abandoned), receiver, || state.session.owed());
         }
         self.note_session_end(client, &state, EndReason::SessionEnded);
@@ -127,7 +127,8 @@ impl SessionEndings {
         self.end_holding(client, state, Some(connected), batch);
     }
 
-    /// Returns whether this node has taken a session over, and cannot know that its client is offline.
+    /// Returns whether a session must not expire yet: this node has taken it over, and its client may still be
+    /// connected to an unreachable node.
     fn is_expiry_in_doubt(&self, client: &Client, now: Instant) -> bool {
         let state = client.lock();
         let is_adopted =
@@ -137,13 +138,13 @@ impl SessionEndings {
         is_adopted && self.context.cluster().is_some_and(|it| it.sets.may_be_connected_afar(expiry, now))
     }
 
-    /// Returns whether another holding of the session may publish its will, or may have done so.
+    /// Returns whether a due will has to wait, because another node may publish it or may have done so.
     fn is_will_in_doubt(&self, id: &str) -> bool {
         self.context.phase() < Phase::Serving
             || self.context.cluster().is_some_and(|it| it.sets.is_owned_elsewhere(id))
     }
 
-    /// Notes that the messages of a session end with it, and do not move to another place.
+    /// Records, for the accounting of losses, that a session's undelivered messages end with it and do not move on.
     pub(crate) fn note_session_end(&self, client: &Client, state: &ClientState, reason: EndReason) {
         self.shares.note_leaving(state, false);
         self.note_exits(client, state, reason);
@@ -159,7 +160,7 @@ impl SessionEndings {
         self.context
             .blocks
             .note_exit(Exit::End(reason), Receiver::Client(client.id()), || state.session.owed());
-        // No other member can have these messages [MQTT-4.8.2-5]. The member may have got them.
+        // Shared messages that are bound to this member may go to no other [MQTT-4.8.2-5]. The client may have them.
         for (share, queued) in state.session.bound_shares() {
             let (exit, lost) =
                 (self.shares.exit_without_member(share), || Publishes::one(queued.message.publish));
@@ -173,7 +174,8 @@ impl SessionEndings {
         self.end_holding(client, state, None, batch);
     }
 
-    /// Like [`SessionEndings::end_session`]. Holdings on other nodes stay if they have the claim `spares`, or a later one.
+    /// Like [`SessionEndings::end_session`]. Another node keeps its state of the session if that has the claim
+    /// `spares`, or a later one.
     fn end_holding(
         &self,
         client: &Arc<Client>,
@@ -208,7 +210,8 @@ impl SessionEndings {
         }
     }
 
-    /// See [`CopyHost::end_restored_sessions`](crate::cluster::host::CopyHost::end_restored_sessions).
+    /// Ends the sessions that are unchanged since they were restored from disk, unless another node owns them. See
+    /// [`CopyHost::end_restored_sessions`](crate::cluster::host::CopyHost::end_restored_sessions).
     pub(super) fn end_restored_sessions(&self) {
         let (Some(cluster), mut batch) = (self.context.cluster(), Batch::new(clock::now())) else {
             return;

@@ -1,5 +1,8 @@
 //! Joins sessions, router and cluster. The effects of a packet are decided here, and nowhere else.
 //!
+//! For example, a sensor on node A publishes to `farm/temp`. `connection` takes the packet, `auth` allows it, and
+//! `publish` finds the subscribers. `delivery` gives the message to those on A, and the cluster forwards it to node B.
+//!
 //! All functions are synchronous, and run on the task that causes the work: that of a connection, a link or a timer.
 //! The broker knows no sockets and starts no tasks. Only a connect may have to wait, and then its connection polls it.
 //!
@@ -9,10 +12,10 @@
 //! |---|---|---|
 //! | `host`, [`connection`] | | pass the calls of the cluster and of connections to the parts |
 //! | `edges` | `EdgeLinks` | holds the connections of edges to their grants |
-//! | `backlogs` | `BudgetWatch` | keeps backlogs within their budgets, and announces losses |
+//! | `backlogs` | `BudgetWatch` | keeps backlogs within their budgets, and reports losses |
 //! | `backup` | `Imports` | writes and takes backups |
 //! | `connect` | `Intake`, `Connector` | accepts or refuses connections, and opens and closes them |
-//! | `handover` | `Installer`, `Departures` | takes sessions from other nodes, disks and copies, and gives them to other nodes |
+//! | `handover` | `Installer`, `Departures` | takes sessions from other nodes, disks and replicas, and gives them to other nodes |
 //! | `subscribe` | `Subscriptions` | adds and ends subscriptions |
 //! | `endings` | `SessionEndings` | ends sessions |
 //! | `system` | `SystemTopics`, `CensusTaker` | publishes numbers and events below `$SYS` |
@@ -22,7 +25,7 @@
 //! | `histories` | `Histories` | records publishes, ends old records, and gives records to their readers |
 //! | `delivery` | `Deliverer`, `Corrector` | gives a client its copy of a message, and the last retained one after a partition |
 //! | `rules` | `RuleRunner` | makes rows of messages and events, and keeps them for the sinks |
-//! | `persistence` | `Storage` | collects changes for the disk and the keeper, and has the copies of other nodes |
+//! | `persistence` | `Storage` | collects changes for the disk and the keeper, and has the replicas of other nodes |
 //! | `delayed`, `retained` | `Delayed`, `RetainedMessages` | keep these messages |
 //! | `routing` | `Routing` | changes the routes of subscriptions |
 //! | `auth` | `Permissions` | decides about clients by users, rules and bans |
@@ -132,21 +135,18 @@ pub struct Broker {
     pub router: Arc<Router<Subscriber>>,
     /// All sessions of this node.
     pub sessions: Arc<Sessions>,
-    /// The tables that all nodes have.
+    /// The tables that are replicated to all nodes, such as users and bans.
     pub tables: Arc<ClusterTables>,
-    /// The permissions of clients.
     pub permissions: Arc<Permissions>,
-    /// The changes of the routes for this node's subscriptions.
+    /// Adds and removes the routes for this node's subscriptions.
     pub routing: Arc<Routing>,
-    /// The retained messages.
     pub retained: Arc<RetainedMessages>,
-    /// The delayed messages.
     pub delayed: Arc<Delayed>,
-    /// The changes for the disk and for other nodes.
+    /// Collects changes for the disk and the keeper, and holds the replicas of other nodes.
     pub storage: Arc<Storage>,
-    /// The rules that make rows, and the backlogs of their sinks.
+    /// Runs the SQL rules, and has the backlogs of their sinks.
     pub rules: Arc<RuleRunner>,
-    /// The way of a message into a client's session.
+    /// Puts messages into the sessions of subscribers.
     pub delivery: Arc<Deliverer>,
     corrector: delivery::Corrector,
     /// The recorded publishes.
@@ -155,31 +155,31 @@ pub struct Broker {
     pub queues: Arc<Queues>,
     /// The groups of shared subscriptions.
     pub shares: Arc<ShareGroups>,
-    /// The rules for the topics of publishes.
+    /// Applies mountpoints, delays and rewrite rules to the topics of publishes.
     pub topics: Arc<TopicResolver>,
-    /// The publishes that wait for routes.
+    /// Holds publishes back while this node lacks routes of a peer.
     pub route_barrier: Arc<RouteBarrier>,
-    /// The way of a new message to its subscribers.
+    /// Takes new messages to their subscribers.
     pub publishing: Arc<Publishing>,
-    /// The numbers of sessions, subscriptions and messages.
+    /// Counts sessions, subscriptions and messages.
     pub census: Arc<CensusTaker>,
     /// The topics below `$SYS`.
     pub system: Arc<SystemTopics>,
-    /// The ends of sessions.
+    /// Ends sessions, and publishes their wills.
     pub endings: Arc<SessionEndings>,
-    /// The beginnings and ends of subscriptions.
+    /// Adds and ends subscriptions.
     pub subscriptions: Arc<Subscriptions>,
-    /// Sessions that arrive.
+    /// Installs sessions that come from another node, the disk, a replica or a backup.
     pub installer: Arc<Installer>,
-    /// Sessions that leave.
+    /// Gives up sessions that move to other nodes.
     pub departures: Arc<Departures>,
-    /// The admission of further clients.
+    /// Decides whether the node accepts further clients.
     pub intake: Arc<Intake>,
-    /// The beginnings and ends of connections.
+    /// Opens and closes the connections of clients.
     pub connector: Arc<Connector>,
     /// Sessions and messages from backups.
     pub imports: Arc<Imports>,
-    /// The budgets of backlogs.
+    /// Keeps the backlogs within their budgets of memory and disk.
     pub budgets: Arc<BudgetWatch>,
     /// The links to edges, and to the hub.
     pub edges: EdgeLinks,
@@ -395,13 +395,13 @@ impl Broker {
         self.context.join(cluster);
     }
 
-    /// Restores the state that an earlier start has left. See `Storage::restore`.
+    /// Restores the state that an earlier incarnation has saved. See `Storage::restore`.
     ///
     /// # Errors
     /// The file cannot be read.
     pub fn restore(&self, state: &Arc<StateFile>, configure: impl FnOnce()) -> Result<Restored, StoreError> {
         let configure = || {
-            // The sessions that follow get their rights as they are restored.
+            // Discard the pending changes of user rights: each session gets the current rights when it is restored.
             self.tables.take_changed_rights();
             configure();
         };
@@ -448,7 +448,7 @@ impl Broker {
         self.budgets.review_backlogs(now);
     }
 
-    /// Returns this broker as the host of the cluster.
+    /// Returns the interface through which the cluster calls this broker.
     pub fn cluster_host(self: &Arc<Self>) -> Arc<dyn Host> {
         Arc::new(ClusterHost(Arc::downgrade(self)))
     }

@@ -19,20 +19,20 @@ use crate::topic::{Topic, TopicFilter};
 /// more, each message of the subscription is checked instead.
 const LOOKS_MAX: usize = 1000;
 
-/// The rules for the publishes of one connection, and their results for its recent topics. A repeated topic costs one
-/// string comparison. When the rules change, they are replaced.
+/// The access rules for one connection's publishes, with cached results for its recent topics. A repeated topic costs
+/// one string comparison. The cache is replaced when the rules change.
 pub(super) struct AclCache {
     acl: Option<Arc<Acl>>,
     identity: Identity,
-    /// The topic of the last publish, and the ways in which the client may publish to it.
+    /// The topic of the last publish, and the combinations of QoS and retain flag that the client may use for it.
     last: Option<(Box<str>, Actions)>,
     decisions: TopicMemo<Actions, { 64 << 10 }>,
 }
 
-/// Something that the rules decide about. Topics and filters are those after mountpoint and renaming.
+/// An operation that access rules allow or deny. Mountpoint and rewrite rules are already applied to its topic.
 #[derive(Clone, Copy)]
 pub(crate) enum Operation<'a> {
-    /// To publish in this way.
+    /// To publish to the topic with this QoS and retain flag.
     Publish(Topic<'a>, Actions),
     /// To read everything that a subscription with this QoS matches.
     Subscribe(&'a TopicFilter, QoS),
@@ -45,7 +45,7 @@ impl Remembered for Actions {}
 impl AclCache {
     /// Returns the rules for a connection of this client, or `None` if everything is allowed.
     pub fn of(permissions: &Permissions, client: &Client) -> Option<Box<AclCache>> {
-        // The connection of an edge has a guard of its own.
+        // The publishes of an edge node are checked against its grant instead, by `EdgeGuard`.
         if edge_name(client.id()).is_some() {
             return None;
         }
@@ -55,7 +55,8 @@ impl AclCache {
         Some(Box::new(AclCache { acl, identity, last: None, decisions: TopicMemo::default() }))
     }
 
-    /// Decides about a publish. The cache only allows: the rules give the reason for a denial, and its exception.
+    /// Decides about a publish. If the cache does not allow it, the full check runs: that finds the reason for the
+    /// denial, and lets a bridge publish to its own state topic.
     #[inline]
     pub fn decide(
         &mut self,
@@ -71,7 +72,7 @@ impl AclCache {
         checked.map_or_else(Decision::Deny, |()| Decision::Allow)
     }
 
-    /// Returns whether the client with this identifier may publish to the topic in this way.
+    /// Returns whether the client may publish to the topic with the QoS and retain flag in `publish`.
     fn may_publish(&mut self, client_id: &str, topic: Topic<'_>, publish: Actions) -> bool {
         if let Some((last, allowed)) = &self.last
             && **last == *topic.as_str()
@@ -109,7 +110,7 @@ impl Permissions {
         record.identity.clone()
     }
 
-    /// Applies the ACL file and the rules in the client's token.
+    /// Checks an operation against the ACL file and the rules in the client's JWT, or against the grant of an edge.
     pub(crate) fn check(
         &self,
         identity: &Identity,
@@ -117,7 +118,8 @@ impl Permissions {
         operation: Operation<'_>,
     ) -> Result<(), Refusal> {
         if let Some(name) = edge_name(id) {
-            // Without its rights an edge cannot connect, and a mistake in the grants must not empty its session.
+            // Allow everything for an edge without a grant in force. It cannot connect anyway, and a mistake in the
+            // grants must not empty its session.
             let Some(rights) = self.tables.edge_rights(name) else { return Ok(()) };
             let is_granted = match operation {
                 Operation::Receive(topic, _) => rights.topics.goes_down(topic),
@@ -132,7 +134,7 @@ impl Permissions {
             Operation::Publish(topic, _) if is_own_bridge_state(topic.as_str(), id) => Ok(()),
             Operation::Publish(topic, publish) => rules.check_publish(id, topic, publish),
             Operation::Subscribe(filter, qos) => {
-                // If the subscription would be refused for it, the result must be exact.
+                // Check all rules if an inconclusive result would refuse the subscription.
                 let looks_max = if access.refuses_wide_subscriptions() { usize::MAX } else { LOOKS_MAX };
                 rules.check_subscribe(id, filter, qos as u8, looks_max)
             }

@@ -19,11 +19,11 @@ use crate::topic::Topic;
 /// The most pairs of a topic and a client whose denied publishes are remembered, and the time for which they are.
 const DENIED_KEPT: (usize, Duration) = (1000, Duration::from_secs(600));
 
-/// The denials of the ACL.
+/// A record of the operations that access rules have denied.
 pub(super) struct Denials {
     /// The time and the reason of the last denied publish, by its topic and its client.
     publishes: Mutex<ExpiringMap<(String, String), (u64, Refusal)>>,
-    /// The number of subscriptions, deliveries and wills.
+    /// The number of denied subscriptions, deliveries and wills.
     others: AtomicU64,
 }
 
@@ -103,7 +103,7 @@ impl Permissions {
         self.context.trace_acl_denied(client, topic, || format!("the ACL denies the delivery: {refusal}"));
         let mut state = client.lock();
         let record = &mut state.record;
-        // It is common that a subscription matches more than its client may read, and there can be many such messages.
+        // Do not log each denial: subscriptions often match more than their clients may read.
         if !record.begins_loss(clock::now()) {
             return;
         }
@@ -119,7 +119,7 @@ impl Permissions {
     }
 }
 
-/// Logs that the rules or the operator's service deny an action.
+/// Logs that the access rules or the authorization service (`acl_url`) deny an action.
 pub(super) fn log_denied(
     client: &str,
     identity: &Identity,

@@ -29,7 +29,7 @@ pub(crate) struct Proof {
 pub(crate) enum Authentication {
     /// The client's identity is known.
     Proved(Proof),
-    /// The client has to answer this question with AUTH packets.
+    /// The client has to answer this challenge with an AUTH packet.
     Asking(Box<dyn Exchange>, Vec<u8>),
     /// The client's password is being checked.
     Hashing(Verification),
@@ -105,10 +105,10 @@ impl Permissions {
         Ok(identity)
     }
 
-    /// Returns the whole identifier of a client that has this identity on its listener.
+    /// Returns the identifier of a client's session: `own_id`, qualified by the client's mountpoint where that applies.
     pub(crate) fn whole_id<'a>(&self, identity: &Identity, own_id: &'a str) -> Result<Cow<'a, str>, Refused> {
         let id = self.access().whole_id(identity, own_id);
-        // Backups and bans hold identifiers up to the longest text of MQTT.
+        // Backups and bans hold identifiers of at most 65,535 bytes, the longest MQTT string.
         if id.len() <= usize::from(u16::MAX) {
             Ok(id)
         } else {

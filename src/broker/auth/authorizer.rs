@@ -1,4 +1,4 @@
-//! Decides about the packets of one connection: by the operator's service, by the ACL file and by the client's token.
+//! Authorizes one connection's packets: by the authorization service (`acl_url`), the ACL file and the client's JWT.
 
 use std::task::{Context, Poll};
 use std::time::Instant;
@@ -15,23 +15,23 @@ use crate::topic::Topic;
 /// the rules change.
 #[derive(Default)]
 pub(crate) struct Authorizer {
-    /// `None` if the rules allow everything.
+    /// The client's access rules, with cached results. `None` if they allow everything.
     acl: Option<Box<AclCache>>,
-    /// The generation of the rules that `acl` is from.
+    /// The change counter of the access rules when `acl` was built.
     acl_generation: u64,
-    /// `None` if the service is not asked about the client.
+    /// The verdicts of the authorization service (`acl_url`). `None` if it is not asked about this client.
     callout: Option<Box<AuthzCallout>>,
-    /// The generation of the rules, plus one, that `callout` is from. It changes only between two packets, so that no
-    /// packet loses its answers.
+    /// The change counter of the access rules, plus one, when `callout` was built. `callout` is rebuilt only between
+    /// two packets, so that no packet loses the verdicts that it has waited for.
     callout_generation: u64,
 }
 
 /// The topic or filter of an action.
 #[derive(Clone, Copy)]
 pub(crate) struct Target<'a> {
-    /// As the client has written it. The service decides about this.
+    /// The topic or filter as the client wrote it. The authorization service (`acl_url`) is asked about this form.
     pub written: &'a str,
-    /// The topic of a publish after mountpoint and renaming, once that is known. The rules decide about this.
+    /// The topic of a publish after mountpoint and rewrite rules, once that is known. Access rules apply to this form.
     pub resolved: Option<Topic<'a>>,
 }
 
@@ -40,7 +40,7 @@ pub(crate) struct Target<'a> {
 pub(crate) enum Decision {
     Allow,
     Deny(Refusal),
-    /// The operator's service has to be [asked](Authorizer::request) first.
+    /// The authorization service (`acl_url`) has to be [asked](Authorizer::request) first.
     Wait,
 }
 
@@ -52,8 +52,8 @@ impl Authorizer {
         authorizer
     }
 
-    /// Decides whether the client may do this. The rules for a subscription are not applied here but by
-    /// [`Permissions::check`], because they can also restrict one without refusing it.
+    /// Decides whether the client may publish or subscribe to `target`. The access rules for a subscription are left to
+    /// [`Permissions::check`], because they can also restrict a subscription without refusing it.
     #[inline(always)]
     pub fn authorize(
         &mut self,
@@ -76,7 +76,7 @@ impl Authorizer {
         }
     }
 
-    /// Returns whether the operator's service has a say about the client. Call this before each packet.
+    /// Returns whether the authorization service (`acl_url`) is asked about the client. Call this before each packet.
     #[inline]
     pub fn has_service(&mut self, permissions: &Permissions, client: &Client) -> bool {
         let generation = permissions.generation() + 1;
@@ -87,7 +87,8 @@ impl Authorizer {
         self.callout.is_some()
     }
 
-    /// Asks the service about those actions of the next packet that have to wait. Returns whether there are any.
+    /// Asks the authorization service about the next packet's actions that have no cached verdict. Returns whether the
+    /// packet has to wait.
     pub fn request<'a>(
         &mut self,
         actions: impl Iterator<Item = (Action, &'a str)> + Clone,
@@ -96,7 +97,7 @@ impl Authorizer {
         self.callout.as_mut().is_some_and(|callout| callout.request(actions, now))
     }
 
-    /// Returns whether all requested answers are there. The task is woken when they are.
+    /// Polls for the verdicts that were requested from the authorization service.
     pub fn poll(&mut self, cx: &mut Context<'_>) -> Poll<()> {
         self.callout.as_mut().map_or(Poll::Ready(()), |callout| callout.poll(cx))
     }

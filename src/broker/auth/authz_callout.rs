@@ -1,5 +1,5 @@
-//! The verdicts of the operator's service about the client of one connection: what it may publish and subscribe to. The
-//! connection is not read while it waits for one, so its packets stay in order, and no other client waits.
+//! Asks the authorization service (`acl_url`) what a connection's client may publish and subscribe to. The connection
+//! is not read while it waits for a verdict, so its packets stay in order, and no other client waits.
 
 use std::collections::HashMap;
 use std::future::Future;
@@ -23,25 +23,25 @@ use crate::broker::naming::is_own_bridge_state;
 use crate::codec::packet::{Connect, ReasonCode};
 use crate::machine::clock;
 
-/// With more topics and filters than this, all are forgotten before the next question.
+/// A cache with verdicts for more topics and filters than this is cleared before the next request to the service.
 const KNOWN_MAX: usize = 256;
 
-/// The known verdicts, and the questions that wait for an answer.
+/// One connection's cached verdicts of the authorization service, and its pending requests.
 pub(super) struct AuthzCallout {
     service: Arc<ActionService>,
     actor: Arc<Actor>,
     /// Whether the client has a mountpoint. Then its identifier is not unique.
     is_mounted: bool,
-    /// By topic or filter.
+    /// The cached verdicts, by topic or filter.
     known: HashMap<Box<str>, CachedVerdicts>,
     answers: Option<Answers>,
-    /// Whether the next packet is the one that the last answers are about.
+    /// Whether the service has just answered, so that the next packet is the one that has waited for it.
     is_answered: bool,
-    /// When the current packet was read. `None` if it has waited for answers: they count for it in any case.
+    /// When the current packet was read. `None` if it has waited for verdicts, which then apply even if they expired.
     packet_time: Option<Instant>,
 }
 
-/// The answers to the questions about a packet.
+/// The future of the authorization service's verdicts about one packet. `None` stands for a failed request.
 type Answers = Pin<Box<dyn Future<Output = Vec<(Box<str>, Action, Option<ServiceVerdict>)>> + Send>>;
 
 /// The verdicts about a topic or filter.
@@ -53,7 +53,7 @@ struct CachedVerdicts {
 }
 
 impl AuthzCallout {
-    /// Returns `None` if the service is not asked about the client.
+    /// Creates an empty cache for the client, or returns `None` if the authorization service is not asked about it.
     #[cold]
     pub fn of(permissions: &Permissions, client: &Client) -> Option<Box<AuthzCallout>> {
         let identity = permissions.identity_for_rules(client);
@@ -87,7 +87,8 @@ impl AuthzCallout {
         })
     }
 
-    /// Decides about an action of the current packet. A service that has never answered denies it.
+    /// Decides about an action of the current packet by the cached verdicts. If the request to the service has failed
+    /// and there is no earlier verdict, the action is denied.
     pub fn decide(&self, action: Action, topic: &str) -> Decision {
         let is_publish = matches!(action, Action::Publish { .. });
         if is_publish && !self.is_mounted && is_own_bridge_state(topic, &self.actor.client_id) {
@@ -123,7 +124,7 @@ impl AuthzCallout {
         self.answers = Some(Box::pin(async move {
             let (mut answers, mut is_away) = (Vec::with_capacity(unknown.len()), false);
             for (topic, action) in unknown {
-                // A service that has failed once is not given time for each filter of a packet.
+                // After one failure, skip the packet's other filters, so that they do not each wait for a timeout.
                 let answer = if is_away { None } else { service.ask(&actor, action, &topic).await };
                 is_away |= answer.is_none();
                 answers.push((topic, action, answer));
@@ -141,7 +142,7 @@ impl AuthzCallout {
         self.is_answered = true;
         let now = clock::now();
         for (topic, action, verdict) in answers {
-            // While the service is away, its last verdict counts.
+            // If the request to the service has failed, the previous verdict stays in force.
             if let Some(verdict) = verdict {
                 let new = || CachedVerdicts { asked: Actions::NONE, allowed: Actions::NONE, until: now };
                 self.known.entry(topic).or_insert_with(new).note(action.actions(), verdict, now);
@@ -168,7 +169,8 @@ impl CachedVerdicts {
 }
 
 impl Permissions {
-    /// Returns the means to ask the service about the stored messages for a client, unless the service has no say about it.
+    /// Returns a handle for asking the authorization service which jobs and history records a client may read. Returns
+    /// `None` if the service is not asked about this client.
     pub(crate) fn service_reads(
         &self,
         client: &Client,

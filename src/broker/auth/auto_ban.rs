@@ -28,7 +28,7 @@ impl Default for AutoBan {
 }
 
 impl Permissions {
-    /// Counts a client that was refused, if it has failed to authenticate.
+    /// Counts a failed authentication, and bans the client's network when it reaches `ban_after_failures`.
     pub(super) fn note_denied(&self, denial: Denial, peer: Option<SocketAddr>) {
         let limit = self.context.limits().rates.ban_after_failures;
         let Some(peer) = peer.filter(|_| limit > 0 && denial.is_failure()) else { return };
@@ -41,7 +41,7 @@ impl Permissions {
         }
     }
 
-    /// Counts a client that was accepted.
+    /// Counts an accepted CONNECT, and bans the client identifier when it reaches `ban_after_connects`.
     pub(crate) fn note_connected(&self, client_id: &str, now: Instant) {
         let limit = self.context.limits().rates.ban_after_connects;
         if limit > 0 && self.auto_ban.connects.note(client_id, now) >= limit {

@@ -13,7 +13,7 @@ use crate::codec::packet::Connect;
 use crate::machine::clock;
 
 impl Permissions {
-    /// Refuses a client that is banned, or whose user is disabled. Its user name counts once it is proved.
+    /// Refuses a client that is banned, or whose user is disabled. Only an authenticated user name is checked.
     pub(crate) fn check_bans(
         &self,
         connect: &Connect<'_>,

@@ -1,4 +1,4 @@
-//! Holds users to their limits of connections. Each connection of such a user has a claim that all nodes know.
+//! Enforces the `max_connections` of users. Each connection of such a user has a claim: a record that all nodes count.
 
 use std::collections::HashMap;
 use std::net::SocketAddr;
@@ -11,12 +11,13 @@ use crate::access::{Denial, Identity};
 use crate::codec::packet::Connect;
 use crate::machine::clock;
 
-/// The user for which this node has claimed a connection, by client identifier. The lock is held while a claim changes,
-/// and is taken before that of a client.
+/// The user against whose limit each connection of this node counts, by client identifier. The lock is held while the
+/// cluster's count changes, and is taken before the lock of a client.
 #[derive(Debug, Default)]
 pub(super) struct ClaimedConnections(Mutex<HashMap<Box<str>, Box<str>>>);
 
-/// A connection that is being opened. If it is not open when this is dropped, its claim ends.
+/// A reservation within a user's limit of connections. Dropping it frees the slot, unless the connection is open by
+/// then.
 pub(crate) struct ConnectionClaim<'a> {
     permissions: &'a Permissions,
     id: &'a str,
@@ -40,7 +41,7 @@ impl Permissions {
         }
     }
 
-    /// Like [`Permissions::check_connections`], and claims the connection.
+    /// Like [`Permissions::check_connections`], and also reserves one of the user's connections for the client.
     pub(crate) fn claim_connection<'a>(
         &'a self,
         connect: &Connect<'_>,
@@ -56,8 +57,8 @@ impl Permissions {
         Ok(ConnectionClaim { permissions: self, id })
     }
 
-    /// Gives a client a claim if it is connected and its user has a limit, and ends the claim otherwise. Must not be
-    /// called while the client's lock is held.
+    /// Counts a client against its user's limit of connections if it is connected, and frees its slot otherwise. Must
+    /// not be called while the client's lock is held.
     pub(crate) fn count_connection(&self, id: &str) {
         if !self.tables.rights.had_limit() {
             return;

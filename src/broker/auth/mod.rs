@@ -1,5 +1,8 @@
 //! Decides who a client is and what it may do: users, tokens, rules, bans and revoked certificates.
 //!
+//! For example, `sensor1` connects to node A as the user `ann`. `authentication` checks its password. When it publishes
+//! to `bob/temp`, `authorizer` finds no access rule that allows this, and `acl_denials` logs the denial.
+//!
 //! A key or rule that is not understood allows nothing. The decisions themselves are in `access`; this folder
 //! applies them to clients that connect or are connected. It does not know where messages go.
 
@@ -36,7 +39,7 @@ pub(crate) use reauthentication::ReAuthentication;
 pub(crate) use recent_counts::RecentCounts;
 pub use refused::Refused;
 
-/// The permissions of clients.
+/// Authenticates clients, and applies access rules, bans and limits of connections to them.
 pub struct Permissions {
     context: Arc<BrokerContext>,
     sessions: Arc<Sessions>,
@@ -47,7 +50,7 @@ pub struct Permissions {
     /// The client certificates that have been revoked since the start. Handshakes refuse those that were revoked
     /// before.
     revoked: RwLock<Arc<Revoked>>,
-    /// Decisions of operators about clients, made on any node.
+    /// The replicated tables with the users, bans and edges that operators have added on any node.
     pub(super) tables: Arc<ClusterTables>,
     /// Held while changed users are given to the access control. Taken before any other lock.
     applying_users: Mutex<()>,

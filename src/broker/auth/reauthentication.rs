@@ -17,9 +17,9 @@ pub(crate) struct ReAuthentication {
 
 /// The answer to an AUTH packet.
 pub(crate) struct AuthReply {
-    /// The reason code for the AUTH packet that answers it.
+    /// The reason code of the broker's AUTH packet.
     pub reason: ReasonCode,
-    /// The data for that packet.
+    /// The Authentication Data of the broker's AUTH packet.
     pub data: Vec<u8>,
     /// The identity that the client has proved again, if the exchange is complete.
     pub proved: Option<Identity>,
@@ -79,8 +79,7 @@ impl ReAuthentication {
     }
 }
 
-/// Logs and counts a client that does not authenticate again. Returns the reason code that its connection ends with
-/// [MQTT-4.12.1-2].
+/// Logs and counts a failed re-authentication. Returns the reason code that ends the connection [MQTT-4.12.1-2].
 fn refuse(permissions: &Permissions, client: &Client, denial: Denial) -> ReasonCode {
     permissions.context.metrics.authentications.with_label_values(&[denial.label()]).inc();
     if let Some(suppressed) = permissions.denials.may_log(denial, clock::now()) {

@@ -18,7 +18,6 @@ pub(crate) struct RecentCounts {
 const MAX: usize = 1000;
 
 impl RecentCounts {
-    /// Creates counts without events.
     pub fn new(window: Duration) -> RecentCounts {
         RecentCounts { window, counts: Mutex::new(ExpiringMap::new(MAX, WhenFull::ReplaceExpired)) }
     }

@@ -2,6 +2,6 @@
 
 use crate::codec::packet::ReasonCode;
 
-/// The reason code for CONNACK.
+/// The refusal of a CONNECT, with the reason code for CONNACK.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Refused(pub ReasonCode);

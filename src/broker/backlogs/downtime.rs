@@ -1,4 +1,4 @@
-//! Announces the sessions and messages whose time has run out while the node was down.
+//! Reports the sessions and messages that have expired while the node was down.
 //!
 //! MQTT ends them, but their receivers had no chance to get them, and the node's clock may be wrong.
 
@@ -8,8 +8,8 @@ use crate::cluster::Downtime;
 use crate::machine::clock::Clocks;
 
 impl BudgetWatch {
-    /// Announces the restored messages that have expired by this time, or whose sessions have. Call this before the first
-    /// tick, which ends them. Those that had expired in the last run are not stored any more.
+    /// Reports as lost the restored messages that expired during the downtime, or whose sessions did. Call this before
+    /// the first tick, which removes them. Messages that expired in the previous incarnation are no longer stored.
     pub fn announce_downtime(&self, Downtime { until_ms, .. }: Downtime) {
         let steps = self.context.blocks.clock.steps();
         let until = Clocks { now: Clocks::read().to_past_instant(until_ms), wall_ms: until_ms };

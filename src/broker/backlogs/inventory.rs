@@ -1,4 +1,5 @@
-//! Tells the other nodes about how many messages this one has. They report these if it is lost with its replica.
+//! Tells the other nodes the approximate sizes of this node's backlogs. They report these as lost if the node and its
+//! replica are both lost.
 
 use std::cmp::Reverse;
 use std::time::{Duration, Instant};
@@ -8,12 +9,12 @@ use crate::backlog::Receiver;
 use crate::cluster::wire::{EMPTY, INVENTORY};
 use crate::thin::ThinSort;
 
-/// The time between two counts, beside 100 round trips.
+/// The time between two counts of the backlogs. 100 network round trips are added to it.
 const COUNT_EVERY: Duration = Duration::from_secs(5);
-/// The most backlogs that are named, and the most bytes of each name.
+/// The most backlogs whose sizes other nodes are told, and the most bytes of each name.
 const NAMED_MAX: (usize, usize) = (4, 100);
 
-/// The backlogs of the last count and of the last announcement, each with the number of its messages.
+/// The names and message counts of the largest backlogs: as last counted, and as last told to the other nodes.
 #[derive(Debug, Default)]
 pub(super) struct Inventory {
     counted: Vec<(String, u64)>,
@@ -22,7 +23,8 @@ pub(super) struct Inventory {
 }
 
 impl BudgetWatch {
-    /// Announces the largest named backlogs, if one has changed by a quarter, and that lasts.
+    /// Tells the site the sizes of the largest backlogs of groups, sinks and histories, if one has changed by more than
+    /// a quarter and two successive counts agree.
     pub(super) fn take_inventory(&self, last: &mut Inventory, now: Instant) {
         let Some(cluster) = self.context.cluster().filter(|_| last.due.is_none_or(|due| due <= now)) else {
             return;
@@ -54,7 +56,8 @@ impl BudgetWatch {
         }
     }
 
-    /// Announces that this node stops without any waiting message, if that is so and no replica shows it.
+    /// Tells the other nodes that this node stops with no waiting message, if that is so and it has no replica to show
+    /// it.
     pub fn announce_if_empty(&self) {
         let (Some(cluster), blocks) = (self.context.cluster(), &self.context.blocks) else { return };
         let now = crate::machine::clock::now();

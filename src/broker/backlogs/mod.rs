@@ -1,7 +1,10 @@
 //! Keeps the [backlogs](crate::backlog) of the node's sessions and groups within its budgets.
 //!
-//! `overflow` decides who pays when a budget is used up, and announces every loss. `downtime` finds what has expired
-//! while the node was down. `short_queues` seals those of sleeping sessions together. The folder reads no block itself.
+//! For example, `car7` is offline while messages for `fleet/#` use up `backlog_disk` on node A. If the budget allows
+//! drops, A drops the oldest messages of its largest backlog, that of `car7`, and reports the loss.
+//!
+//! `overflow` decides which backlog loses messages, and reports every loss. `downtime` finds what has expired while the
+//! node was down. `short_queues` moves the queues of offline sessions into shared blocks. The folder reads no block.
 
 mod downtime;
 mod inventory;

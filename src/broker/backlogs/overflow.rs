@@ -1,4 +1,4 @@
-//! Watches the budgets of the node's backlogs, makes room when one is used up, and announces losses.
+//! Watches the budgets of the node's backlogs, makes room when one is used up, and reports losses.
 
 use std::collections::BinaryHeap;
 use std::sync::Arc;
@@ -14,26 +14,26 @@ use crate::machine::clock::{self, Clocks};
 use crate::message::QueuedMessage;
 use crate::topic::SubscriptionFilter;
 
-/// The hundredths of a budget at which the log warns.
+/// The usage of a backlog budget, in percent, at which the log warns.
 const WARN_AT: usize = 80;
-/// The hundredths of a budget below which it has room again.
+/// The usage of a backlog budget, in percent, below which it counts as having room again.
 const ROOM_BELOW: usize = 70;
-/// The time in which the blocks of dropped runs become unused: the next batch has removed these runs.
+/// The time until dropped messages free their storage, which happens when the next save has removed them.
 const RELEASED_WITHIN: Duration = Duration::from_millis(700);
 /// The time between two searches for messages that have expired, or whose blocks are lost.
 const PURGE_EVERY: Duration = Duration::from_secs(30);
-/// The shortest time between two announcements of losses.
+/// The shortest time between two reports of losses.
 const ANNOUNCE_EVERY: Duration = Duration::from_secs(5);
-/// The most ranges of publishes that one announcement names.
+/// The most ranges of publishes that one report of a loss lists.
 const RANGES_MAX: usize = 20;
 
 #[derive(Debug, Default)]
 pub(super) struct Due {
     sealing: Option<Instant>,
-    /// The batch that has the sleepers which were sealed last.
+    /// The number of the save that includes the offline sessions whose queues were last moved into blocks.
     sleepers: u64,
     relief: Option<Instant>,
-    /// When records may give way again, and the bytes that they have freed last.
+    /// When history records may next be dropped to make room. `freed` has the bytes that the last drop freed.
     records: Option<Instant>,
     freed: usize,
     purge: Option<Instant>,
@@ -42,7 +42,7 @@ pub(super) struct Due {
     inventory: super::inventory::Inventory,
 }
 
-/// A backlog's loss: the number of messages, about the bytes that this frees, and the bytes that it has left.
+/// The result of dropping a backlog's oldest messages: their number, about the bytes freed, and the bytes left.
 #[derive(Default)]
 struct Paid {
     messages: u64,
@@ -57,7 +57,8 @@ impl BudgetWatch {
         let (budget, is_due) = (blocks.budget(), |at: Option<Instant>| at.is_none_or(|at| at <= now));
         let sleepers = &self.storage.sleepers;
         let is_short = || budget.excess(Usage { disk: 0, ..blocks.usage() }, ROOM_BELOW) > 0;
-        // Otherwise each batch would take longer than the one before, and publishers wait for batches.
+        // Move more queues into blocks only when the previous ones are saved, or memory is short. Otherwise each save
+        // would take longer than the one before, and publishers wait for saves.
         let may_seal = self.storage.gate.safe() >= due.sleepers || is_short();
         if may_seal && seal_sleepers(sleepers, &self.context, is_short) {
             due.sleepers = self.storage.next_batch();
@@ -65,7 +66,7 @@ impl BudgetWatch {
         let has_too_many = || blocks.loose_bytes() > budget.loose_max() + sleepers.counts().loose_bytes;
         if has_too_many() && is_due(due.sealing) {
             self.seal_short_queues();
-            // The search may take a tenth of all time, and less if it does not help.
+            // Pause, so that scanning the queues takes at most a tenth of the time, and less if it frees too little.
             let pause = if has_too_many() { RELEASED_WITHIN } else { Duration::ZERO };
             due.sealing = Some(now + pause + 10 * clock::since(now));
         }
@@ -83,7 +84,8 @@ impl BudgetWatch {
         }
         let usage = blocks.usage();
         self.histories.watch_flood(usage);
-        // Records that have given way count until their blocks are unused, and the others can give way at any time.
+        // Leave histories out of the usage: dropped records will be freed soon, and the rest can be dropped at any
+        // time.
         let usage = match budget.excess(usage, WARN_AT) {
             0 => usage,
             _ => {
@@ -127,7 +129,7 @@ impl BudgetWatch {
         }
     }
 
-    /// Seals the queues that have at least half the average of loose bytes, however short they are.
+    /// Moves queued messages into blocks, for each queue that has at least half the average of bytes outside blocks.
     fn seal_short_queues(&self) {
         let sizes: Vec<(usize, Arc<Client>)> = self.backlogs(|state| state.session.backlog().loose_bytes());
         let groups = self.group_backlogs(Backlog::loose_bytes);
@@ -188,8 +190,9 @@ impl BudgetWatch {
         self.context.cluster().inspect(|cluster| cluster.streams.purge_runs(clocks, &steps));
     }
 
-    /// Frees about this many bytes. Expired messages go first, then blocks in copies, which their nodes have
-    /// themselves. Then absent clients and groups pay, then connected ones, and last other nodes.
+    /// Frees about this many bytes. Drops expired messages first, then message bodies in replicas, which their own
+    /// nodes still have. Then drops messages for offline clients and groups, for connected ones, and last for other
+    /// nodes.
     fn relieve(&self, mut bytes: usize, usage: Usage) {
         let (blocks, cluster) = (&self.context.blocks, self.context.cluster());
         let queued = || {
@@ -201,7 +204,7 @@ impl BudgetWatch {
         if before.saturating_sub(queued()) >= bytes {
             return;
         }
-        // With a disk, blocks take no memory.
+        // With a disk, blocks of messages take no memory, so dropping them helps only the disk budget.
         let budget = blocks.budget();
         let of_blocks = budget.disk.map_or(bytes, |_| budget.to_drop(Usage { memory: 0, ..usage }));
         let answers = |node: &_| cluster.is_some_and(|cluster| cluster.context.answers(node));
@@ -275,12 +278,12 @@ impl BudgetWatch {
         })
     }
 
-    /// Returns the clients that are awake and for which `size` is not zero, each with that size.
+    /// Returns the clients for which `size` is not zero, each with that size. Skips sleepers (packed offline sessions).
     fn backlogs(&self, size: impl Fn(&ClientState) -> usize) -> Vec<(usize, Arc<Client>)> {
         sized(self.sessions.awake(), |client| client.lock_as_it_is().map_or(0, |state| size(&state)))
     }
 
-    /// Like [`BudgetWatch::backlogs`], for the sessions that sleep.
+    /// Like [`BudgetWatch::backlogs`], for sleepers: offline sessions that are packed to save memory.
     fn sleeping_backlogs(
         &self,
         size: impl Fn(&PackedBacklog<QueuedMessage>) -> usize,
@@ -289,7 +292,7 @@ impl BudgetWatch {
         sized(self.sessions.clients(), |client| of_sleeper(client).unwrap_or(0))
     }
 
-    /// Returns the connected or the absent clients for which messages wait, each with their bytes.
+    /// Returns either the connected or the offline clients for which messages wait, each with the waiting bytes.
     fn queued_bytes(&self, is_connected: bool) -> Vec<(usize, Arc<Client>)> {
         let size = |client: &Client| {
             Some(client.queued_bytes()).filter(|it| it.1 == is_connected).map_or(0, |it| it.0)
@@ -300,7 +303,7 @@ impl BudgetWatch {
         }
     }
 
-    /// Announces the losses since the last call. Returns whether there were any.
+    /// Reports the losses since the last call in the log, the metrics and the events. Returns whether there were any.
     fn announce_losses(&self) -> bool {
         self.context.cluster().inspect(|it| it.sets.share_losses(clock::now()));
         let losses = self.context.blocks.losses.take_new();

@@ -1,4 +1,5 @@
-//! Moves the messages of sleeping sessions out of memory. Short queues share a block, because each block takes memory.
+//! Moves the queued messages of sleepers (packed offline sessions) out of memory, into blocks. Short queues share a
+//! block, because each block takes some memory.
 
 use std::sync::Arc;
 
@@ -7,11 +8,11 @@ use crate::broker::client::{Client, Sleepers};
 use crate::broker::context::BrokerContext;
 use crate::machine::clock::Clocks;
 
-/// The most queues that one tick seals, unless the memory is short.
+/// The most queues that one tick moves into blocks, unless memory is short.
 const QUEUES_A_TICK: usize = 1000;
 
-/// Seals the queues of the sleepers that have had loose messages for longest, as far as all of them have too many. Returns
-/// whether there were any.
+/// Moves the queued messages of sleepers (packed offline sessions) into blocks, while together they exceed their memory
+/// budget. Begins with the queue that has waited longest. Returns whether it has moved any.
 pub fn seal_sleepers(sleepers: &Sleepers, context: &BrokerContext, is_short: impl Fn() -> bool) -> bool {
     let (budget, mut sealed) = (context.blocks.budget(), 0);
     while sleepers.counts().loose_bytes > budget.sleeping_max() && (sealed < QUEUES_A_TICK || is_short()) {

@@ -1,4 +1,5 @@
-//! Gives one client a correction: a topic's retained message, or the empty message, in the form of a live publish.
+//! Sends corrections. A correction gives a subscriber a topic's current retained message, or an empty one if the topic
+//! was cleared, as a live publish. It is needed when the subscriber's last value is outdated, as after a partition.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -22,12 +23,13 @@ use crate::session::Delivered;
 use crate::session::frames::Frames;
 use crate::topic::Topic;
 
-/// The most corrections that a connection sends before it lets other tasks run.
+/// The most corrections (resent retained messages) that a connection sends before it lets other tasks run.
 const A_TURN: usize = 256;
 /// The most topics whose publisher with No Local is remembered. Beyond that, the oldest is forgotten.
 const WITHHELD_MAX: usize = 1 << 20;
 
-/// The facts about single clients that corrections need. No other lock is taken under these.
+/// What the node remembers about clients to decide which retained messages to resend to them as corrections. No other
+/// lock is taken under these locks.
 pub(super) struct CorrectionNotes {
     /// The stamp and the publisher of each retained message that No Local has withheld. Topics and clients are hashed.
     withheld: Mutex<ExpiringMap<u64, (Stamp, u64)>>,
@@ -43,25 +45,27 @@ impl Default for CorrectionNotes {
 }
 
 impl Deliverer {
-    /// Returns the number of corrections that sessions have got.
+    /// Returns how many retained messages were sent or queued to correct a subscriber's outdated value.
     pub fn corrections_sent(&self) -> u64 {
         self.corrections.sent.load(Ordering::Relaxed)
     }
 
-    /// Notes that a client with No Local has retained the message with this stamp.
+    /// Remembers that a client with No Local has published this retained message, so that it is not sent back later.
     #[cold]
     pub(crate) fn note_withheld(&self, client: &Client, topic: Topic<'_>, stamp: Stamp, now: Instant) {
         let (topic, client) = (Choice::key_of(topic.as_str()), Choice::key_of(client.id()));
         self.corrections.withheld.lock().insert(topic, (stamp, client), now, now);
     }
 
-    /// Spares a session that has just arrived the corrections for earlier changes. It has got those publishes elsewhere.
+    /// Exempts a session that has just arrived from corrections for earlier changes of retained messages. The session
+    /// has got those publishes on its former node.
     pub(crate) fn skip_corrections(&self, state: &mut ClientState) {
         let through = self.retained.lapses().last_change();
         state.record.subscriptions.values_mut().for_each(|it| it.skip_changes(through));
     }
 
-    /// Gives a session corrections for those of these topics that it has subscribed to. They have changed while it did not exist.
+    /// Sends a session the current retained messages of those `topics` that it subscribes to. These topics have changed
+    /// while the session did not exist.
     pub(crate) fn correct_missed(&self, client: &Arc<Client>, topics: &BTreeSet<String>) {
         let filters = if topics.is_empty() { return } else { client.lock().record.unshared_filters() };
         let (mut batch, mut missed) = (Batch::new(crate::machine::clock::now()), BTreeSet::new());
@@ -82,7 +86,7 @@ impl Deliverer {
         batch.finish(&self.context.metrics);
     }
 
-    /// Gives a client a correction. `granted` is the highest QoS of its subscriptions.
+    /// Sends a client a topic's current retained message, now or later. `granted` is its subscriptions' highest QoS.
     pub(super) fn correct(
         &self,
         client: &Arc<Client>,
@@ -90,7 +94,8 @@ impl Deliverer {
         correction: &Arc<Correction>,
         batch: &mut Batch,
     ) {
-        // The session has read the topic from its origin, perhaps this very message. The note leads to a correction otherwise.
+        // The session has got a publish of this topic late, perhaps this very message. `correct_late` will compare it
+        // with the retained message, and correct it if necessary.
         if self.corrections.last.has_come_late(client, &correction.topic) {
             return;
         }
@@ -103,7 +108,7 @@ impl Deliverer {
             return;
         }
         if is_kept && state.record.expiry > Duration::ZERO && !state.session.has_queue_limit() {
-            // The queue is stored, and moves with the session.
+            // Queue the correction now, because a persistent session's queue is saved and moves with it.
             self.send_correction(client, state, correction, batch);
         } else if is_kept || state.attachment.is_some() {
             state
@@ -117,14 +122,15 @@ impl Deliverer {
         }
     }
 
-    /// Sends some of the corrections that wait for a client. Returns `false` if its connection has to write first.
+    /// Sends some of the corrections (current retained messages) that wait for a client. Returns `false` if its
+    /// connection has to write first.
     pub(super) fn send_corrections(&self, client: &Arc<Client>, epoch: u64, batch: &mut Batch) -> bool {
         for _ in 0..A_TURN {
             let mut state = client.lock();
             if state.epoch != epoch || state.record.owed_retained.corrections.is_empty() {
                 break;
             }
-            // Live messages with QoS 0 need room, too.
+            // Do not fill the outbox with corrections: live QoS 0 messages need room there, too.
             if !state.session.is_idle() || state.session.fills_outbox() {
                 return false;
             }

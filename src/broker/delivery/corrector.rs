@@ -1,4 +1,6 @@
-//! Decides when subscribers need a correction, so that the last retained publish that each has got is the topic's retained message.
+//! Decides when subscribers need a correction: a topic's retained message, sent as a live publish. It starts from a
+//! lapse, in which the retained message differs from the last one that subscribers have got. A fence is a wait for all
+//! publishes that another node has sent so far.
 //!
 //! | a [lapse](crate::broker::retained::Lapse) | what happens |
 //! |---|---|
@@ -30,12 +32,13 @@ use crate::router::{MatchOptions, Router};
 
 /// The most topics and subscribers that one tick handles.
 const A_TICK: usize = 5000;
-/// The time after which a lapse that has to wait is judged again.
+/// The time until a changed retained message is examined again, if its publish may still arrive.
 const RETRY_AFTER: Duration = Duration::from_secs(2);
-/// The time for which the set may lag behind a forward, before subscribers get the set's older message.
+/// How long the replicated retained message may lag behind a forwarded publish. After that, subscribers get the older,
+/// replicated message again.
 const SET_WITHIN: Duration = Duration::from_secs(30);
 
-/// Turns lapses into corrections.
+/// Sends subscribers a topic's retained message if it has changed and the publish has not reached them.
 pub struct Corrector {
     router: Arc<Router<Subscriber>>,
     delivery: Arc<Deliverer>,
@@ -43,7 +46,8 @@ pub struct Corrector {
     steps: Mutex<Steps>,
 }
 
-/// The lapses on their way. Each is in one place. The number beside one is that of its change for which the fence counts.
+/// The lapses (retained messages that changed without a publish), each in exactly one of these stages. A fence waits
+/// for an origin's publishes in transit. The number beside a lapse is the change that its fence covers.
 #[derive(Default)]
 struct Steps {
     waiting: VecDeque<(Instant, LapseId)>,
@@ -67,7 +71,7 @@ impl Corrector {
             || self.delivery.retained.lapses().has_overdue(now)
     }
 
-    /// Does a limited part of the work that is due.
+    /// Examines a limited number of changed retained messages, and sends them to subscribers that missed the publish.
     pub(crate) fn handle_tick(&self, batch: &mut Batch) {
         let Some(cluster) = self.delivery.context.cluster() else { return };
         let (steps, now, mut work) = (&mut *self.steps.lock(), batch.now, 0);
@@ -100,7 +104,9 @@ impl Corrector {
         self.correct_late(cluster, batch);
     }
 
-    /// Takes a lapse to its next step. Returns the number of its subscribers.
+    /// Decides about a retained message that changed without its publish: waits for the publish, or sends the message
+    /// to the subscribers. `is_fenced` says that all publishes of its origin have arrived. Returns the number of
+    /// subscribers.
     fn judge(
         &self,
         cluster: &Cluster,
@@ -140,7 +146,8 @@ impl Corrector {
         }
         if shown.is_some() || latest.as_ref().is_none_or(is_published_removal) {
             let is_given = value::payload(lapse.given.as_ref()) == value::payload(shown.as_ref());
-            // A later start has only restored the message, and an heir may have the publish.
+            // Only the incarnation that took the publish counts. A later one has merely restored the message, and
+            // another node may still deliver the publish for the earlier one.
             let is_publisher =
                 origin.as_ref() == writer && writer.is_some_and(|it| it.incarnation.0 <= lapse.stamp.ms());
             let correction = Arc::new(Correction {
@@ -158,7 +165,7 @@ impl Corrector {
         locals.len()
     }
 
-    /// Corrects the sessions that have got older messages late, once they have caught up.
+    /// Sends the current retained messages to sessions that have got older ones out of order, once they have caught up.
     fn correct_late(&self, cluster: &Cluster, batch: &mut Batch) {
         let (all, now, mut work) = (&self.delivery.corrections.last, batch.now, 0);
         let clients = all.due(|noted| noted + FORWARD_WITHIN <= now);
@@ -171,7 +178,7 @@ impl Corrector {
             let behind = state.session.positions().map(|it| it.behind()).unwrap_or_default();
             if let Some(notes) = all.lock().get_mut(client.id()) {
                 if state.attachment.is_none() {
-                    // The next connection notes the queue again.
+                    // Forget the queued publishes of an offline client. They are recorded again when it connects.
                     notes.topics.retain(|_, it| it.arrival != Arrival::Queued);
                 }
                 notes.awaits_runs &= state.attachment.is_some() && state.session.backlog().has_runs();
@@ -192,7 +199,7 @@ impl Corrector {
             while let Some((key, last)) = next(after) {
                 after = Bound::Excluded(key.clone());
                 let correction = self.correction_after(cluster, &key, last, now);
-                // During a lapse, the publish may still come.
+                // The topic's retained message has changed, and its publish may still arrive. Check again later.
                 if self.delivery.retained.lapses().of(&key).is_some() {
                     continue;
                 }
@@ -212,7 +219,8 @@ impl Corrector {
         }
     }
 
-    /// Returns the correction that has to follow a session's last publish of a topic, if any.
+    /// Returns a correction if the topic's retained message differs from `last`, the last publish that a session has
+    /// got, and the session is owed the current value.
     fn correction_after(
         &self,
         cluster: &Cluster,
@@ -225,7 +233,7 @@ impl Corrector {
         let qos = shown.as_ref().and_then(value::summary).map(|it| it.qos);
         let is_owed = match last.arrival {
             Arrival::Live => false,
-            // No session gets a message with QoS 0 while its client is offline, and a removal may have been one.
+            // An offline client is owed no QoS 0 message, and the publish that cleared a topic may have had QoS 0.
             Arrival::Queued => qos.map_or(last.has_cleared, |it| it > QoS::AtMostOnce),
             Arrival::Late | Arrival::PutOff => true,
         };

@@ -1,7 +1,8 @@
-//! The last retained publishes of sessions that get messages outside the order of their node.
+//! Tracks the last retained publish of each topic for sessions that may get publishes out of order.
 //!
-//! For example, a session has `online` and then an older will in its queue, and its node crashes before it adds the correction. The
-//! node on which the client connects has seen no lapse. So it notes the queue here, and compares that with the retained messages.
+//! For example, a session has `online` and then an older will in its queue, and its node crashes before it queues
+//! `online` again as a correction. The node on which the client connects has seen no change of the retained message. So
+//! it records the queued publishes here, and compares them with the retained messages.
 
 use std::collections::BTreeMap;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -15,18 +16,19 @@ use crate::broker::client::Client;
 use crate::message::{ApplicationMessage, QueuedMessage};
 use crate::session::{Delivered, Session};
 
-/// The notes by client identifier. No other lock is taken under this one.
+/// The last retained publish of each topic that sessions have got, by client identifier. No other lock is taken under
+/// this lock.
 #[derive(Default)]
 pub(super) struct LastPublishes {
     sessions: Mutex<BTreeMap<Box<str>, SessionNotes>>,
-    /// Spares live publishes the lock.
+    /// Whether any session is tracked. If none is, live publishes skip the lock.
     has_any: AtomicBool,
 }
 
 pub(super) struct SessionNotes {
     client: Weak<Client>,
     noted: Instant,
-    /// Whether a part of the queue is on disk. Each of its runs is noted when it is loaded.
+    /// Whether a part of the session's queue is on disk. Its retained publishes are recorded as they are loaded.
     pub awaits_runs: bool,
     pub topics: BTreeMap<Arc<[u8]>, LastPublish>,
 }
@@ -37,20 +39,20 @@ pub(super) struct LastPublish {
     pub arrival: Arrival,
     /// The number of the publish in the session.
     place: u64,
-    /// Whether this or an earlier one has cleared the topic.
+    /// Whether this or an earlier publish has cleared the topic with an empty payload.
     pub has_cleared: bool,
 }
 
 /// How a publish has reached a session.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Arrival {
-    /// In the order of this node, so a lapse covers it.
+    /// As a live publish. The node's own tracking of retained changes corrects it if necessary.
     Live,
-    /// The publish was in the queue.
+    /// The publish was found in the session's queue.
     Queued,
-    /// From another holding, or from its origin.
+    /// Out of order: merged from another state of the session, or fetched from the publish's origin.
     Late,
-    /// The session has yet to read it from its origin.
+    /// Not yet: the session has skipped the publish, and will fetch it from its origin.
     PutOff,
 }
 
@@ -59,7 +61,8 @@ impl LastPublishes {
         self.sessions.lock()
     }
 
-    /// Drops empty notes. Returns the clients whose last note has a time that `is_due` accepts.
+    /// Forgets sessions with nothing left to compare. Returns the clients whose last update has a time that `is_due`
+    /// accepts.
     pub fn due(&self, is_due: impl Fn(Instant) -> bool) -> Vec<Arc<Client>> {
         let mut all = self.lock();
         all.retain(|_, it| it.client.strong_count() > 0 && (it.awaits_runs || !it.topics.is_empty()));
@@ -82,7 +85,7 @@ impl LastPublishes {
             SessionNotes { client: Weak::new(), noted: now, awaits_runs: false, topics: BTreeMap::new() };
         let notes = all.entry(client.id().into()).or_insert(new);
         if notes.client.as_ptr() != Arc::as_ptr(client) {
-            // Another holding has its own numbers.
+            // The client's session was replaced, and the new session numbers its messages differently.
             notes.topics.values_mut().for_each(|it| it.place = 0);
         }
         (notes.client, notes.noted) = (Arc::downgrade(client), now);
@@ -91,7 +94,8 @@ impl LastPublishes {
 }
 
 impl SessionNotes {
-    /// Notes a publish with this number in the session, which is 0 for a new one.
+    /// Records a retained publish if it is the session's last of its topic. `number` is its position in the session, or
+    /// 0 for a new message.
     fn note(&mut self, session: &Session, (topic, payload): (&str, &[u8]), number: u64, arrival: Arrival) {
         let place = if number == 0 { session.last_number() + 1 } else { number };
         let new = LastPublish { checksum: crc32fast::hash(payload), arrival, place, has_cleared: false };
@@ -116,7 +120,7 @@ impl SessionNotes {
 }
 
 impl Deliverer {
-    /// Notes the messages of a session whose client connects.
+    /// Records the retained publishes in a connecting client's queue, to compare them with the retained messages later.
     pub(crate) fn note_queue(&self, client: &Arc<Client>, session: &Session, now: Instant) {
         let messages = || session.sent().chain(session.backlog().loose());
         let has_runs = session.backlog().has_runs();
@@ -128,7 +132,8 @@ impl Deliverer {
         }
     }
 
-    /// Notes the messages of a run. One that `is_doubtful` may be from another holding.
+    /// Records the retained publishes in a part of the backlog that was just loaded. With `is_doubtful`, that part may
+    /// have been merged from another state of the session.
     pub(super) fn note_run(
         &self,
         client: &Arc<Client>,
@@ -146,7 +151,7 @@ impl Deliverer {
         }
     }
 
-    /// Notes the delivery of a retained publish.
+    /// Records that a session has got or skipped a retained publish, if the topic may need a correction later.
     #[inline(never)]
     pub(super) fn note_retained(
         &self,

@@ -1,4 +1,4 @@
-//! Messages that reach a session late: from its origin, from another holding, or from the disk.
+//! Messages that reach a session late: from their origin, from another state of the session, or from the disk.
 
 use std::sync::Arc;
 
@@ -42,7 +42,8 @@ impl Deliverer {
         let may_read = || self.permissions.check_read(&state.record, client.own_id(), topic).is_ok();
         let matching = matching.filter(|(_, subscription)| !subscription.restricted || may_read());
         let Some(all) = CombinedOptions::of_all(matching.map(|(_, with)| with)) else { return false };
-        // A stale session has only messages that it has not left to the urgent one.
+        // Skip a message that the urgent session of a bridge or an edge carries. Messages from a merged session have
+        // passed this check already.
         if source != MessageSource::StaleSession && is_diverted(client, &all.identifiers) {
             return false;
         }
@@ -54,7 +55,7 @@ impl Deliverer {
         matches!(delivered, Some(Ok(Delivered::Sent | Delivered::Queued | Delivered::Known)))
     }
 
-    /// Gives a client the messages of a run that it has asked for.
+    /// Gives a session the part of its backlog that was loaded into memory at its request.
     pub fn handle_loaded(&self, client: &Arc<Client>, loaded: &LoadedRun) {
         let clocks = Clocks::read();
         let (mut messages, lost) = loaded.entries::<QueuedMessage>(clocks);
@@ -71,7 +72,7 @@ impl Deliverer {
         if loaded.run.is_doubtful() {
             let record = &state.record;
             let is_wanted = |topic: Topic<'_>| {
-                // A message stays in the urgent lane when its topic is no longer urgent.
+                // The urgent session of a bridge or an edge keeps a message even if its topic is no longer urgent.
                 let is_subscribed = lane_of(client.id()) == Some(Lane::Urgent)
                     || record
                         .subscriptions
@@ -97,7 +98,7 @@ impl Deliverer {
     }
 }
 
-/// Makes an origin keep a publish that the session has passed over, so that it can read it.
+/// Makes the origin keep a publish that the session has skipped while catching up, so that it can be fetched later.
 #[cold]
 pub(super) fn note_passed(
     state: &mut ClientState,
@@ -125,7 +126,8 @@ pub(super) fn note_passed(
     batch.keeps_own |= is_own;
 }
 
-/// Returns the exit of messages that a client may no longer read. An edge has not chosen its subscriptions, so they are lost.
+/// Returns how to account for queued messages that a client may no longer read. For an edge they count as lost, because
+/// it has not chosen its subscriptions.
 pub(crate) fn exit_of_unreadable(client: &Client) -> Exit {
     edge_name(client.id()).map_or(Exit::End(EndReason::Unwanted), |_| Exit::Loss(LossReason::Grant))
 }

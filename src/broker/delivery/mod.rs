@@ -1,5 +1,8 @@
 //! Gives the clients of this node their copies of messages.
 //!
+//! For example, `app` on node A subscribes to `farm/#` with QoS 1. For a QoS 2 publish to `farm/temp`, this folder
+//! lowers the QoS to 1, and gives the message to the session of `app`, which sends or queues it.
+//!
 //! Every copy passes `deliver_copy`, which applies the access rules. The folder knows neither publishers nor groups.
 
 mod corrections;
@@ -52,13 +55,13 @@ pub(crate) enum Occasion<'a> {
 pub(crate) enum Skipped {
     /// The client may not read the topic.
     Denied,
-    /// The session has ended, or does not suit the occasion.
+    /// The session has ended, or cannot take a message of a shared subscription now.
     Unfit,
 }
 
 /// One subscription, or all of a client's subscriptions that match a topic.
 pub(crate) trait Subscription {
-    /// Returns the granted QoS, Retain As Published, the identifiers, and whether each message needs a check.
+    /// Returns the granted QoS, Retain As Published, the identifiers, and whether each message needs an access check.
     fn options(&self) -> (QoS, bool, &[NonZeroU32], bool);
 }
 
@@ -103,7 +106,7 @@ impl Deliverer {
         Deliverer { context, permissions, routing, retained, rules, corrections: Default::default() }
     }
 
-    /// Delivers a message to the subscribers on this node. Returns the copy of the message, if one was needed.
+    /// Delivers a message to the subscribers on this node. Returns the owned message for reuse, if one was allocated.
     pub(crate) fn deliver(
         &self,
         application: &ApplicationMessage<'_>,
@@ -159,7 +162,7 @@ impl Deliverer {
             Occasion::Shared(token, is_fit) if state.record.is_here() && is_fit(&state.session, qos) => {
                 (retain, Some(token))
             }
-            // A stale session has applied the subscriptions to the retain flag already.
+            // For a message from a merged session, Retain As Published was already applied when it was queued.
             Occasion::Late(source, queued) => (
                 queued.retain && (retain_as_published || source == MessageSource::StaleSession),
                 queued.token.as_ref(),
@@ -200,7 +203,7 @@ impl Deliverer {
                 }
                 note_unsent(&self.context, client, state, frames, unsent, batch);
                 begins_to_lose = state.record.note_outcome(unsent, batch.now);
-                // The copy for another identifier may have been sent.
+                // If overlapping subscriptions each get their own PUBLISH, one of these may have been sent.
                 let has_sent =
                     state.session.sends_each && identifiers.len() > 1 && !state.session.outbox().is_empty();
                 if has_sent {
@@ -247,7 +250,7 @@ impl Deliverer {
         Err(Skipped::Denied)
     }
 
-    /// Tells a session how its listener wants overlapping subscriptions to be served.
+    /// Sets whether a session sends one PUBLISH for each overlapping subscription, as its listener is configured.
     #[cold]
     fn choose_overlap(&self, client: &Client, state: &mut ClientState) {
         let limits = self.context.limits_on(state.record.identity.scope().map(|it| &*it.listener));
@@ -256,7 +259,8 @@ impl Deliverer {
             && lane_of(client.id()).is_none();
     }
 
-    /// Like [`deliver_copy`], for a message that is being published. It wakes the session only if the queue cannot decide.
+    /// Like [`deliver_copy`], for a live publish to a sleeper: an offline session that is packed to save memory. The
+    /// session is unpacked only if the message cannot simply be appended or dropped.
     #[inline(never)]
     fn deliver_to_sleeper(
         &self,
@@ -283,13 +287,13 @@ impl Deliverer {
     }
 }
 
-/// Returns whether a session leaves a message, which matches subscriptions with these identifiers, to its urgent lane.
+/// Returns whether these Subscription Identifiers leave a message to the urgent session of a bridge or an edge.
 #[inline(never)]
 fn is_diverted(client: &Client, identifiers: &[NonZeroU32]) -> bool {
     identifiers.contains(&DIVERTED) && lane_of(client.id()).is_some()
 }
 
-/// Looks after the queue of a client that has not got a message at once.
+/// Follows up on a message that was not sent at once: pages the backlog, has the origin keep it, or records its loss.
 #[inline(never)]
 fn note_unsent(
     context: &BrokerContext,
@@ -307,7 +311,7 @@ fn note_unsent(
         Delivered::PassedOver if let Some(publish) = frames.publish() => {
             note_passed(state, client.id(), context, publish, frames.application().topic, batch);
         }
-        // A correction may still bring it.
+        // The loss of a retained publish is not certain, because the node may resend it as a correction.
         Delivered::Dropped(DropReason::QueueFull) if frames.application().retain => {
             note_exit(Exit::PossibleLoss(LossReason::Limit))
         }

@@ -19,12 +19,12 @@ use crate::session::frames::Frames;
 use crate::session::{Delivered, DropReason};
 use crate::topic::{SubscriptionFilter, Topic, TopicFilter};
 
-/// The rights of one subscription of one connection, as far as they are the same for all messages.
+/// The cached part of the access check for a subscription to a queue or a history, which holds for all its messages.
 pub(crate) struct ReadRights {
-    /// The generation of the access rules, and the filter of the queue or history, for which they were found.
+    /// The change counter of the access rules when these rights were computed. They are also valid only for `filter`.
     generation: u64,
     filter: TopicFilter,
-    /// Whether the access rules allow all of that filter.
+    /// Whether the access rules let the client read every topic of the queue's or history's filter.
     covers_filter: bool,
     mountpoint: Box<str>,
     service: Option<Arc<ServiceReads>>,
@@ -44,25 +44,27 @@ pub(crate) struct StoredSource<'a> {
     pub qos: QoS,
     /// The present filter of the queue or history.
     pub filter: &'a TopicFilter,
-    /// Notified when a check that has to wait can be repeated.
+    /// Notified when the authorization service has answered, so that a waiting check can be repeated.
     pub answered: &'a Arc<Notify>,
 }
 
-/// The result of [`Deliverer::check_stored`].
+/// Whether a client may get a job or a history's record. The result of [`Deliverer::check_stored`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum StoredAccess {
     Allowed,
-    /// Deliver the message as one of a restricted subscription, so that the access rules decide about its topic.
+    /// The access rules still have to check the message's topic. Deliver it with `restricted` set.
     ByRules,
     Denied,
     /// The service at `acl_url` has not answered yet.
     Unknown,
-    /// The service fails, and the message is from a former filter. The service may have allowed the present one.
+    /// The service at `acl_url` fails, and the message is outside the current filter of its queue or history. Messages
+    /// within that filter may still be allowed.
     Unanswered,
 }
 
 impl Deliverer {
-    /// Checks a stored message. `known` keeps results from call to call. The client must not be locked.
+    /// Checks whether a client may get a job or a history's record with this topic. `known` caches results from call to
+    /// call. The client must not be locked.
     #[inline]
     pub(crate) fn check_stored(
         &self,

@@ -13,7 +13,7 @@ use crate::machine::clock;
 /// A session that is moving to this node. Its subscriptions exist already.
 struct Expected {
     installer: Weak<Installer>,
-    /// `None` once the session is here.
+    /// The client that collects new messages during the move. `None` once the session is installed.
     client: Option<Arc<Client>>,
     routed_by: u64,
 }
@@ -47,7 +47,7 @@ impl Arriving for Expected {
     ) -> Result<FinishArrival, MalformedSession> {
         let installer = self.installer.upgrade().ok_or(MalformedSession)?;
         let client = self.client.clone().ok_or(MalformedSession)?;
-        // The origins of messages for groups are told when these are accepted.
+        // Check before reading the snapshot: reading accepts its shared messages, and their origins are told of that.
         installer.check_newest(client.id(), claim)?;
         let mut image = installer.read_image(state)?;
         installer.meet_unheard(&mut image);
@@ -57,7 +57,8 @@ impl Arriving for Expected {
         let (installer, client) = (self.installer.clone(), Arc::downgrade(&client));
         Ok(Box::new(move |missing| {
             if let Some((installer, client)) = installer.upgrade().zip(client.upgrade()) {
-                // The session has dropped its positions in the streams that it is done with, so those look unknown by now.
+                // Add only origins that are new since the session was installed. The session has dropped its positions
+                // for origins that it has caught up with, so those would wrongly look unknown.
                 let mut origins = installer.member_origins();
                 origins.retain(|origin| !met.contains(origin));
                 with_session_here(&client, |state| {

@@ -63,8 +63,8 @@ impl Departures {
         let cluster = self.context.cluster().filter(|cluster| cluster.copies.is_stopping());
         let told = cluster.map(|cluster| cluster.context.live_origins()).unwrap_or_default();
         let mut state = client.lock();
-        // This node has a later claim, or a connection is opening here that is about to make one. Then the owner is
-        // decided again.
+        // Keep the session if this node has a later claim, or an opening connection is about to make one. The cluster
+        // then decides the owner again.
         if state.record.ended || client.claim() > to {
             return None;
         }
@@ -72,7 +72,8 @@ impl Departures {
         state.take_over();
         state.tell(|_| TraceEvent::of(Happening::SessionLeaves, id).with_some("to", node.as_ref()));
         let departing = if purpose == Purpose::Discard || state.record.expiry.is_zero() {
-            // A holding from a disk or a copy may have messages that its client has acknowledged elsewhere.
+            // Skip the accounting for a session from a disk or a replica that the client has not used since: the client
+            // may have acknowledged its messages on another node.
             if state.record.expiry.is_zero() || state.record.lineage.ancestry.is_served {
                 self.endings.note_session_end(&client, &state, EndReason::SessionEnded);
             }
@@ -80,7 +81,7 @@ impl Departures {
             None
         } else {
             state.detach();
-            // Origins that know of this node's stop give their messages for groups to other members.
+            // Drop shared messages whose origins know that this node stops: those origins give them to other members.
             let is_told = |origin: &ReplicaId| told.contains(&origin_of(origin));
             if !told.is_empty() {
                 state
@@ -129,7 +130,7 @@ struct DepartingSession {
     epoch: u64,
     /// The claim with which this node has the session.
     claim: Stamp,
-    /// If the last snapshot was for another site, its messages that stay in this one.
+    /// If the last snapshot went to another site: the messages that it left out, because their topics are site-local.
     left_behind: Mutex<Option<Publishes>>,
 }
 
@@ -219,7 +220,8 @@ impl Departing for DepartingSession {
         departures.routing.hand_over_exclusive(&self.client);
         let mut state = self.client.lock();
         if !state.record.ended && state.epoch == self.epoch {
-            // A late receipt is for an earlier snapshot. Groups have given their messages since then to no other member.
+            // The new owner's confirmation may be for an earlier snapshot. Shared messages that were queued after that
+            // snapshot have not moved, and must go to other members.
             let sent =
                 if state.record.shipped { u64::MAX } else { state.record.lineage.ancestry.first_shipped };
             state.session.number_messages();
@@ -237,7 +239,8 @@ impl Departing for DepartingSession {
                     || lost,
                 );
             }
-            // The session has moved and not ended. So have its messages and its will.
+            // The messages and the will have moved with the session. Clear them, so that ending it here affects
+            // neither.
             state.session.release_tokens();
             state.session = Session::new(departures.context.limits().session.clone());
             state.record.will = None;

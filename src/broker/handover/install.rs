@@ -1,4 +1,4 @@
-//! Installs the image of a session, wherever it comes from.
+//! Installs a session from its image (a snapshot of its state), which comes from a disk, a node, a replica or a backup.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -21,23 +21,23 @@ use crate::session::version::Rank;
 use crate::thin::ThinCollect;
 use crate::topic::SubscriptionFilter;
 
-/// How long the will of a restored session waits at least. A keeper says by then that it has published the will.
+/// The least delay for the will of a session from the disk. By then the keeper has said if it has published the will.
 const RESTORED_WILL_WAITS: Duration = Duration::from_secs(3);
 
-/// Where an image comes from.
+/// Where the snapshot of a session comes from.
 pub enum ImageSource<'a> {
-    /// This node's disk, where it has this number.
+    /// This node's disk, with the session's number there and the messages that are saved for it.
     Disk(u64, Box<SavedMessages>),
-    /// Its former owner. Messages of the origins in the list may still be on their way here.
+    /// The session's former owner. Messages of the origins in the list may still be on their way here.
     Move(&'a [u64]),
-    /// The copy of a lost node, with the publishes that this node would still have got.
+    /// The replica of a lost node, with the positions from which the session has to read the publishes sent to that
+    /// node.
     Copy(SessionPart),
-    /// A backup.
     Backup,
 }
 
 impl Installer {
-    /// Creates a session from its image, with the claim `claim`.
+    /// Creates and installs a session from its snapshot. This node owns it with `claim`.
     pub(in crate::broker) fn create_from_image(
         &self,
         image: SessionImage,
@@ -81,11 +81,12 @@ impl Installer {
         Ok((client, routed_by))
     }
 
-    /// Ends a client that was [created from a record](Broker::create_from_record), and whose image does not come.
+    /// Ends a client that was [created from a record](Broker::create_from_record), but whose snapshot was not
+    /// installed.
     pub(super) fn abandon(&self, client: &Arc<Client>) {
         let mut batch = Batch::new(clock::now());
         self.endings.end_session(client, client.lock(), &mut batch);
-        // The messages that it had for groups have gone to other members.
+        // Flush the output of the group members that have got the ended session's shared messages.
         batch.finish(&self.context.metrics);
     }
 
@@ -96,8 +97,8 @@ impl Installer {
         later.map_or(Ok(()), |_| Err(MalformedSession))
     }
 
-    /// Gives a client that was [created from a record](Broker::create_from_record) the rest of its image, and makes
-    /// it the client's session on this node.
+    /// Completes a client that was [created from a record](Broker::create_from_record) with the messages and the will
+    /// in its snapshot, and registers it as the client's session on this node.
     pub(super) fn install(
         &self,
         client: &Arc<Client>,
@@ -130,7 +131,7 @@ impl Installer {
             session.continue_from_copy(part);
         }
         session.spread_ids(getrandom::u64().unwrap_or_default());
-        // Not all nodes may have been asked yet. Another node may have a stale session, or a copy of this one.
+        // A node that was not asked yet may still have an older state of this session, or a replica of it.
         cluster.inspect(|it| match is_restored {
             true => it.handovers.note_possible_stale_sessions(now),
             false => it.handovers.note_possible_stale_session(client.id(), now),
@@ -152,9 +153,9 @@ impl Installer {
             ImageSource::Move(missing) => state.session.finish_arrival(missing),
             ImageSource::Copy(_) | ImageSource::Backup => state.session.finish_arrival(&[]),
         }
-        // The session has had a connection, although not on this node or since its start. So it counts as present.
+        // Mark the session as one that has had a connection, so that the next CONNACK says Session Present.
         state.detach();
-        // The disk has all of a session whose client was away.
+        // Save the session, unless it is from the disk and its client was offline: then the disk has all of it.
         if !is_restored || head.ends_ms.is_none() {
             self.storage.keep_stored(client, &mut state);
         }
@@ -174,7 +175,7 @@ impl Installer {
             None => self.routing.adopt_exclusive(client, now),
         }
         client.awaits_former.store(false, Ordering::Release);
-        // A restored session sleeps by now, and its lock would wake it.
+        // Avoid the lock if possible: it would unpack a restored session, which has been packed to save memory by now.
         if is_restricted || former.is_some() {
             self.subscriptions.remove_unreadable_after_move(client, now);
         }
@@ -182,13 +183,13 @@ impl Installer {
         Ok(())
     }
 
-    /// Returns the origins that a session which moves here may not have met on its way.
+    /// Returns the latest incarnation of each other member: the origins that an arriving session may not know yet.
     pub(super) fn member_origins(&self) -> Vec<u64> {
         self.context.cluster().map(|cluster| cluster.sets.member_origins()).unwrap_or_default()
     }
 
-    /// Merges the copy of a lost node into a client's session here. `part` has the publishes that this node would still
-    /// have got.
+    /// Merges a session from a lost node's replica into the client's session here. `part` has the positions from which
+    /// the session has to read the publishes that were sent to the lost node.
     pub(in crate::broker) fn merge_copy(
         &self,
         client: &Arc<Client>,
@@ -211,7 +212,8 @@ impl Installer {
             (state.record.lineage.ancestry.fresh, state.last_message())
         };
         self.merge_image(client, SessionImage { head, body, ancestry })?;
-        // A holding that waits for its owner stays fresh: origins go on sending their messages to both.
+        // Keep the mark `fresh` unless the client has used the session here. The mark says that origins send the later
+        // messages to the session's owner, too.
         let mut state = client.lock();
         let after = state.last_message();
         let own = state.record.lineage.ancestry.allocate();
@@ -223,7 +225,7 @@ impl Installer {
         Ok(())
     }
 
-    /// Returns the parts of an image: its head, a session without a connection, and an ancestry with a version.
+    /// Unpacks a session's snapshot into its header, an offline session, and the version data that merges need.
     pub(super) fn open_image(
         &self,
         image: SessionImage,
@@ -244,12 +246,12 @@ impl Installer {
             return Err(MalformedSession);
         }
         session.skip_numbers(ancestry.version.last());
-        // A stored version is not written again for each message.
+        // The saved version may lag behind the messages, because it is not rewritten for each one.
         ancestry.version.advance(session.number_messages(), || getrandom::u64().unwrap_or_default());
         Ok((head, session, ancestry))
     }
 
-    /// Lets the will of an image wait for its time, at least until `earliest`.
+    /// Schedules the will in a session's snapshot, if there is one, for its due time but not before `earliest`.
     pub(super) fn install_will(
         &self,
         client: &Arc<Client>,
@@ -259,7 +261,7 @@ impl Installer {
         clocks: Clocks,
     ) {
         let Some(will) = head.will.clone().and_then(|will| will.into_pending(clocks.now)) else { return };
-        // The time may be by a clock that was ahead.
+        // Wait no longer than the will's delay: the saved due time may come from a clock that was ahead.
         let latest = clocks.now + will.delay;
         let due = head.will_due_ms.map_or(latest, |at| clocks.to_instant(at).min(latest));
         let due = state.record.timers.expiry.map_or(due, |ends| due.min(ends.at()));
@@ -268,12 +270,13 @@ impl Installer {
     }
 }
 
-/// A session that is being opened has no claim yet, and is not older.
+/// Returns whether `former` has an earlier claim than `claim`. A session that is being opened has none, and is not
+/// older.
 fn is_older(former: &Client, claim: Stamp) -> bool {
     former.claim() > Stamp::default() && former.claim() < claim
 }
 
-/// Returns for each origin the number below which the copy of a lost node has had all publishes.
+/// Returns, for each origin, the number below which the replica of a lost node has had all publishes.
 fn had_below(part: &SessionPart) -> BTreeMap<u64, u64> {
     part.after.iter().map(|(origin, position)| (*origin, position.from)).collect_map()
 }

@@ -1,4 +1,7 @@
-//! The broker's part in moving sessions between nodes: it gives their images out and installs them.
+//! The broker's part in moving sessions between nodes: it makes their images (snapshots), and installs them.
+//!
+//! For example, `car7` has a session on node A and reconnects to node B. On A, `departure` closes the old connection
+//! and makes the image. On B, `arrival` subscribes the session and installs the image. Then A forgets the session.
 //!
 //! A session that moves loses no message and gets none twice. `cluster::handover` decides which node owns a session and
 //! carries the image; this folder knows no peers.
@@ -24,7 +27,7 @@ use crate::broker::system::SystemTopics;
 pub use departure::Departures;
 pub use install::ImageSource;
 
-/// Makes images of sessions the sessions of this node, or merges them into these.
+/// Installs snapshots of sessions on this node, or merges them into the sessions that the node has.
 pub struct Installer {
     context: Arc<BrokerContext>,
     sessions: Arc<Sessions>,

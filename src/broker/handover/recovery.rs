@@ -1,4 +1,4 @@
-//! Continues sessions from this node's disk, and from the copies of lost nodes.
+//! Continues sessions from this node's disk, and from the replicas of lost nodes.
 
 use std::collections::BTreeMap;
 
@@ -34,7 +34,8 @@ impl Installer {
             }
             state.note_record_unsaved();
         }
-        // The client has not chosen this node, and the last start may have ended before it had spread such sessions.
+        // This node took the session over without its client connecting. The previous incarnation may have ended before
+        // it had spread such sessions over the cluster.
         if let Some(client) = installed.filter(|_| connected != Stamp(claim)) {
             self.sessions.note_adopted(&client);
         }
@@ -47,7 +48,8 @@ impl Installer {
         Ok(())
     }
 
-    /// See [`CopyHost::revive`](crate::cluster::host::CopyHost::revive).
+    /// Continues a session from the replica of a lost node. See
+    /// [`CopyHost::revive`](crate::cluster::host::CopyHost::revive).
     pub(crate) fn revive(&self, copied: &Copied, claim: Stamp, id: &str) -> Result<bool, MalformedSession> {
         let cluster = self.context.cluster().ok_or(MalformedSession)?;
         let live =
@@ -63,7 +65,7 @@ impl Installer {
             let starts: Vec<u64> = copy.starts().map(|start| origin_of(&start)).collect();
             (image, copy.positions(), starts, copy.head.of.clone())
         };
-        // The session reads what other nodes have sent to the lost node after its last batch.
+        // The session has to read what other nodes sent to the lost node after the last update of the replica.
         let part = SessionPart {
             former: of.name.as_str().to_owned(),
             claim: image.head.claim,
@@ -77,7 +79,8 @@ impl Installer {
             };
             self.context.blocks.note_exit(Exit::Loss(LossReason::Site), Receiver::Client(id), || lost);
         }
-        // Origins of which the lost node had not heard may have sent to the owners before it. It knew its earlier starts.
+        // Origins that the lost node had not heard from may have sent to the session's earlier owners. The lost node's
+        // own earlier incarnations do not count, because it knew them.
         let unheard: Vec<u64> = part
             .after
             .iter()

@@ -1,4 +1,5 @@
-//! Merges two holdings of a session: the one here, and a stale session from another node, a disk or a copy.
+//! Merges two holdings of a session. A holding is the session's state as one node, disk or replica has it. The holding
+//! with the higher rank has seen the client more recently.
 //!
 //! | part | the merged session has |
 //! |---|---|
@@ -27,13 +28,14 @@ use crate::session::{MessageSource, Session};
 use crate::topic::{SubscriptionFilter, Topic, TopicFilter};
 
 impl Installer {
-    /// Reads an image that another node has sent.
+    /// Decodes the snapshot of a session that another node has sent.
     pub(super) fn read_image(&self, bytes: &[u8]) -> Result<SessionImage, MalformedSession> {
         let SessionImage { head, body, ancestry } = SessionImage::read(bytes)?;
         Ok(SessionImage { head, body: body.accept(&*self.context, clock::now()), ancestry })
     }
 
-    /// Lets a session that comes from another node, and is behind, also read the origins that only this node knows.
+    /// If an arriving session still has to fetch missed publishes, adds the origins that only this node knows to those
+    /// that it fetches from.
     pub(super) fn meet_unheard(&self, image: &mut SessionImage) {
         if let Some((cluster, positions)) = self.context.cluster().zip(image.body.progress.positions.as_mut())
         {
@@ -41,14 +43,14 @@ impl Installer {
         }
     }
 
-    /// Merges a stale session that another node has sent into the session here.
+    /// Merges another node's state of a client's session into the session here.
     pub(crate) fn merge(&self, id: &str, bytes: &[u8]) -> Result<Merged, MalformedSession> {
         let mut image = self.read_image(bytes)?;
         self.meet_unheard(&mut image);
         self.merge_image(&self.sessions.find(id).ok_or(MalformedSession)?, image)
     }
 
-    /// Merges another holding into a client's session. Returns an error if the session is on its way to another node.
+    /// Merges another state of a client's session into the one here. Fails if the session is moving to another node.
     pub(in crate::broker) fn merge_image(
         &self,
         client: &Arc<Client>,
@@ -56,10 +58,10 @@ impl Installer {
     ) -> Result<Merged, MalformedSession> {
         let mut stale = PortableRecord::read(&image.head.record)?.into_record()?;
         if !client.lock().record.is_here() {
-            return Err(MalformedSession); // The session's next owner is offered it.
+            return Err(MalformedSession); // The snapshot will be offered to the session's next owner.
         }
         if client.lock().record.identity != stale.identity {
-            // Another user never gets these messages.
+            // The two sessions belong to different users. Report the snapshot's messages as possibly lost.
             let name = |(_, item): (u64, Item<QueuedMessage>)| match item {
                 Item::Loose(queued) => queued.message.publish,
                 Item::Stub(stub) => stub.publish,
@@ -84,7 +86,8 @@ impl Installer {
             now,
         );
         merge_readings(client, stale.readings.take());
-        // Messages without a version must come only once, and that is with the next offer.
+        // After new subscriptions, the other node sends its snapshot again. Without a version, duplicate messages
+        // cannot be recognized, so they are merged only from that second snapshot.
         let merged = match routed_by.is_some() && !has_version {
             true => Ok(()),
             false => self.merge_messages(client, image, routed_by.map(|_| filters), &mut batch),
@@ -97,8 +100,8 @@ impl Installer {
         merged.map(|()| routed_by.map_or(Merged::All, |routed_by| Merged::Subscriptions { routed_by }))
     }
 
-    /// Merges and ends the stale session of a client whose session has arrived here. If the arrived session may
-    /// include its messages already, they are merged only if it has notes of what it had.
+    /// Merges `former`, this node's older session of a client, into the session that has just arrived, and ends it. If
+    /// `former` was sent to another node before, it is merged only if duplicates can be recognized (`has_notes`).
     pub(super) fn merge_former(
         &self,
         client: &Arc<Client>,
@@ -128,7 +131,7 @@ impl Installer {
             drop(state);
             let fresh = ancestry.fresh.filter(|fresh| self.context.is_fresh(fresh, now));
             let filters = client.lock().record.unshared_filters();
-            // The subscriptions are added before they end there, so that no message is missed in between.
+            // Add the subscriptions to the new session before `former` ends, so that no message is missed in between.
             let routed_by =
                 self.merge_subscriptions(client, (former.claim().0, began), &ancestry, subscriptions, now);
             merge_readings(client, readings);
@@ -140,7 +143,7 @@ impl Installer {
             let owed = state.session.owed();
             (state.session, state.record.will) = (Session::new(self.context.limits().session.clone()), None);
             self.endings.end_session(former, state, &mut batch);
-            // The session does not move before this, see `Client::awaits_former`.
+            // `Client::awaits_former` keeps the session from moving to another node until this merge is done.
             if self.merge_messages(client, image, routed_by.map(|_| filters), &mut batch).is_err() {
                 let has_ended = client.lock().record.ended;
                 let exit = if has_ended {
@@ -155,8 +158,8 @@ impl Installer {
         batch.finish(&self.context.metrics);
     }
 
-    /// Merges all but the subscriptions. If the other holding has added any, `former_filters` are those that this one had.
-    /// Returns an error if the session moves or ends meanwhile.
+    /// Merges all of the snapshot `other`, except its subscriptions, into the client's session. If `other` has added
+    /// subscriptions, `former_filters` are the filters from before. Fails if the session moves or ends meanwhile.
     fn merge_messages(
         &self,
         client: &Arc<Client>,
@@ -180,15 +183,15 @@ impl Installer {
         {
             fresh.last = 0;
         }
-        // Then the other holding has got nothing that the session has not had, or gets from the origins, but for
-        // further filters.
+        // If this holds, the session has had each message of `other`, or will get it from its origin. Only messages for
+        // filters that `other` has added can be new.
         let mut descends = state.record.lineage.ancestry.includes(&other.ancestry);
         if state.attachment.is_none() && other.ancestry.version.rank > state.rank() {
             other = self.replace_holding(client, &mut state, other)?;
             let own = &state.record.lineage.ancestry;
             other.ancestry.spoil_if_known_to(own);
             (descends, former_filters) = (own.includes(&other.ancestry), None);
-            // Origins send a restarted node again what its disk lacks.
+            // Origins resend to a restarted node what its disk lacks. `had_below` identifies those duplicates.
             had_below = other.ancestry.fresh.take().map(|_| own.notes.had_below.clone()).unwrap_or_default();
         }
         let SessionImage { head, mut body, ancestry } = other;
@@ -201,7 +204,8 @@ impl Installer {
             own.lineage.begin_notes(session);
         }
         let version = own.lineage.ancestry.version.clone();
-        // If the client has been told since then that it has no session, it has no packet identifiers of the older one.
+        // Keep the other session's unfinished QoS 2 identifiers, unless the client has since been told that it has no
+        // session, and so has discarded them.
         if own.lineage.goes_on_from(head.claim) {
             session.release_elsewhere(body.incomplete());
         }
@@ -262,7 +266,7 @@ impl Installer {
         Ok(())
     }
 
-    /// Gives a session the messages of another holding. Returns an error if the session moves or ends meanwhile.
+    /// Gives a session the messages from another state of itself. Fails if the session moves or ends meanwhile.
     fn deliver_stale(
         &self,
         client: &Arc<Client>,
@@ -293,7 +297,7 @@ impl Installer {
         Ok(())
     }
 
-    /// Continues a session without a connection as the holding `newer`. Returns the holding that it was.
+    /// Replaces the state of an offline session with the snapshot `newer`. Returns a snapshot of the replaced state.
     fn replace_holding(
         &self,
         client: &Arc<Client>,
@@ -306,7 +310,7 @@ impl Installer {
         session.spread_ids(getrandom::u64().unwrap_or_default());
         let older = state.export(client, &mut SessionPart::default(), &[], clocks.now);
         let had_below = std::mem::take(&mut ancestry.notes.had_below);
-        // The subscriptions are merged already.
+        // Keep the existing notes about changes of subscriptions, because those are merged already.
         ancestry.notes = older.ancestry.notes.clone();
         ancestry.notes.had_below = had_below;
         ancestry.version.fork();
@@ -325,9 +329,9 @@ impl Installer {
         Ok(older)
     }
 
-    /// Makes the changes of subscriptions that the client has made later in the holding `other`, which has this claim
-    /// and this [beginning](crate::broker::sessions::Lineage::began).
-    /// Returns the last of the new routes, if there are any.
+    /// Adds and ends subscriptions where the client's last change is in `other`, another state of its session. That
+    /// state has this claim and this [beginning](crate::broker::sessions::Lineage::began). Returns the sequence number
+    /// of the last new route, if there is one.
     fn merge_subscriptions(
         &self,
         client: &Arc<Client>,
@@ -345,7 +349,7 @@ impl Installer {
                 discount_unknown(&state.record, &mut own);
                 state.record.lineage.ancestry.allocate().notes = own.notes.clone();
             }
-            // A session that has begun later, because this one could not be reached, lacks filters which the client never ended.
+            // If `other` began later, while this session was unreachable, it lacks filters that the client never ended.
             let is_new = began > state.record.lineage.began;
             let is_ended = |filter: &&SubscriptionFilter| {
                 has_version
@@ -409,7 +413,7 @@ impl Installer {
     }
 }
 
-/// Gives a holding the lowest rank if its client may never have learned of it, and has not used it.
+/// Gives a session the lowest priority in a merge if its client may never have learned of it, and has not subscribed.
 fn discount_unknown(record: &SessionRecord, ancestry: &mut Ancestry) {
     if record.is_unconfirmed() && record.subscriptions.is_empty() {
         let lowest = Rank { connected: 1, changes: 0 };
@@ -417,7 +421,7 @@ fn discount_unknown(record: &SessionRecord, ancestry: &mut Ancestry) {
     }
 }
 
-/// Adds the progress that another holding has made in the histories to which the client is subscribed.
+/// Merges the replay positions in histories from another state of the client's session.
 fn merge_readings(client: &Client, others: Readings) {
     if !others.is_empty() {
         let mut state = client.lock();

@@ -1,4 +1,7 @@
 //! Topics as operators write and rename them, and the topics that the broker reserves. The folder knows no clients.
+//!
+//! For example, `lamp1` publishes to `old/state` on node A. A rewrite rule with the destination `devices/%c/state`
+//! renames the topic to `devices/lamp1/state`.
 
 mod reserved;
 mod rewrite;

@@ -9,7 +9,7 @@ use crate::topic::TopicFilter;
 /// The first level of the broker's own topics.
 pub const ROOT: &str = "$SYS";
 
-/// The beginning of `$jobs/NAME/#`, and of the topics that such a worker gets.
+/// The prefix of `$jobs/NAME/#`, with which a worker subscribes to a queue, and of the topics of the jobs that it gets.
 pub const JOBS: &str = "$jobs/";
 
 /// The prefix of client identifiers that are reserved for the node's own bridges.
@@ -21,11 +21,12 @@ pub const UPLINK_CLIENTS: &str = "$bridge/$edge/";
 /// The topic on which an edge and its hub talk about their link. Its messages reach no subscriber.
 pub const EDGE_CONTROL: &str = "$SYS/edge";
 
-/// The Subscription Identifier with which the ordinary session of a bridge or an edge leaves topics to the urgent one. As
-/// a part of a subscription, it is stored and moves with the session. For other clients it has no such meaning.
+/// A Subscription Identifier that excludes topics: the ordinary session of a bridge or an edge skips matching messages,
+/// because its urgent session carries them. It is stored and moves with the session. For other clients it is not
+/// special.
 pub const DIVERTED: NonZeroU32 = NonZeroU32::new(0x0fff_ffff).unwrap();
 
-/// Returns the lane of a session, if that is one of a bridge or an edge.
+/// Returns whether this is the ordinary or the urgent session of a bridge or an edge. `None` for other clients.
 pub fn lane_of(client_id: &str) -> Option<Lane> {
     (edge_name(client_id).is_some() || client_id.starts_with(BRIDGE_CLIENTS))
         .then(|| Lane::of_session(client_id).0)

@@ -56,7 +56,7 @@ struct Rules {
     root: NodeId,
 }
 
-/// The result for a topic.
+/// The result of applying the rewrite rules to a topic or filter.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Rewritten {
     /// No rule matches the topic.
@@ -145,7 +145,7 @@ impl Rules {
     }
 }
 
-/// The results for topics to which a connection has recently published.
+/// The cached results of the rewrite rules for the topics to which a connection has recently published.
 pub type RewriteCache = TopicMemo<Rewritten, { 128 << 10 }>;
 
 impl Remembered for Rewritten {

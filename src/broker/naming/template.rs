@@ -20,7 +20,6 @@ enum Part {
 /// The names of the client for which a template is filled in.
 #[derive(Clone, Copy, Debug)]
 pub struct Names<'a> {
-    /// The client identifier.
     pub client_id: &'a str,
     /// The user name, if the client has one.
     pub user_name: Option<&'a str>,

@@ -7,7 +7,7 @@ use crate::topic::Topic;
 /// Memory for an entry in addition to its topic and the heap memory of its value.
 const OVERHEAD: usize = 96;
 
-/// A value in the cache.
+/// A value that a `TopicMemo` can cache.
 pub(crate) trait Remembered: Clone {
     /// Returns the heap memory of the value in bytes.
     fn heap_size(&self) -> usize {
@@ -42,6 +42,7 @@ impl<V: Remembered, const MAX_BYTES: usize> TopicMemo<V, MAX_BYTES> {
         }
         if size <= MAX_BYTES {
             self.bytes += size;
+            debug_assert!(self.bytes <= MAX_BYTES, "the cache exceeds its limit");
             self.known.insert(topic.as_str().into(), found.clone());
         }
         found

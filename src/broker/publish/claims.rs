@@ -1,5 +1,5 @@
-//! On an edge, a message for the hub names its publisher and its time, because it may reach the hub days later.
-//! Data of Sparkplug also names its birth.
+//! An edge node adds the publisher and the time to each message for the hub, as user properties, because the message
+//! may arrive days later. Sparkplug data also gets the identifier of its birth message.
 
 use std::sync::atomic::{AtomicBool, Ordering};
 
@@ -10,7 +10,7 @@ use crate::rules::{EDGE_CLIENT, EDGE_TIME};
 use crate::sparkplug::{BIRTH_MARK, Birth};
 use crate::topic::{Topic, TopicFilter};
 
-/// The topics that go to the hub.
+/// The filters of the topics that this edge node sends to its hub. Their messages are marked with publisher and time.
 #[derive(Default)]
 pub struct Claims {
     filters: RwLock<Vec<TopicFilter>>,
@@ -18,7 +18,7 @@ pub struct Claims {
 }
 
 impl Claims {
-    /// Has the messages of these topics carry claims from now on.
+    /// Sets the filters whose messages are marked with their publisher and time from now on.
     pub fn replace(&self, filters: Vec<TopicFilter>) {
         self.is_on.store(true, Ordering::Relaxed);
         *self.filters.write() = filters;
@@ -35,7 +35,8 @@ impl Claims {
     }
 }
 
-/// Returns the properties with these claims, in place of any that the publisher has made itself.
+/// Returns `set` with user properties for the publisher, the time and the Sparkplug birth. A publisher or time that the
+/// client has set itself is replaced.
 #[cold]
 pub(super) fn with_claims<'a>(
     set: &PropertySet<'a>,

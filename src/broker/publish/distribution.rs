@@ -1,4 +1,4 @@
-//! The way of a message to its subscribers, on this node and others.
+//! Distributes a message to its subscribers, on this node and others, and acknowledges it.
 
 use std::sync::Arc;
 
@@ -39,7 +39,7 @@ impl Publishing {
         let peers = &matches.peers;
         let is_matched = !matches.is_empty();
         let reason = if is_matched { ReasonCode::Success } else { ReasonCode::NoMatchingSubscribers };
-        // The message gets its identity before it is delivered: its subscribers may move, and a loss names it.
+        // Number the publish before delivering it: sessions that move and reports of losses identify it by that number.
         let (mut publication, mut publish) = (None, None);
         if application.qos != QoS::AtMostOnce
             && let Some(cluster) = self.context.cluster()
@@ -50,11 +50,12 @@ impl Publishing {
             trace_name(name, application.topic.as_str(), application.payload);
             (publication, publish) = (Some(numbered), Some(name));
         }
-        // A twin of the publisher's session gets the message like any other, and must not pass it on [MQTT-3.8.3-3].
+        // Mark the publish as seen by its No Local publisher. Another node may also have the publisher's session and
+        // queue the message there. A merge must not then deliver it [MQTT-3.8.3-3].
         if let Some(from) = from.filter(|_| matches.is_withheld && !peers.is_empty()) {
             from.lock().session.note(publish);
         }
-        // A PUBREC waits at the gate, because the packet identifier has to be safe in any case.
+        // Only a PUBACK may wait for subscribers instead of a save. A PUBREC needs its packet identifier saved anyway.
         batch.waiter =
             (publisher.is_some() && application.qos == QoS::AtLeastOnce).then_some(WaiterKind::Publisher);
         let mut message = self.delivery.deliver(application, publish, matches, batch);
@@ -201,8 +202,9 @@ impl Publisher<'_> {
         slot
     }
 
-    /// Puts the packet identifier of a QoS 2 publish into the next batch, although other nodes have still to confirm it.
-    /// Returns the nodes whose forwards have to be in that batch, too. Forwards for groups are not stored.
+    /// Has the next save include the packet identifier of a QoS 2 publish that peers have not confirmed yet. Returns
+    /// the peers whose forwarded messages must be saved with it. Returns `None` if the session is not saved, or if the
+    /// publish is forwarded to a group: such forwards are not stored.
     #[cold]
     fn store_with_identifier(
         &self,

@@ -14,7 +14,7 @@ use crate::machine::clock;
 use crate::message::{ApplicationMessage, PublishId, TokenOrigin};
 use crate::router::MatchCache;
 
-/// Handles the forwards of one link.
+/// Delivers the publishes that another node forwards over one link.
 pub struct LinkInbound {
     publishing: Weak<Publishing>,
     origin: Arc<dyn TokenOrigin>,

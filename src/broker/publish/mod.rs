@@ -1,5 +1,8 @@
 //! Takes a message from its publisher to its subscribers, on this node and on others.
 //!
+//! For example, a sensor on node A publishes to `farm/temp` with QoS 1, and `app` subscribes on node B. On A, `submit`
+//! checks the message and `distribution` forwards it. On B, `inbound` delivers it. When B confirms, A sends PUBACK.
+//!
 //! A publish is acknowledged only when all its receivers have it. The folder does not know how a session stores a message,
 //! nor how the cluster carries it.
 

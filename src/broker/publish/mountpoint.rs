@@ -12,8 +12,8 @@ use crate::codec::packet::Properties;
 use crate::topic::{Topic, TopicError};
 
 impl TopicResolver {
-    /// Calls `then` with the whole topic of a client's publish or will, and with its properties, which may have a
-    /// response topic.
+    /// Calls `then` with the topic and the properties of a publish or will, after putting the mountpoint in front of
+    /// the topic and the Response Topic.
     pub(crate) fn with_mounted<R>(
         &self,
         mountpoint: &str,
@@ -40,7 +40,7 @@ impl TopicResolver {
                 let (before, named) = text.split_at(text.len() - named.as_str().len());
                 format!("{before}{mountpoint}{named}")
             }
-            // The publish will be refused.
+            // A `$SYS` topic or a malformed `$delayed/` topic gets no mountpoint. `resolve_topic` decides about it.
             _ => text.to_owned(),
         }
     }

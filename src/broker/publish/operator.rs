@@ -65,14 +65,14 @@ pub enum Unpublished {
     ForwardFull,
 }
 
-/// Like [`Unpublished`], but with both causes of [`Unpublished::ForwardFull`]. Programs match that type, so it cannot
-/// get another variant.
+/// Like [`Unpublished`], but distinguishes the two causes of [`Unpublished::ForwardFull`]. `Unpublished` is released
+/// API that programs match exhaustively, so it cannot get another variant.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum NotPublished {
     /// Any other reason.
     #[error(transparent)]
     Other(#[from] Unpublished),
-    /// The message is retained, delayed or for a stored session, and the disk fails.
+    /// The message is retained, delayed or for a persistent session, and the disk fails.
     #[error("the node's disk is full or fails, and the message would have to be stored")]
     DiskFull,
     /// A node with a subscriber cannot be reached.
@@ -95,8 +95,8 @@ impl Publishing {
         self.publish_all(&[(&message, None)]).await.map(|(_, published)| published)
     }
 
-    /// Publishes the messages of a sink, each with the origin of its row, up to the first that is refused. Returns how
-    /// many are safe.
+    /// Publishes the messages of a sink, up to the first that is refused. Each comes with the client and the SQL rules
+    /// that caused it. Returns the number published, or 0 unless all of those were acknowledged.
     pub async fn republish(&self, messages: Vec<&(Message, RowOrigin)>) -> Result<usize, NotPublished> {
         let messages: Vec<_> = messages.into_iter().map(|(message, cause)| (message, Some(cause))).collect();
         self.publish_all(&messages)
@@ -120,7 +120,7 @@ impl Publishing {
                 signal.waker.register(cx.waker());
                 if self.route_barrier.wait_until_caught_up(&signal) { Poll::Pending } else { Poll::Ready(()) }
             });
-            // This takes at most as long as clients wait.
+            // Wait for missing routes of peers, but no longer than a client's publish would.
             let _ = tokio::time::timeout_at(deadline, caught_up).await;
         }
         let (mut batch, mut count, mut matched) = (Batch::new(clock::now()), 0, false);
@@ -148,7 +148,7 @@ impl Publishing {
         Ok((count, Published { matched, acknowledged }))
     }
 
-    /// Checks what would disconnect a client, or what a client could not send at all.
+    /// Checks an operator's message against the node's limits for QoS, the retain flag and the packet size.
     pub fn check_message(&self, message: &Message) -> Result<(), Unpublished> {
         let limits = self.context.limits();
         let capabilities = &limits.capabilities;

@@ -26,11 +26,11 @@ pub struct TopicResolver {
     delays: bool,
     /// Whether births of Sparkplug are retained as certificates, which no client may then publish.
     pub certifies: bool,
-    /// The topics whose messages name their publisher and their time.
+    /// On an edge node, the topics for the hub, whose messages are marked with their publisher and time.
     pub claims: Claims,
 }
 
-/// The topic and time for a publish that is changed.
+/// The final topic and the delay of a publish that is renamed or delayed.
 #[derive(Debug)]
 pub(super) struct ResolvedTopic {
     topic: Arc<str>,
@@ -56,7 +56,8 @@ impl TopicResolver {
         TopicResolver { context, routing, rewrite, delays, certifies, claims: Claims::default() }
     }
 
-    /// Returns whether births get certificates. An edge keeps all, even if it is not aware: its grant may cover them later.
+    /// Returns whether Sparkplug births are retained as certificates. An edge node retains them even without
+    /// `sparkplug_aware`, because its grant may cover them later.
     #[inline]
     pub(super) fn keeps_certificates(&self) -> bool {
         self.certifies | self.claims.is_on()
@@ -70,13 +71,13 @@ impl TopicResolver {
         if self.delays { delayed::split(topic) } else { Ok((None, topic)) }
     }
 
-    /// Returns the topic of a will without its delay, and what the rules make of that.
+    /// Returns the topic of a will without `$delayed/SECONDS/`, and the result of the rewrite rules for that topic.
     pub(crate) fn rename_will<'a>(&self, topic: Topic<'a>, names: Names<'_>) -> (Topic<'a>, Rewritten) {
         let topic = self.split_delay(topic).map_or(topic, |(_, named)| named);
         (topic, self.rewrite.topic(topic, names))
     }
 
-    /// Returns whether a publish could be changed or refused although others to its topic were delivered.
+    /// Returns whether a publish needs `resolve_topic` even though an earlier publish to its topic was delivered.
     #[inline]
     pub(super) fn may_resolve_otherwise(&self, topic: Topic<'_>, properties: &PropertySet<'_>) -> bool {
         topic.is_system()
@@ -85,8 +86,8 @@ impl TopicResolver {
             || properties.response_topic.is_some()
     }
 
-    /// Returns how a publish is changed, or `None` if it is not. An error has the reason code for its acknowledgement,
-    /// and is counted.
+    /// Returns the final topic and the delay of a publish, or `None` if it is neither renamed nor delayed. A reserved
+    /// or invalid topic is counted as a drop, and the error is the reason code for the acknowledgement.
     #[cold]
     pub(super) fn resolve_topic(
         &self,
@@ -120,7 +121,7 @@ impl TopicResolver {
             && (is_own_bridge_state(topic.as_str(), client.own_id())
                 || is_own_edge_state(topic.as_str(), client.id()));
         let is_certificate = self.keeps_certificates() && destination.as_str().starts_with(CERTIFICATES);
-        // The guard of an edge has checked this topic.
+        // An edge node may publish Sparkplug certificates: `EdgeGuard` has checked the topic against its grant.
         let is_of_edge = resolved.is_none() && edge_name(client.id()).is_some();
         if destination.levels().next() == Some(ROOT) && !is_own_state
             || self.routing.is_reserved(destination.as_str())

@@ -11,7 +11,7 @@ use crate::broker::client::Signal;
 use crate::broker::context::BrokerContext;
 use crate::codec::packet::{Packet, Publish, QoS};
 
-/// Connections whose publish waits for the node to catch up.
+/// The connections that wait until this node has its peers' routes, or has caught up after its process was suspended.
 pub struct RouteBarrier {
     context: Arc<BrokerContext>,
     waiting: Mutex<Vec<Arc<Signal>>>,
@@ -22,7 +22,7 @@ impl RouteBarrier {
         RouteBarrier { context, waiting: Mutex::default() }
     }
 
-    /// Lets all connections go on.
+    /// Wakes all connections that wait for this node to catch up with the cluster.
     pub fn release(&self) {
         for signal in std::mem::take(&mut *self.waiting.lock()) {
             signal.waiting.store(false, Ordering::Release);
@@ -36,13 +36,14 @@ impl RouteBarrier {
         self.context.cluster().is_some_and(|cluster| cluster.sets.lacks_routes())
     }
 
-    /// Returns whether the process has stood still, and has still to learn which sessions have moved.
+    /// Returns whether the process was suspended, and has still to learn which sessions have moved meanwhile.
     #[inline]
     pub fn is_waking(&self) -> bool {
         self.context.cluster().is_some_and(|cluster| cluster.context.is_waking())
     }
 
-    /// Returns whether a connect that has waited for this long has missed its session, if the process has stood still meanwhile.
+    /// Returns whether a CONNECT has waited so long that the move of its session has timed out. This matters after the
+    /// process was suspended.
     pub fn has_missed_move(&self, waited: Duration) -> bool {
         self.context.cluster().is_some_and(|cluster| waited >= cluster.context.move_timeout())
     }
@@ -53,7 +54,8 @@ impl RouteBarrier {
         self.context.cluster().map_or(Duration::ZERO, |cluster| 20 * cluster.context.round_trip())
     }
 
-    /// Returns whether a CONNECT of this client may be older than its connection to another node.
+    /// Returns whether a CONNECT may be obsolete: its client may have gone to another node while this one was
+    /// suspended.
     pub fn may_be_given_up(&self, id: &str) -> bool {
         self.context.cluster().is_some_and(|cluster| cluster.sets.may_be_given_up(id))
     }
@@ -62,7 +64,8 @@ impl RouteBarrier {
     #[inline(always)]
     pub fn must_wait(&self, packet: &Packet<'_>) -> bool {
         let Packet::Publish(Publish { qos, retain, .. }) = *packet else { return false };
-        // A standstill may begin within a turn. The clock is read only for publishes that do harm if they are late.
+        // The process may be suspended between any two packets. Detecting that reads the clock, so it is done only for
+        // retained and QoS 2 publishes, which do harm if they are late.
         qos > QoS::AtMostOnce && self.lacks_routes()
             || (retain || qos == QoS::ExactlyOnce) && self.is_waking()
     }

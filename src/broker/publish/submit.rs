@@ -1,4 +1,4 @@
-//! The one way into a publish. Every new message passes [`Publishing::submit`] on the node of its source.
+//! The single entry point for publishes. Every new message passes [`Publishing::submit`] on the node of its source.
 
 use std::sync::Arc;
 
@@ -31,7 +31,7 @@ use crate::topic::Topic;
 /// Most delayed messages that are published at once, before other periodic work.
 const DELAYED_A_TICK: usize = 10_000;
 
-/// The source of a message. Its client has the identifier, and the user in its record.
+/// The source of a new message. A variant's `Client` supplies the publisher's client identifier and user name.
 pub(crate) enum Source<'a> {
     /// A client or a bridge has sent a PUBLISH.
     Connection {
@@ -46,10 +46,10 @@ pub(crate) enum Source<'a> {
     Operator {
         client: &'a Arc<Client>,
         publisher: Option<&'a Publisher<'a>>,
-        /// The origin of the row that a sink republishes.
+        /// If a sink republishes a row: the client and the SQL rules that have caused the row.
         cause: Option<&'a RowOrigin>,
     },
-    /// The will of a client. It was authorized when the client connected. If it is retained, it has this place.
+    /// The will of a client, which was authorized at CONNECT. `RetainAt` orders it among its topic's retained messages.
     Will(&'a Arc<Client>, RetainAt),
     /// A delayed message that is due, with its publisher if that is still here. It was submitted once before, so its
     /// topic is final.
@@ -58,9 +58,9 @@ pub(crate) enum Source<'a> {
     System,
 }
 
-/// The results for the recent topics of a connection.
+/// The cached subscribers and rewrite results for the topics to which a connection has recently published.
 pub(crate) struct RecentTopics {
-    /// It has only topics that may be delivered to.
+    /// The subscribers by topic. Only topics that have passed validation are cached.
     matches: MatchCache<Subscriber>,
     rewrites: RewriteCache,
 }
@@ -68,9 +68,9 @@ pub(crate) struct RecentTopics {
 /// The reason why a message is not accepted.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Rejection {
-    /// Its acknowledgement has this reason code.
+    /// The publish is refused with this reason code in its acknowledgement.
     Refused(ReasonCode),
-    /// The rules deny it, and disconnect the client.
+    /// An access rule denies the publish, and demands that the client is disconnected.
     Forbidden,
     /// The state cannot be saved, which the acknowledgement would promise.
     DiskFull,
@@ -110,7 +110,8 @@ impl Publishing {
         if cached.is_none() || self.topics.may_resolve_otherwise(message.topic, message.properties) {
             std::hint::cold_path();
             resolved = source.resolve(&self.topics, &message).or_else(|reason| {
-                // A client that may not publish to the topic learns no more about it.
+                // Authorize first, so that a client without permission does not learn what else is wrong with the
+                // topic.
                 source.check(self, &message)?;
                 Err(Rejection::Refused(reason))
             })?;
@@ -118,7 +119,7 @@ impl Publishing {
                 (message.topic, delay) = (resolved.topic().unwrap_or(message.topic), resolved.delay);
                 cached = source.cache_position(message.topic);
             }
-            // A delayed message has got its claims when it was published.
+            // Mark a message for the hub with its publisher and time. A delayed one was marked when first submitted.
             if !matches!(source, Source::Delayed(_)) && self.topics.claims.concern(message.topic) {
                 time = clock::cluster_ms().to_string();
                 birth = self.birth_of(&message);
@@ -150,7 +151,7 @@ impl Publishing {
         if message.retain {
             batch.count_change();
             let at = if let Source::Will(_, at) = source { at } else { RetainAt::Now };
-            // The client of such a will has connected again, and has announced that.
+            // Drop an outdated will: its client has reconnected, and the topic has got a newer retained message since.
             if matches!(at, RetainAt::Before(later) if self.retained.is_since(message.topic, later)) {
                 return Ok(false);
             }
@@ -200,7 +201,7 @@ impl Publishing {
             client.tell(|payload_max| {
                 trace::message(Happening::WillPublished, Some(client.id()), application, payload_max)
             });
-            // If it is refused, there is no client left to tell.
+            // If the will is refused, there is no client left to tell.
             let _ = self.submit(Source::Will(client, at), *application, batch);
         });
     }
@@ -212,12 +213,12 @@ impl Publishing {
             retain: true,
             ..ApplicationMessage::plain(topic, payload, QoS::AtLeastOnce)
         };
-        // Only messages with a publisher are refused.
+        // This cannot fail: the broker's own messages are never refused.
         let _ = self.submit(Source::System, message, &mut batch);
         batch.finish(&self.context.metrics);
     }
 
-    /// Returns the birth of a message, if that is data of Sparkplug which does not name one yet.
+    /// Returns the device's last birth, if the message is Sparkplug data that is not yet marked with a birth.
     #[cold]
     fn birth_of(&self, message: &ApplicationMessage<'_>) -> Option<Arc<sparkplug::Birth>> {
         let topic = message.topic.as_str();
@@ -225,7 +226,8 @@ impl Publishing {
             .then(|| self.rules.last_birth(topic))?
     }
 
-    /// Retains a birth of Sparkplug as its certificate. That has QoS 1, so that it is written and spread at once.
+    /// If the message is a Sparkplug birth, retains it under its certificate topic. The certificate has QoS 1, so that
+    /// it is saved and replicated at once.
     #[inline(never)]
     fn certify(&self, message: &ApplicationMessage<'_>, batch: &mut Batch) {
         if let Some((topic, true)) = sparkplug::certificate_for(message.topic.as_str())
@@ -260,7 +262,7 @@ impl Publishing {
         }
     }
 
-    /// Returns whether any publishes may have to be refused.
+    /// Returns whether the disk, the backlogs or the buffer for a peer may lack room, so that publishes need a check.
     #[inline(always)]
     fn may_refuse(&self) -> bool {
         self.storage.lacks_disk()
@@ -293,7 +295,7 @@ impl Publishing {
             || peers.iter().flatten().any(|peer| !peer.is_reached())
     }
 
-    /// Checks that the node can keep the promise of an acknowledgement. Counts the message if it cannot.
+    /// Checks that the node has room to keep a message that it would acknowledge. Otherwise counts it as dropped.
     #[cold]
     fn check_room(
         &self,
@@ -318,8 +320,8 @@ impl Publishing {
         Err(rejection)
     }
 
-    /// Publishes the will of a connection with this claim that has ended with its node, unless the client has connected
-    /// since. Returns whether it is published.
+    /// Publishes the will of a client whose node was lost, unless the client has connected since `claim`. Returns
+    /// whether the will is published.
     pub(crate) fn publish_orphaned_will(
         &self,
         id: &str,
@@ -327,7 +329,8 @@ impl Publishing {
         will: PendingWill,
         batch: &mut Batch,
     ) -> bool {
-        // A claim by a clock that was ahead would outrank all later ones that were made without knowing it.
+        // A claim from a clock that was ahead would outrank later claims. Then a lower claim counts as a reconnect,
+        // too.
         let is_ahead = claim.ms() > clock::Clocks::read().wall_ms;
         let last = self.context.cluster().map(|cluster| cluster.sets.last_claim(id)).unwrap_or_default();
         let has_connected = last > claim || is_ahead && (Stamp(1)..claim).contains(&last);
@@ -371,7 +374,7 @@ impl<'a> Source<'a> {
         topics.resolve_topic(client, message.topic, message.properties, cache)
     }
 
-    /// Checks that the source may publish to the message's topic, and that the payload is what the message says.
+    /// Checks that the source may publish to the message's topic, and that a payload marked as text is valid UTF-8.
     #[inline(always)]
     fn check(&mut self, publishing: &Publishing, message: &ApplicationMessage<'_>) -> Result<(), Rejection> {
         match self {
@@ -428,7 +431,8 @@ impl RecentTopics {
     }
 }
 
-/// Reports and counts a publish that the client may not send. It is too late to wait for the operator's service.
+/// Reports and counts a publish that the client may not send. A missing verdict of the authorization service counts as
+/// a denial, because the publish can no longer wait.
 #[cold]
 fn deny(publishing: &Publishing, client: &Client, topic: Topic<'_>, decision: Decision) -> Rejection {
     let refusal = if let Decision::Deny(refusal) = decision { refusal } else { Refusal::Service };

@@ -7,7 +7,7 @@ use crate::broker::naming::JOBS;
 use crate::history::{gap_topic, history_named_in};
 use crate::topic::SubscriptionFilter;
 
-/// The least similarity of a mistyped first level, such as `$job` or `$Replay`.
+/// The Jaro-Winkler similarity from which a first level such as `$job` or `$Replay` counts as a mistyped reserved one.
 const SIMILAR: f64 = 0.9;
 
 const OLDER: &str = "it is older than its queue, and gets no jobs: subscribe again";
@@ -56,7 +56,7 @@ impl Routing {
             () if self.declared_since(client, filter).is_some() => None,
             () if is_group && self.queue_name(client, rest).is_some() => Some(OLDER),
             () if self.is_reserved(&text) => text.starts_with(JOBS).then_some(OUTSIDE),
-            // That is a shared subscription of EMQX 5.
+            // `$queue/FILTER` that resembles no queue's name is a shared subscription in the syntax of EMQX 5.
             () if is_group && !resembles_queue() => None,
             () if is_like("$jobs") || is_like("$queue") => Some(NO_QUEUE),
             () => ["$replay", "$history", "$stream"].into_iter().any(is_like).then_some(NO_HISTORY),

@@ -27,7 +27,8 @@ pub struct Exclusive {
     /// The client that has each filter. The lock is held for one access at a time, and no other lock is taken while it
     /// is held.
     holders: Mutex<HashMap<TopicFilter, Arc<Client>>>,
-    /// Claims of clients of this node that were lost to later claims. The next tick ends their subscriptions.
+    /// Filters that a client of another node has claimed later than one here. The next tick ends the subscriptions
+    /// here.
     lost: Mutex<Vec<TopicFilter>>,
 }
 
@@ -36,7 +37,6 @@ pub struct Exclusive {
 pub struct AlreadyClaimed;
 
 impl Exclusive {
-    /// Creates an empty table.
     pub fn new(on: bool) -> Exclusive {
         Exclusive { on, ..Exclusive::default() }
     }
@@ -78,7 +78,7 @@ impl Routing {
         self.exclusive.lost.lock().push(filter);
     }
 
-    /// Claims the filter for a client, if no other client of a live node has it.
+    /// Claims an exclusive subscription for a client, if no other client of a live node has the filter.
     pub(crate) fn claim_exclusive(
         &self,
         filter: &TopicFilter,
@@ -96,7 +96,7 @@ impl Routing {
         if claimed { Ok(()) } else { Err(AlreadyClaimed) }
     }
 
-    /// Gives up the client's claim, if it had one, because it does not have this subscription any more.
+    /// Frees the filter of an ended subscription for other clients, if this client had it exclusively.
     pub(crate) fn release_exclusive(&self, filter: &SubscriptionFilter, client: &Arc<Client>, now: Instant) {
         if self.exclusive.on
             && filter.share.is_none()
@@ -107,7 +107,7 @@ impl Routing {
         }
     }
 
-    /// Takes over the claims of a client whose session has arrived from another node.
+    /// Takes over the exclusive subscriptions of a client whose session has arrived from another node.
     pub(crate) fn adopt_exclusive(&self, client: &Arc<Client>, now: Instant) {
         let Some(cluster) = self.context.cluster().filter(|_| self.exclusive.on) else { return };
         for filter in plain_filters(client) {
@@ -146,8 +146,8 @@ impl Routing {
         }
     }
 
-    /// Forgets the claims of a client whose session moves to another node. They are not given up, because the other
-    /// node has them now.
+    /// Forgets the exclusive subscriptions of a session that moves to another node. They stay claimed in the cluster,
+    /// because that node has them now.
     pub(crate) fn hand_over_exclusive(&self, client: &Arc<Client>) {
         if self.exclusive.on {
             for filter in plain_filters(client) {

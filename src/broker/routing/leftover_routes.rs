@@ -15,7 +15,7 @@ use crate::topic::SubscriptionFilter;
 
 /// How many routes are removed when a session ends.
 const AT_ONCE: usize = 64;
-/// How many routes are removed in each turn after that.
+/// How many leftover routes of ended sessions the background task removes before it yields.
 const A_TURN: usize = 16;
 
 /// Subscriptions of ended sessions that are still routed. Their clients get nothing any more.
@@ -34,7 +34,8 @@ impl Routing {
         filters: impl Iterator<Item = SubscriptionFilter>,
         now: Instant,
     ) {
-        // The client must not be chosen as a member, or keep others from an exclusive subscription.
+        // Shared and exclusive subscriptions end at once: the ended session must not be chosen as a group's member, or
+        // block an exclusive filter.
         let (mut first, mut rest): (Vec<_>, Vec<_>) = filters.partition(|filter| filter.share.is_some());
         rest.iter().for_each(|filter| self.release_exclusive(filter, client, now));
         first.extend(rest.drain(rest.len().saturating_sub(AT_ONCE)..));
@@ -56,7 +57,7 @@ impl Routing {
         }
     }
 
-    /// Removes `count` of these routes. Returns `false` if there were fewer.
+    /// Removes `count` of the routes that ended sessions have left. Returns `false` if there were fewer.
     pub(crate) fn remove_some_leftovers(&self, mut count: usize, now: Instant) -> bool {
         while count > 0 {
             let mut routes = self.leftover_routes.routes.lock();
@@ -66,6 +67,7 @@ impl Routing {
             routes.pop_if(|(_, rest)| rest.is_empty());
             drop(routes);
             self.unroute_some(&subscriber, &filters, now);
+            debug_assert!(!filters.is_empty(), "a session without leftover routes is still listed");
             count -= filters.len();
         }
         true

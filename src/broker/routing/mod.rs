@@ -1,5 +1,8 @@
 //! Changes the routes of subscriptions.
 //!
+//! For example, `app` on node A has the mountpoint `farm/` and subscribes to `temp/#`. This folder turns that into
+//! `farm/temp/#`, and adds it to A's router. When `app` unsubscribes, it removes the route and tells the cluster.
+//!
 //! A subscription is in three places: the session's record, the trie, and this node's interest in the cluster. They agree
 //! whenever the client's lock for subscriptions is free. The folder delivers no messages.
 

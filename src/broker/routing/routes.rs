@@ -1,4 +1,4 @@
-//! The filter that a client's text stands for, and its route.
+//! Resolves the filters that clients write (prefixes, mountpoint, rewrite rules), and adds and removes their routes.
 
 use std::borrow::Cow;
 use std::collections::HashSet;
@@ -22,7 +22,7 @@ use crate::topic::{ShareName, SubscriptionFilter, TopicFilter};
 /// The beginning of a subscription to a queue.
 pub(super) const QUEUE: &str = "$queue/";
 
-/// The options of an edge's subscriptions. Retained messages are compared, and not sent again.
+/// The options of an edge's subscriptions. Subscribing sends no retained messages: edge node and hub compare theirs.
 pub(crate) const EDGE_OPTIONS: SubscriptionOptions = SubscriptionOptions {
     qos: QoS::AtLeastOnce,
     no_local: false,
@@ -31,7 +31,8 @@ pub(crate) const EDGE_OPTIONS: SubscriptionOptions = SubscriptionOptions {
 };
 
 impl Routing {
-    /// Returns the whole filter for a client's text after renaming, and whether the subscription is exclusive.
+    /// Parses a filter as the client wrote it, and applies the mountpoint and the rewrite rules. Also returns whether
+    /// the subscription is exclusive.
     pub(crate) fn requested_filter(
         &self,
         client: &Client,
@@ -43,7 +44,7 @@ impl Routing {
             Some(rest) if let Some(name) = self.queue_name(client, rest) => {
                 SubscriptionFilter::of_queue(name)
             }
-            // This is how EMQX 5 reads it.
+            // If no queue has this name, `$queue/FILTER` is a shared subscription, as in EMQX 5.
             Some(filter) => SubscriptionFilter::parse(&format!("$share/{QUEUE}{filter}")),
             None if let Some(name) = self.jobs_name(client, text)? => SubscriptionFilter::of_queue(name),
             None => SubscriptionFilter::parse(text),
@@ -113,7 +114,7 @@ impl Routing {
             .transpose()
     }
 
-    /// Returns the topic filter that the service is asked about, without the group of a shared subscription.
+    /// Returns the topic filter to ask the authorization service (`acl_url`) about, without prefixes such as `$share/`.
     pub(crate) fn filter_for_service<'a>(&self, client: &Client, text: &'a str) -> Cow<'a, str> {
         let (text, _) = self.exclusive.split(text);
         if let Some(read) = self.read_filter(client, text) {
@@ -130,7 +131,8 @@ impl Routing {
         of_queue.map_or(filter.into(), |filter| filter.to_string().into())
     }
 
-    /// Returns the whole filter of the topics that a subscription reads in a history, if it is such a one.
+    /// Returns the filter, with the mountpoint, of the topics that a subscription replays. `None` if it reads no
+    /// history.
     fn read_filter(&self, client: &Client, text: &str) -> Option<TopicFilter> {
         let request = Request::parse(text).filter(|_| self.reads_history(client, text))?;
         let identity = client.lock().record.identity.clone();
@@ -166,7 +168,8 @@ impl Routing {
     ) {
         match &filter.share {
             None => {
-                // The rights of a reader are those for its records. Its filter also matches plain topics if the history is removed.
+                // A subscription to a history was authorized only for the recorded topics. If the history is removed,
+                // the filter matches plain topics, so each message has to be checked.
                 let restricted =
                     subscription.restricted || history_named_in(filter.filter.as_str()).is_some();
                 self.router.subscribe(&filter.filter, subscriber, MatchOptions { restricted, ..subscription })
@@ -186,7 +189,7 @@ impl Routing {
         };
     }
 
-    /// Updates whether these subscriptions of the client are restricted.
+    /// Replaces the options of these subscriptions, such as `restricted`, in the session and the router.
     pub(crate) fn change_restrictions(
         &self,
         client: &Arc<Client>,
@@ -209,7 +212,8 @@ impl Routing {
         }
     }
 
-    /// Removes a subscription from the session and the router. Other holdings of the session lose it in a merge.
+    /// Removes a subscription from the session and the router. Records the removal, so that a merge with an older state
+    /// of the session does not bring the subscription back.
     pub(crate) fn remove_subscription(
         &self,
         client: &Arc<Client>,
@@ -276,7 +280,8 @@ impl Routing {
         (!self.automatic_filters(client).contains(filter)).then_some(refusal)
     }
 
-    /// Returns the automatic subscriptions of a client, without those whose template its names do not fit into.
+    /// Returns the subscriptions that the broker makes for a client: an edge's grant, or else `auto_subscribe`. A
+    /// template is skipped if the client's identifier or user name cannot be filled into it.
     pub(crate) fn automatic(&self, client: &Client) -> Vec<(String, SubscriptionOptions)> {
         if let Some(name) = edge_name(client.id()) {
             let rights = self
@@ -302,14 +307,14 @@ impl Routing {
             .collect()
     }
 
-    /// Returns the whole filters of these subscriptions, which do not depend on the rules.
+    /// Returns the resolved filters of the client's automatic subscriptions, to which access rules do not apply.
     pub(crate) fn automatic_filters(&self, client: &Client) -> HashSet<SubscriptionFilter> {
         let texts = self.automatic(client).into_iter();
         texts.filter_map(|(text, _)| Some(self.requested_filter(client, &text).ok()?.0)).collect()
     }
 }
 
-/// Returns the whole filter of a client's subscription.
+/// Puts the mountpoint in front of a filter, unless the filter is below `$SYS`.
 fn mounted_filter(mountpoint: &str, filter: TopicFilter) -> Result<TopicFilter, ReasonCode> {
     match mountpoint.is_empty() || is_system(&filter) {
         true => Ok(filter),

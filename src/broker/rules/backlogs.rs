@@ -18,11 +18,11 @@ use crate::topic::SubscriptionFilter;
 /// The longest reason of a dead letter, in bytes.
 const REASON_MAX: usize = 500;
 
-/// An encoded [`Row`] with its place in its backlog.
+/// An encoded [`Row`] with its sequence number in its sink's backlog.
 pub type StoredRow = (u64, Bytes);
 
 impl RuleRunner {
-    /// Appends an encoded row to a backlog. Returns the name of the row.
+    /// Appends an encoded row to a sink's backlog. Returns the identifier under which a loss of the row is reported.
     pub fn keep_row(&self, key: &Arc<SubscriptionFilter>, row: Bytes) -> Option<PublishId> {
         let cluster = self.context.cluster()?;
         let message = Arc::new(Message::of_row(row, clock::now()));
@@ -46,8 +46,8 @@ impl RuleRunner {
         }
     }
 
-    /// Returns the oldest rows of a backlog, up to this number and about these bytes. They stay in it. Only one task reads
-    /// a backlog, and does not drop the future.
+    /// Returns the oldest rows of a backlog without removing them: at most `count`, and about `bytes`. Only one task
+    /// may read a backlog, and it must not cancel this future.
     pub async fn first_rows(
         &self,
         key: &Arc<SubscriptionFilter>,
@@ -57,7 +57,7 @@ impl RuleRunner {
         self.rows_from(key, 0, count, bytes).await
     }
 
-    /// Like [`RuleRunner::first_rows`], from this place on.
+    /// Like [`RuleRunner::first_rows`], beginning at the sequence number `from`.
     pub async fn rows_from(
         &self,
         key: &Arc<SubscriptionFilter>,
@@ -65,7 +65,7 @@ impl RuleRunner {
         count: usize,
         bytes: usize,
     ) -> Vec<StoredRow> {
-        // After a restart, the keeper may have taken the backlog over.
+        // Return no rows until the node is serving: after a restart, its keeper may have taken the backlog over.
         let Some(cluster) = self.context.cluster().filter(|_| self.context.phase() >= Phase::Serving) else {
             return Vec::new();
         };
@@ -94,7 +94,7 @@ impl RuleRunner {
         })
     }
 
-    /// Returns the place of the newest row of a backlog, or 0 if that is empty.
+    /// Returns the sequence number of a backlog's newest row, or 0 if the backlog is empty.
     pub fn newest_row_place(&self, key: &SubscriptionFilter) -> u64 {
         self.context.with_groups(|waiting| {
             let Some(backlog) = waiting.backlog(key) else { return 0 };
@@ -103,7 +103,7 @@ impl RuleRunner {
         })
     }
 
-    /// Removes the rows of a backlog up to this place. Returns their number.
+    /// Removes the rows of a backlog with sequence numbers up to `through`. Returns how many were removed.
     pub fn remove_rows(&self, key: &Arc<SubscriptionFilter>, through: u64, exit: Exit) -> usize {
         let remove = |backlog: &mut crate::backlog::Backlog<_>| {
             let before = backlog.len();

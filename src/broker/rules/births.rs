@@ -1,4 +1,4 @@
-//! The births of Sparkplug devices, as rules need them. Each is decoded once, because data comes far more often.
+//! Caches the decoded birth messages of Sparkplug devices for SQL rules, because data comes far more often than births.
 
 use std::collections::HashMap;
 use std::sync::Arc;
@@ -12,9 +12,9 @@ use crate::rules::Births;
 use crate::sparkplug::{Birth, certificate_for};
 use crate::topic::Topic;
 
-/// The bytes of the births that are remembered. Beyond it, all are decoded again.
+/// The most bytes of cached Sparkplug births. Beyond this size, the cache is cleared.
 const REMEMBERED_MAX: usize = 64 << 20;
-/// The memory of a birth without metrics.
+/// The estimated bytes of a cached Sparkplug birth without its metrics.
 const ENTRY_BYTES: usize = 200;
 
 pub(super) struct Certificates {
@@ -24,14 +24,14 @@ pub(super) struct Certificates {
 
 #[derive(Default)]
 struct Remembered {
-    /// By the topics of their certificates, with the stamps of these.
+    /// The decoded births by certificate topic, each with the stamp of the retained certificate.
     births: HashMap<String, (Stamp, Arc<Birth>)>,
-    /// The birth before each of these. Data that has waited on an edge may name it.
+    /// The previous birth for each certificate topic. Data that has waited on an edge node may still refer to it.
     replaced: HashMap<String, Arc<Birth>>,
     bytes: usize,
 }
 
-/// The births for a message that was published at this time, in milliseconds since 1970.
+/// Looks up the Sparkplug births that apply to a message published at this time, in milliseconds since 1970.
 pub(super) struct CertificatesAt<'a>(pub &'a Certificates, pub u64);
 
 impl Certificates {

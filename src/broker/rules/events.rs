@@ -1,4 +1,4 @@
-//! Runs the rules of events. An event without a rule costs one look at a bit.
+//! Runs the SQL rules on events, such as a client connecting. An event without a rule costs only a bit test.
 
 use super::RuleRunner;
 use crate::access::Identity;
@@ -10,7 +10,7 @@ use crate::message::ApplicationMessage;
 use crate::rules::{EVENT_MARK, Input, PublishFields, RuleEvent, Value};
 use crate::session::DropReason;
 
-/// The fields of a client: its identifier with its mountpoint, its identity, and its connection.
+/// The data of a client that SQL rules can select: its identifier with its mountpoint, its identity and its connection.
 pub(in crate::broker) struct ClientFields<'a>(
     pub &'a str,
     pub &'a Identity,
@@ -54,7 +54,7 @@ impl RuleRunner {
         self.run_all(self.set().of_event(event), &Input::new(event, &[], &field, clock::cluster_ns()), None);
     }
 
-    /// Runs the rules of a message that a client does not get. The client's lock is not held.
+    /// Runs the SQL rules for a delivery that was dropped. The client's lock must not be held.
     #[cold]
     pub(in crate::broker) fn run_drop_rules(
         &self,
@@ -62,7 +62,8 @@ impl RuleRunner {
         message: &ApplicationMessage<'_>,
         reason: DropReason,
     ) {
-        // The message may come from a rule of another node, so only its mark can end a circle.
+        // Prevent a loop: skip a message that an event's rule has published. That rule may have run on another node, so
+        // only the user property shows it.
         if message.properties.user_properties.iter().any(|(name, _)| *name == EVENT_MARK) {
             return;
         }

@@ -1,7 +1,10 @@
 //! Runs [rules](crate::rules) on publishes and events, and keeps their rows for the sinks.
 //!
-//! A sink has two backlogs on each node, for rows and for dead letters. They are stored, copied, taken over and limited as
-//! those of shared subscriptions are. The folder does not know the targets of sinks.
+//! For example, a rule selects from `farm/#` for the sink `db`. When a sensor publishes to `farm/temp` on node A,
+//! `running` makes a row, which waits in A's backlog for `db` until the database has it.
+//!
+//! A sink has two backlogs on each node, for rows and for dead letters. They are stored, replicated, taken over and
+//! limited like the backlogs of shared subscriptions. The folder does not know the targets of sinks.
 
 mod backlogs;
 mod births;
@@ -24,7 +27,7 @@ pub use backlogs::StoredRow;
 use births::Certificates;
 pub(super) use events::ClientFields;
 
-/// The rules of a node. No other lock is taken under its own.
+/// Runs the SQL rules of a node, and keeps their rows for the sinks. No other lock is taken under its locks.
 pub struct RuleRunner {
     context: Arc<BrokerContext>,
     router: Arc<Router<Subscriber>>,
@@ -34,7 +37,7 @@ pub struct RuleRunner {
     /// A bit for each event that has a rule.
     events: AtomicU8,
     ids: Mutex<RowIds>,
-    /// It changes when an empty backlog of a sink gets a row.
+    /// Signals that an empty backlog of a sink has got a row.
     begun: watch::Sender<()>,
 }
 

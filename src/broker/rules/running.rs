@@ -30,8 +30,9 @@ const ROWS_MAX: (usize, usize) = (100_000, 64 << 20);
 type Verdict = Result<usize, RuleFailure>;
 
 impl RuleRunner {
-    /// Runs the rules of a new message, or those of a message without receivers. `cause` is the origin of the row that
-    /// a sink republishes with it. The publisher's acknowledgement then waits until the rows are safe.
+    /// Runs the SQL rules that match a new message, or the rules for dropped messages if it has no receiver. If a sink
+    /// republishes a row, `cause` names the rules behind it. The publisher's acknowledgement waits until the rows are
+    /// saved.
     #[inline(never)]
     pub(in crate::broker) fn run_rules(
         &self,
@@ -87,8 +88,8 @@ impl RuleRunner {
         self.certificates.birth_for(topic, None)
     }
 
-    /// Runs the present form of a rule again on a message or an event on which it has failed. Its rows go to this sink.
-    /// Returns `false` if the sink no longer has such a rule.
+    /// Retries a dead letter: runs the current version of the failed SQL rule on the saved input, for this sink only.
+    /// Returns `false` if the sink no longer has that rule.
     pub fn run_again(&self, letter: &Row, sink: &str) -> bool {
         let set = self.set();
         let rule = set.all().iter().find(|rule| rule.name == letter.rule());
@@ -111,7 +112,7 @@ impl RuleRunner {
         !rule.sinks.is_empty()
     }
 
-    /// Runs rules, but for those that have led to this input: so circles end.
+    /// Runs SQL rules on an input. Skips the rules that have caused this input, so that republishing cannot loop.
     pub(super) fn run_all(
         &self,
         rules: &[Arc<Rule>],
@@ -135,7 +136,8 @@ impl RuleRunner {
         rules.iter().map(run).collect()
     }
 
-    /// Keeps all rows of a rule. If it fails, its sinks get a dead letter with the input instead.
+    /// Runs one SQL rule, and appends its rows to its sinks' backlogs. If the rule fails, each sink gets a dead letter
+    /// with the input instead.
     fn run_one(
         &self,
         rule: &Rule,
@@ -179,7 +181,7 @@ impl RuleRunner {
         Ok(rows.len())
     }
 
-    /// Returns a field that is not one of a message.
+    /// Returns the value of an SQL field that describes the node or the client, such as `node` or `clientid`.
     pub(super) fn field_of(&self, client: Option<&Client>, name: &str) -> Value {
         match client {
             _ if name == "node" => self.context.node_name().into(),

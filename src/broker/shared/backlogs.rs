@@ -10,27 +10,27 @@ use crate::cluster::host::{GroupEntry, SharedMessage};
 use crate::cluster::shared::SharedCopies;
 use crate::topic::SubscriptionFilter;
 
-/// The most messages of one group in a turn.
+/// The most messages that are taken from one group's backlog before other work runs.
 const TURN: usize = 1000;
-/// A group has ended when it has had no member for this long, while all nodes could be reached. Routes of two nodes change
-/// one after the other.
+/// A group has ended when it has had no member for this long, while all nodes were reachable. The wait is needed
+/// because a member's route on one node may vanish before its route on another appears.
 const WITHOUT_MEMBERS: Duration = Duration::from_secs(10);
 
 impl ShareGroups {
-    /// Gives a part of a group's backlog to its members. Returns the run that is needed next: pass it to
-    /// [`BrokerContext::handle_group_loaded`] when it is read. Only one task calls this.
+    /// Gives the oldest messages of a group's backlog to members with room. Returns the next run (a range of messages
+    /// outside memory) to load and pass to [`BrokerContext::handle_group_loaded`]. Only one task calls this.
     pub fn give_backlog(&self, share: &Arc<SubscriptionFilter>, now: Instant) -> Option<Run> {
-        // A sink takes its rows itself.
+        // A backlog without a group name belongs to a sink, which takes its rows itself.
         share.share.as_ref()?;
         if share.queue().is_some() {
             self.queues.note_jobs(share);
             return None;
         }
-        // The keeper may have taken the backlog over.
+        // Deliver nothing until this node knows whether its keeper has taken the backlog over.
         let cluster = self.context.cluster().filter(|cluster| !cluster.copies.awaits_notice(now))?;
         let shared = &cluster.shared;
         let Some(group) = self.group(share) else {
-            // A member may have moved to a node whose routes cannot arrive.
+            // The group does not end while a node is unreachable, because a member may have moved to that node.
             match cluster.context.reaches_all() {
                 true => shared.with_backlogs(|it| it.note_no_member(share, now + WITHOUT_MEMBERS, now)),
                 false => shared.with_backlogs(|it| it.await_member(share, now + WITHOUT_MEMBERS)),
@@ -44,7 +44,7 @@ impl ShareGroups {
             if self.give_kept(&group, kept, room, None, &mut batch).is_some() {
                 break;
             }
-            // A new message must not overtake this one, so the backlog has had it until now.
+            // The message leaves the backlog only after its delivery, so that no new publish overtakes it.
             shared.with_backlogs(|it| it.remove(share, place));
             given += 1;
         }
@@ -52,7 +52,7 @@ impl ShareGroups {
         if given == TURN {
             shared.note_room(share);
         }
-        // A group that takes nothing needs only its first message.
+        // If the members have taken nothing, load only as much as the backlog's first message needs.
         let window = if given > 0 { self.context.blocks.budget().window_bytes() } else { 1 };
         shared.with_backlogs(|waiting| {
             waiting.note_member(share);

@@ -14,7 +14,7 @@ use crate::expiring_map::{ExpiringMap, WhenFull};
 use crate::machine::clock;
 use crate::topic::SubscriptionFilter;
 
-/// The most groups that are remembered, and the time for which they are. Beyond these, messages are reported as lost.
+/// The most closed groups that are remembered, and for how long. Messages for a forgotten group are reported as lost.
 const REMEMBERED: (usize, Duration) = (1000, Duration::from_secs(10));
 
 pub(super) struct ClosedGroups(Mutex<ExpiringMap<SubscriptionFilter, ()>>);
@@ -26,7 +26,8 @@ impl Default for ClosedGroups {
 }
 
 impl ShareGroups {
-    /// Notes that a session ends, before it leaves its groups. `is_chosen` says whether its client has sent DISCONNECT.
+    /// Marks a group as closed if the ending session is its last member and the client has sent DISCONNECT
+    /// (`is_chosen`). Call this before the session leaves its groups.
     pub(crate) fn note_leaving(&self, state: &ClientState, is_chosen: bool) {
         for group in state.record.subscriptions.keys().filter_map(|it| self.group(it)) {
             let (mut closed, now) = (self.closed.0.lock(), clock::now());
@@ -38,7 +39,7 @@ impl ShareGroups {
         }
     }
 
-    /// Returns the closed group of which `is_it` holds.
+    /// Returns a group that `is_it` accepts, among those whose last member has recently left with DISCONNECT.
     pub(super) fn closed_group(
         &self,
         is_it: impl Fn(&SubscriptionFilter) -> bool,
@@ -47,7 +48,8 @@ impl ShareGroups {
         self.closed.0.lock().iter(now).map(|it| it.0).find(|it| is_it(it)).cloned()
     }
 
-    /// Returns how a message ends that a member may have got, and that no other member can get.
+    /// Returns how to account for an unacknowledged message that no other member can get: as a regular end if the
+    /// group's last member has left with DISCONNECT, otherwise as a possible loss.
     pub(crate) fn exit_without_member(&self, share: &SubscriptionFilter) -> Exit {
         match self.closed.0.lock().get(share, clock::now()) {
             Some(()) => Exit::End(EndReason::SessionEnded),

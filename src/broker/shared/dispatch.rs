@@ -28,7 +28,7 @@ use crate::session::frames::Frames;
 use crate::session::{Delivered, DropReason};
 use crate::topic::{ShareName, SubscriptionFilter};
 
-/// The result of an offer.
+/// The result of looking for a group member that takes a message.
 enum Outcome {
     /// A session on this node has the message.
     Delivered,
@@ -42,7 +42,7 @@ enum Outcome {
     Dropped(DropReason),
 }
 
-/// The parts of a publish that are left for other nodes.
+/// The deliveries of one publish to groups for which another node has to choose the member.
 #[derive(Default)]
 pub(crate) struct ForOthers {
     pub shares: Vec<(Arc<Peer>, Share)>,
@@ -53,7 +53,7 @@ impl ShareGroups {
     /// Gives messages that a session could not deliver to other members.
     pub(crate) fn pass_on(&self, messages: Vec<QueuedMessage>, batch: &mut Batch) {
         for queued in messages {
-            // A lease returns to its origin when its token is dropped.
+            // Skip the jobs of queues: a job returns to its origin when its delivery token is dropped.
             let Some(token) = queued.token.as_ref().filter(|token| !token.is_lease()) else { continue };
             let share = token.share();
             let Some(group) = self.group(share).filter(|_| !queued.message.is_expired(batch.now)) else {
@@ -69,7 +69,7 @@ impl ShareGroups {
                         .is_ok()
             });
             if delivered != Some(true) {
-                // The node where it was published may have ended, so this one answers for it from now on.
+                // The message's origin may be gone, so this node stores the message and becomes responsible for it.
                 token.consume();
                 let mut kept = SharedMessage::new(queued.message.clone(), share.clone(), key);
                 self.context.cluster().inspect(|it| it.shared.with_backlogs(|it| it.store(&mut kept)));
@@ -88,7 +88,7 @@ impl ShareGroups {
         self.context.blocks.note_exit(exit, Receiver::Group(share), || Publishes::one(message.publish));
     }
 
-    /// Chooses a member for each group that a publish matches. Returns the parts that are left for other nodes.
+    /// Chooses a member for each group that a publish matches. Returns the deliveries to forward to other nodes.
     #[inline(never)]
     pub(crate) fn share_out(
         &self,
@@ -107,7 +107,7 @@ impl ShareGroups {
         for group in &matches.groups {
             if group.is_queue() {
                 let job = match application.qos {
-                    // A worker has to acknowledge it.
+                    // A QoS 0 publish becomes a QoS 1 job, because a worker has to acknowledge each job.
                     QoS::AtMostOnce => {
                         ApplicationMessage { qos: QoS::AtLeastOnce, ..*application }.to_kept(None, batch.now)
                     }
@@ -155,11 +155,11 @@ impl ShareGroups {
         ForOthers { shares, message: frames.take_message() }
     }
 
-    /// Chooses a member again for a message that was published on this node. `except` was tried just now.
+    /// Chooses another member for a message that has come back undelivered, but none on the node `except`.
     pub(crate) fn share(&self, kept: SharedMessage, except: Option<&ReplicaId>, batch: &mut Batch) {
         let left = match self.group(&kept.share) {
             Some(group) if group.is_queue() => Some(kept),
-            // The message has had room with a member, so there are not many of its kind.
+            // Ignore the members' room: returned messages have fitted into a member's queue before, so they are few.
             Some(group) => self.give_kept(&group, kept, Room::unlimited(), except, batch),
             None if self.has_backlog(&kept.share) => Some(kept),
             None => return self.note_unwanted_share(&kept.share, &kept.entry.message, batch.now),
@@ -188,7 +188,7 @@ impl ShareGroups {
             self.offer(group, &mut Offer::new(self, frames, key, &group.token, room, batch), except)
         });
         match outcome? {
-            // A member's session may be on its way to another node. A full queue refuses only new publishes.
+            // Keep the message: a member may be moving to another node, and a full queue refuses only new publishes.
             Outcome::Waits | Outcome::Dropped(DropReason::Offline | DropReason::QueueFull) => {
                 return Some(kept);
             }
@@ -209,7 +209,7 @@ impl ShareGroups {
     ) {
         let Some(cluster) = self.context.cluster() else { return };
         let (share, key, message) = (kept.share.clone(), kept.entry.key, kept.entry.message.clone());
-        // Its place on disk stays with the copy if no receipt waits for the peer.
+        // If this node does not wait for the peer's confirmations, the kept message stays on disk while it is out.
         let receipts = peer.is_awaited().then(|| kept.entry.take_receipts());
         let copy = self.keep(kept, Some(to)).copy;
         cluster.streams.forward_share(
@@ -221,7 +221,8 @@ impl ShareGroups {
         );
     }
 
-    /// Chooses a member of this node, as requested by another node. Returns `false` if the message goes back to that node.
+    /// Gives a shared message that its origin has forwarded to one of the group's members on this node. Returns `false`
+    /// if the message goes back to the origin.
     pub(crate) fn deliver_share(
         &self,
         application: &ApplicationMessage<'_>,
@@ -264,22 +265,23 @@ impl ShareGroups {
         frames.set_publish(publish);
         let mut offer = Offer::new(self, &mut frames, share.key, &token, self.room_here(group), batch);
         let mut result = offer.give_connected(group);
-        // The origin limits what it sends.
+        // Members without room may now get the message, too: the origin already limits how much it sends here.
         offer.room = Room::unlimited();
         if result.is_err() && offer.is_full {
             result = offer.give_connected(group);
         }
-        // Connected members on other nodes may have been skipped because they may not read the message.
+        // Try offline members if none is connected elsewhere, or if access rules may have excluded the connected ones.
         if result.is_err() && (group.is_restricted() || !self.is_connected_elsewhere(group)) {
             result = offer.give_offline(group);
         }
         let is_denied = offer.is_denied;
         if is_denied && result.is_err() && !group.has_unrestricted() {
-            // No other node knows of a member that may read more.
+            // Drop the message: no member here may read it, and no node has a member with unrestricted access.
             token.consume();
             return true;
         }
-        // Otherwise, the node that published the message chooses another node as soon as the token is dropped.
+        // Only a message that its origin does not keep counts as dropped. For a kept message, the origin chooses
+        // another node as soon as the delivery token is dropped.
         if let Err(reason) = result
             && share.copy == 0
             && !is_denied
@@ -322,7 +324,7 @@ impl ShareGroups {
             if durable && at_most_once {
                 break;
             }
-            // A member in a site that is away is probably still connected, and may be there sooner than an absent one.
+            // A member in an unreachable site is probably still connected, and may return sooner than an offline one.
             let is_connected_afar = |it: &PeerMembers| {
                 it.members.unrestricted().connected > 0
                     && !is_near(it.peer)
@@ -348,7 +350,7 @@ impl ShareGroups {
                 || has_sites
                     && (count(&group.members().unrestricted()) > 0 || group.peers().iter().any(has_near));
             let admits = |target| admits(target) && (!stays || is_here(target));
-            // A message for a certain member waits for that one.
+            // If the strategy assigns the message to one fixed member, the message waits for it even if it is full.
             let may_get = |room: &Room, target| admits(target) && (choice.is_firm() || !room.is_full(target));
             let mut chosen = group.choose_node(choice, count, |target| may_get(&offer.room, target));
             if chosen == Some(ShareTarget::Here) {

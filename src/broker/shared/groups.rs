@@ -1,4 +1,4 @@
-//! The groups of shared subscriptions: who is connected, how a member is chosen, and the copies that wait for one.
+//! The groups of shared subscriptions: which members are connected, how one is chosen, and the messages that wait.
 
 use std::sync::Arc;
 use std::time::Instant;
@@ -20,7 +20,8 @@ impl ShareGroups {
         self.router.group(share.share.as_ref()?, &share.filter)
     }
 
-    /// Sets the members that a group has on a peer. Connected ones get the messages that wait with members here.
+    /// Sets the members that a group has on a peer. If one of them is connected, the messages that are queued for
+    /// offline members on this node will be reassigned.
     pub(crate) fn set_peer_members(&self, share: &SubscriptionFilter, members: PeerMembers) {
         let Some(name) = &share.share else { return };
         self.router.set_peer_members(name, &share.filter, members);
@@ -61,7 +62,8 @@ impl ShareGroups {
         taken
     }
 
-    /// Keeps a copy of a message that goes to the node `holder`, or adds it to its group's backlog.
+    /// Keeps a message that is sent to the node `holder`, in case it comes back undelivered. Without a holder, adds the
+    /// message to its group's backlog.
     pub(super) fn keep(&self, kept: SharedMessage, holder: Option<&ReplicaId>) -> KeptShare {
         let kept =
             self.context.cluster().map(|cluster| cluster.shared.keep(kept, holder)).unwrap_or_default();

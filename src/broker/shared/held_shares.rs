@@ -15,18 +15,18 @@ use crate::codec::packet::QoS;
 use crate::router::{PeerMembers, ShareGroup, ShareMember};
 use crate::topic::SubscriptionFilter;
 
-/// Shared subscriptions that have got a connected member, and may have messages that wait with other members.
+/// The groups that have gained a connected member, and may still have messages in the sessions of offline members.
 #[derive(Debug, Default)]
 pub(crate) struct HeldShares(Mutex<HashMap<SubscriptionFilter, Search>>);
 
 #[derive(Clone, Copy, Debug)]
 struct Search {
-    /// When the subscription was noted, or messages were last found.
+    /// When the search of the group began, or last found messages.
     since: Instant,
     next: Instant,
 }
 
-/// The result of a search for waiting messages.
+/// The result of a search for a group's messages in the sessions of its offline members.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Found {
     /// No member without a connection has messages, or there is no connected member to take them.
@@ -37,14 +37,14 @@ enum Found {
     Unreachable,
 }
 
-/// Time between two searches.
+/// The time between two searches of a group's offline members for waiting messages.
 const SEARCH_INTERVAL: Duration = Duration::from_secs(1);
-/// A subscription is searched for this long without success. A node that is gone may count for days as having connected
-/// members.
+/// The search of a group's offline members ends when it has moved no message for this long. It needs a limit, because a
+/// node that is down may count for days as having connected members.
 const IN_VAIN: Duration = Duration::from_secs(30);
 
 impl HeldShares {
-    /// Searches this subscription with the next tick.
+    /// Has the next tick search this group's offline members for waiting messages.
     pub fn note(&self, share: &SubscriptionFilter, now: Instant) {
         self.0.lock().insert(share.clone(), Search { since: now, next: now });
     }
@@ -78,7 +78,7 @@ impl ShareGroups {
         }
     }
 
-    /// Searches the shared subscriptions that are due.
+    /// Moves messages from offline to connected members, in the groups whose next search is due.
     pub(crate) fn reassign_held_shares(&self, batch: &mut Batch) {
         for (share, search) in self.held.take_due(batch.now) {
             self.search_held(share, search.since, batch);
@@ -108,7 +108,7 @@ impl ShareGroups {
             if !member.subscriber.lock().session.has_shared(share) {
                 continue;
             }
-            // The next member's messages are newer, so they wait behind these.
+            // Stop if no connected member can take messages: the next offline member's newer ones must not overtake.
             if !self.takes_held(&group) {
                 return if group.connected.is_empty() { Found::Unreachable } else { Found::Some };
             }

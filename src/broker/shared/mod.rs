@@ -1,5 +1,8 @@
 //! Shared subscriptions: each message goes to one member of a group, anywhere in the cluster.
 //!
+//! For example, `w1` on node A and `w2` on node B subscribe to `$share/g/orders`. For a publish on A, A may choose B,
+//! and B chooses `w2`. If `w2` disconnects without acknowledging the QoS 1 message, `w1` gets it.
+//!
 //! A QoS 1 or 2 message stays with some node until a member has acknowledged it. The folder does not know how messages
 //! travel between nodes. It passes the messages of declared queues on to [`Queues`].
 

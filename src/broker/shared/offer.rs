@@ -15,7 +15,7 @@ use crate::router::{Choice, ShareGroup, ShareMember};
 use crate::session::frames::Frames;
 use crate::session::{Delivered, DropReason, Session};
 
-/// A message for one group.
+/// An attempt to give one message to one member of a group.
 pub(super) struct Offer<'a, 'f> {
     delivery: &'a Deliverer,
     storage: &'a Storage,
@@ -56,8 +56,8 @@ impl<'a, 'f> Offer<'a, 'f> {
         }
     }
 
-    /// Gives the message to the member whose turn it is, or to the next one that can take it now. If none can, it waits
-    /// with one that has room. If the strategy names a certain member, it waits there at once.
+    /// Gives the message to the connected member that the strategy chooses, or to the next one that can send it now. If
+    /// none can, queues it for a member with room. If the strategy names a fixed member, queues it there at once.
     pub fn give_connected(&mut self, group: &ShareGroup<Subscriber>) -> Result<(), DropReason> {
         let members = &group.connected;
         if members.is_empty() {
@@ -74,10 +74,10 @@ impl<'a, 'f> Offer<'a, 'f> {
         Ok(())
     }
 
-    /// Gives the message to this member, if it is connected and any message of this size fits its limit.
+    /// Gives the message to this member, if the member is connected and its Maximum Packet Size allows it.
     pub fn give_to(&mut self, member: &ShareMember<Subscriber>) -> Result<(), DropReason> {
         let limit = member.subscriber.lock().session.negotiated().ok_or(DropReason::Offline)?.max_packet_size;
-        // A session finds out only when it sends a message, and then drops it.
+        // Check the size now: the session would notice an oversized message only when sending, and then drop it.
         if self.frames.message().size() > limit as usize {
             return Err(DropReason::PacketTooLarge);
         }
@@ -97,7 +97,7 @@ impl<'a, 'f> Offer<'a, 'f> {
         self.queue(in_turn, |_, qos| qos > QoS::AtMostOnce, true)
     }
 
-    /// Like [`Offer::give`], for members with room. With `is_firm`, no member comes after one that has none.
+    /// Like [`Offer::give`], but skips members whose queues are full. With `is_firm`, stops at the first full member.
     fn queue<'m>(
         &mut self,
         members: impl Iterator<Item = &'m ShareMember<Subscriber>>,

@@ -9,18 +9,18 @@ use crate::codec::packet::QoS;
 use crate::router::{PeerIndex, PeerMembers, ShareGroup, ShareTarget};
 use crate::session::Session;
 
-/// The members of a group have this many runs of messages in their queues.
+/// The bytes that a group's members may have queued together, in multiples of `run_bytes` (a backlog's paging unit).
 const GROUP_RUNS: usize = 8;
-/// However many they are, each may have this part of a run.
+/// However large a group is, each member may queue `run_bytes` (a backlog's paging unit) divided by this number.
 const LEAST_PART: usize = 16;
 
-/// The room that a group's members have for a message.
+/// The limits that decide whether a group's members, here and on other nodes, may be given another message.
 #[derive(Debug)]
 pub(super) struct Room {
     /// The bytes that the queue of a member may have, with a connection and without one.
     connected: usize,
     offline: usize,
-    /// The other nodes that have all that their members may get.
+    /// The peers that already have as many of the group's messages as their members may hold.
     full: SmallVec<[PeerIndex; 4]>,
 }
 
@@ -43,7 +43,7 @@ impl Room {
 }
 
 impl ShareGroups {
-    /// Returns the room of this node's members.
+    /// Returns how many bytes each of the group's members on this node may have queued.
     pub(super) fn room_here(&self, group: &ShareGroup<Subscriber>) -> Room {
         let (blocks, cluster) = (&self.context.blocks, self.context.cluster());
         let members = group.peers().iter().map(|peer| peer.members.connected as usize).sum::<usize>();
@@ -55,9 +55,10 @@ impl ShareGroups {
         Room { connected: (whole / members.max(1)).max(least), offline, full: SmallVec::new() }
     }
 
-    /// Returns the room of all members for a message with this QoS.
+    /// Returns the queue limits of the group's members here, and the peers that are full, for a message with this QoS.
     pub(super) fn room(&self, group: &ShareGroup<Subscriber>, qos: QoS) -> Room {
-        // If members may read different messages, one that only an absent member may read would hold up the others.
+        // If access rules restrict members, avoid the backlog: a message that only an offline member may read would
+        // block the messages behind it.
         let may_wait = qos != QoS::AtMostOnce && !group.is_restricted();
         let Some(cluster) = self.context.cluster().filter(|it| may_wait && !it.shared.is_limited()) else {
             return Room::unlimited();
@@ -71,7 +72,7 @@ impl ShareGroups {
                 |it: &&PeerMembers| cluster.context.reached(it.peer).is_some_and(|it| it.0 == holder);
             let Some(peer) = group.peers().iter().find(is_holder) else { continue };
             let limits = &self.context.limits().session;
-            // Each member may have a full window besides its queue. So one that is stuck leaves room for the others.
+            // Allow each member its in-flight messages besides its queue, so that a stuck member leaves others room.
             let (members, in_flight) =
                 (peer.members.total() as usize, usize::from(limits.max_inflight.get()));
             let in_flight = (in_flight * (load.bytes / load.messages)).min(limits.max_inflight_bytes());

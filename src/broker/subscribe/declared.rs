@@ -1,4 +1,5 @@
-//! Subscriptions that were made before their queue or history. Until then, `$jobs/billing/#` was a plain filter.
+//! Renews subscriptions that are older than the queue or history that they name. For example, `$jobs/billing/#` is a
+//! plain filter until the queue `billing` is declared.
 
 use std::sync::Arc;
 use std::time::Instant;
@@ -13,7 +14,7 @@ use crate::router::MatchOptions;
 use crate::topic::SubscriptionFilter;
 
 impl Subscriptions {
-    /// Makes the connected clients workers and readers of the queues and histories that have just been declared.
+    /// Subscribes all connected clients again to those plain filters that name a newly declared queue or history.
     pub fn renew_all_premature(self: &Arc<Self>, now: Instant) {
         let mut batch = Batch::new(now);
         for client in self.sessions.awake() {
@@ -53,7 +54,8 @@ impl Subscriptions {
                 1,
                 batch,
             );
-            // A reader without a mountpoint has kept its filter. A later connection does all this again.
+            // End the old plain subscription, unless the new one has replaced it under the same filter (a history read
+            // without a mountpoint). If the client has reconnected, its new connection repeats the renewal.
             let changing = client.change_subscriptions();
             if self.routing.declared_since(client, &filter).is_some() && client.lock().epoch == epoch {
                 self.end_subscriptions(client, vec![filter], changing, None, batch.now);

@@ -14,10 +14,10 @@ use crate::router::MatchOptions;
 use crate::topic::Topic;
 
 impl Subscriptions {
-    /// Applies the current rules to all existing subscriptions. Messages that clients may not read any more are not
-    /// delivered, even if they are queued already. If wide subscriptions are refused, such subscriptions end, and their
-    /// clients are disconnected, because there is no other way to tell them. Returns the number of ended subscriptions.
-    /// It looks at every session, so it takes some time.
+    /// Applies the current access rules to all subscriptions, and removes queued messages that clients may no longer
+    /// read. If the node refuses subscriptions that match more than the client may read, those end, and their clients
+    /// are disconnected, because there is no other way to tell them. Returns the number of ended subscriptions. It
+    /// looks at every session, so it takes some time.
     pub fn apply_rules(&self) -> usize {
         let mut batch = Batch::new(clock::now());
         let ended = self.sessions.clients().map(|client| {
@@ -32,7 +32,7 @@ impl Subscriptions {
         ended
     }
 
-    /// Applies the rights of users that have changed to their sessions. It looks at every session, and wakes only theirs.
+    /// Applies changed user rights to the sessions of those users. Scans all sessions, but unpacks only affected ones.
     pub fn apply_user_rights(&self) {
         // A caller that finds no change must not return while another one is still applying it.
         let _applying = self.applying_rights.lock();
@@ -54,8 +54,8 @@ impl Subscriptions {
         batch.report(&self.context.metrics);
     }
 
-    /// Applies the current rules to the client's subscriptions. `refuses` says whether those end that are wider than
-    /// the rules. Returns the number of ended subscriptions.
+    /// Applies the current access rules to the client's subscriptions. With `refuses`, a subscription ends if it
+    /// matches topics that the client may not read. Returns the number of ended subscriptions.
     pub(crate) fn apply_rules_to(&self, client: &Arc<Client>, refuses: bool, batch: &mut Batch) -> usize {
         // A client that subscribes meanwhile has either finished with the former rules, or will be checked with the
         // current ones.
@@ -106,7 +106,7 @@ impl Subscriptions {
         });
         session.doubt_runs();
         state.note_unsaved();
-        // Its connection asks for the next run again.
+        // Wake the client's connection, so that it loads the next part of the backlog again.
         state.attachment.iter().for_each(|attachment| attachment.signal.waker.wake());
         drop(state);
         let own = || taken.iter().filter(|it| it.token.is_none()).map(|it| it.message.publish).collect();
@@ -114,8 +114,8 @@ impl Subscriptions {
         self.shares.pass_on(taken, batch);
     }
 
-    /// Does the same for a session that has arrived with its queue, because the rules of this node may differ from
-    /// those where the messages were queued.
+    /// Removes the queued messages that the client may not read from a session that has just moved here. This node's
+    /// access rules may differ from those of the node that queued them.
     pub(crate) fn remove_unreadable_after_move(&self, client: &Client, now: Instant) {
         if client.lock().record.subscriptions.values().any(|subscription| subscription.restricted) {
             let mut batch = Batch::new(now);
@@ -124,9 +124,9 @@ impl Subscriptions {
         }
     }
 
-    /// Applies the rules in a client's token, and those that depend on its connection, to its session, before it gets
-    /// the queued messages. Subscriptions that are wider than the rules stay, also where a new one would be refused:
-    /// the client could not be told.
+    /// Applies the access rules of a reconnecting client, from its JWT and its connection, to its session before queued
+    /// messages are sent. Subscriptions that match more than the rules allow stay, even where a new one would be
+    /// refused: the client could not be told.
     pub(crate) fn adopt_rules(&self, client_id: &str, identity: &Identity, batch: &mut Batch) {
         let Some(client) = self.sessions.find(client_id) else { return };
         let mut state = client.lock();

@@ -16,8 +16,9 @@ use crate::machine::clock;
 use crate::router::MatchOptions;
 
 impl Subscriptions {
-    /// Has an ordinary session leave these filters, and no others, to the urgent one. Returns `false` if it has to be
-    /// called again: other nodes still replay earlier messages, which the urgent session may not have.
+    /// Makes the ordinary session of a bridge or an edge skip exactly these filters, which its urgent session carries.
+    /// Returns `false` if the call has to be repeated: other nodes still replay earlier messages, which the urgent
+    /// session may not have.
     pub fn divert(self: &Arc<Self>, client: &Arc<Client>, filters: &[String]) -> bool {
         let mut batch = Batch::new(clock::now());
         let parsed = filters
@@ -59,12 +60,12 @@ impl Subscriptions {
         requested.is_ok_and(|(filter, _)| client.lock().record.subscriptions.contains_key(&filter))
     }
 
-    /// Ends the subscriptions of an edge's ordinary session that are neither diverted nor in its grant.
+    /// Ends the subscriptions of an edge's ordinary session that neither exclude urgent topics nor are in its grant.
     pub(crate) fn end_former_diversions(&self, client: &Arc<Client>) {
         let changing = client.change_subscriptions();
         let (granted, mut former) =
             (self.routing.automatic_filters(client), client.lock().record.subscriptions.clone());
-        // A grant that is not in force has no filters.
+        // `granted` is empty while the edge's grant is not in force. Then no subscription ends.
         former
             .retain(|filter, it| it.identifier.is_none() && !granted.is_empty() && !granted.contains(filter));
         self.end_subscriptions(client, former.into_keys().collect(), changing, None, clock::now());

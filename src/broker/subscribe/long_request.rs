@@ -1,5 +1,5 @@
-//! Spreads a SUBSCRIBE or UNSUBSCRIBE over as many turns as it needs. A thousand filters take milliseconds, in which no
-//! other client should have to wait. The client's next packets wait until the last filter is handled.
+//! Handles a long SUBSCRIBE or UNSUBSCRIBE in steps, between which other tasks run. A thousand filters take
+//! milliseconds, in which no other client should wait. The client's next packets wait until the last filter is handled.
 
 use std::sync::Arc;
 use std::vec;
@@ -14,15 +14,16 @@ use crate::broker::context::{Batch, CHANGES_A_TURN};
 use crate::codec::packet::{Subscribe, Unsubscribe};
 use crate::history::Request;
 
-/// The answer so far, and the filters that are left.
+/// A partly handled SUBSCRIBE or UNSUBSCRIBE: its answer so far, and the filters that are left.
 pub(crate) enum LongRequest {
     Subscribe(Subscribed, vec::IntoIter<Requested<SmolStr>>),
     Unsubscribe(Unsubscribed, vec::IntoIter<SmolStr>),
 }
 
 impl Subscriptions {
-    /// Adds subscriptions. When they are routed, SUBACK is sent, followed by the matching retained messages. Filters
-    /// that the operator's service forbids are refused. Returns the rest of the request if it needs further turns.
+    /// Adds subscriptions. When other nodes have the routes, SUBACK is sent, followed by the matching retained
+    /// messages. Filters for which `is_forbidden` holds are refused. Returns the rest of a request that is too long for
+    /// one call.
     pub(crate) fn subscribe(
         self: &Arc<Self>,
         client: &Arc<Client>,
@@ -50,7 +51,7 @@ impl Subscriptions {
         Some(LongRequest::Subscribe(subscribed, rest.collect::<Vec<_>>().into_iter()))
     }
 
-    /// Removes subscriptions and answers with UNSUBACK. Returns the rest of the request if it needs further turns.
+    /// Removes subscriptions and answers with UNSUBACK. Returns the rest of a request that is too long for one call.
     pub(crate) fn unsubscribe(
         &self,
         client: &Arc<Client>,

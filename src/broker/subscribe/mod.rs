@@ -1,5 +1,8 @@
 //! Adds and ends the subscriptions of clients: at their request, and when their permissions change.
 //!
+//! For example, `app` on node A subscribes to `farm/#`. A checks the access rules, adds the route, and sends SUBACK
+//! when node B has confirmed that route.
+//!
 //! A SUBACK is sent when all live nodes have the routes. The folder delivers no messages.
 
 mod declared;

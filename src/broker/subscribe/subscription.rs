@@ -29,22 +29,22 @@ use crate::topic::{ShareName, SubscriptionFilter, TopicFilter, discouraged_chara
 pub(crate) struct Requested<Text> {
     pub(super) text: Text,
     pub(super) options: SubscriptionOptions,
-    /// Whether the operator's service forbids it.
+    /// Whether the authorization service (`acl_url`) forbids the filter.
     pub(super) is_forbidden: bool,
 }
 
-/// A SUBSCRIBE, as far as its filters are handled. Its SUBACK waits until other nodes know of the subscriptions. If the
-/// session is stored, SUBACK then waits for that, too, like all output.
+/// The results of a SUBSCRIBE's filters so far. SUBACK waits until other nodes have the routes. For a persistent
+/// session, SUBACK also waits until the change is saved, like all output.
 pub(crate) struct Subscribed {
     pub(super) client: Arc<Client>,
     pub(super) epoch: u64,
     /// `None` for automatic subscriptions, which get no SUBACK.
     pub(super) packet_id: Option<PacketId>,
     pub(super) identifier: Option<NonZeroU32>,
-    /// The value of the user property with the start of a stream.
+    /// The value of the SUBSCRIBE's user property that says where the replay of a history starts.
     pub(super) offset: Option<Box<str>>,
     pub(super) reasons: Vec<ReasonCode>,
-    /// The reason why a queue or a history is not read, for the client.
+    /// The Reason String for SUBACK that explains why a filter does not read a queue or a history.
     pub(super) problem: Option<String>,
     /// Filters that the client had not subscribed to before, until the cluster is told of them.
     pub(super) new: Vec<SubscriptionFilter>,
@@ -90,7 +90,7 @@ impl Subscriptions {
         self.add_subscriptions(Subscribed::new(client, epoch, None), &mut filters, usize::MAX, batch);
     }
 
-    /// Handles `at_most` of the `filters`. Returns `subscribed` if some are left, and answers it otherwise.
+    /// Handles up to `at_most` of the `filters`. Returns `subscribed` if some are left, and schedules SUBACK otherwise.
     pub(super) fn add_subscriptions(
         self: &Arc<Self>,
         mut subscribed: Subscribed,
@@ -113,7 +113,7 @@ impl Subscriptions {
             subscribed.reasons.push(granted.unwrap_or_else(|reason| reason));
         }
         let is_complete = filters.len() == 0;
-        // The routes are looked up at the end, because a new incarnation gives them other sequence numbers.
+        // Look up the routes to wait for only after the last filter: a new incarnation of this node renumbers them.
         let awaited = if is_complete { &subscribed.granted[..] } else { &[] };
         let cluster = self.context.cluster().filter(|_| !subscribed.granted.is_empty());
         let sequence = cluster.map(|cluster| {
@@ -133,6 +133,7 @@ impl Subscriptions {
 
     /// Sends SUBACK when other nodes have the route with this sequence number, or at once if there is none.
     fn answer_when_routed(self: &Arc<Self>, mut subscribed: Subscribed, sequence: Option<u64>, now: Instant) {
+        debug_assert!(subscribed.new.is_empty(), "the cluster was not told of a new filter");
         let client = &subscribed.client;
         if subscribed.too_many > 0 {
             self.report_too_many(client, "max_subscriptions", subscribed.too_many);
@@ -165,7 +166,7 @@ impl Subscriptions {
         if text.len() > limits.max_filter_len {
             return Err(ReasonCode::TopicFilterInvalid);
         }
-        // The hub makes the subscriptions of an edge, which only says when its urgent ones begin.
+        // The hub subscribes an edge node to its grant. The edge node itself may only subscribe to its urgent filters.
         let lane = lane_of(subscribed.client.id());
         if let Some(name) = edge_name(subscribed.client.id()).filter(|_| subscribed.packet_id.is_some()) {
             let rights = self.permissions.tables.edge_rights(name).filter(|_| lane == Some(Lane::Urgent));
@@ -188,7 +189,8 @@ impl Subscriptions {
                 };
                 self.explain_refusal(subscribed, text, problem.to_owned());
             })?;
-        // The handler of `$jobs/NAME/#` would get nothing, while the client acknowledges each job.
+        // Refuse a switch from `$jobs/NAME/#` to `$queue/NAME`. Jobs would lose their topic prefix, so the client would
+        // acknowledge them without calling its handler for `$jobs/NAME/#`.
         if !text.starts_with(JOBS) && reads_in_other_form(&subscribed.client, &filter, text) {
             self.explain_refusal(
                 subscribed,
@@ -225,12 +227,14 @@ impl Subscriptions {
             })
         });
         let start = start.transpose()?;
-        // A job that was sent with QoS 2 could go to no other worker [MQTT-4.8.2-5]. A record may come twice.
+        // Queues and histories grant at most QoS 1. A job sent with QoS 2 could go to no other worker [MQTT-4.8.2-5],
+        // and a history's record may come twice.
         let highest =
             if filter.queue().is_some() || start.is_some() { QoS::AtLeastOnce } else { QoS::ExactlyOnce };
         let qos = options.qos.min(highest).min(capabilities.max_qos); // [MQTT-3.2.2-10]
         let restriction = self.routing.restriction(&subscribed.client, &filter, qos);
-        // An exclusive subscription would keep other clients from topics that this one may not read.
+        // A restricted exclusive subscription is refused: it would keep others from topics that this client cannot
+        // read.
         let disconnects = matches!(restriction, Some(Refusal::Disconnected(_)));
         if let Some(refusal) = restriction
             && (exclusive
@@ -258,7 +262,8 @@ impl Subscriptions {
             identifier: subscribed.identifier,
             restricted: restriction.is_some(),
             is_prefixed: filter.queue().is_some() && text.starts_with(JOBS),
-            // Bridges and edges compare the stored messages by themselves, and pass corrections on.
+            // A client that wants no retained messages gets no corrections (retained values sent after a missed
+            // publish). Bridges and edges do: they compare retained messages themselves, and pass corrections on.
             corrected_after: match options.retain_handling {
                 RetainHandling::DoNotSend if lane.is_none() => MatchOptions::UNCORRECTED,
                 _ => self.retained.lapses().last_change(),
@@ -270,7 +275,7 @@ impl Subscriptions {
         if lane.is_some()
             && let Some(former) = subscriptions.get(&filter)
         {
-            // A filter stays diverted when a connection subscribes again.
+            // Keep the identifier that leaves this filter to the urgent session of the bridge or edge.
             subscription.identifier = former.identifier;
         }
         if let Some(former) =
@@ -319,7 +324,7 @@ impl Subscriptions {
             RetainHandling::SendIfNew => new,
             RetainHandling::DoNotSend => false,
         };
-        // For a shared subscription, it is not defined which member would get them (4.8.2).
+        // A shared subscription gets no retained messages: it is not defined which member would get them (4.8.2).
         if send_retained && filter.share.is_none() && start.is_none() {
             subscribed.retained.push(filter.filter.clone());
         }
@@ -376,8 +381,8 @@ impl Subscriptions {
             self.context.metrics.packets_out.suback.inc();
         }
         let system: Vec<_> = retained.iter().filter(|filter| is_system(filter)).cloned().collect();
-        // The client's own connection looks for the messages, because this may be the task of a link, and there may be
-        // many messages.
+        // Leave the search for retained messages to the client's own task. There may be many, and this code may be
+        // running on the task of a link between nodes.
         if self.retained.len() > 0 {
             state.owe_retained(retained);
         }

@@ -16,7 +16,7 @@ use crate::broker::naming::lane_of;
 use crate::codec::packet::{Packet, PacketId, Properties, ReasonCode, ReasonCodes};
 use crate::topic::SubscriptionFilter;
 
-/// An UNSUBSCRIBE, as far as its filters are handled.
+/// The results of an UNSUBSCRIBE's filters so far.
 pub(crate) struct Unsubscribed {
     pub(super) client: Arc<Client>,
     pub(super) epoch: u64,
@@ -42,9 +42,9 @@ impl Subscriptions {
             batch.count_change();
             let result = self.routing.requested_filter(client, text.as_ref()).and_then(|(filter, _)| {
                 match edge_name(client.id()).and(lane_of(client.id())) {
-                    // The hub makes these subscriptions of an edge.
+                    // The hub manages the subscriptions of an edge node's ordinary session.
                     Some(Lane::Ordinary) => return Err(ReasonCode::NotAuthorized),
-                    // The messages that other nodes replay need the subscription. The edge asks again.
+                    // Other nodes still replay messages that need the subscription. The edge node will retry.
                     Some(Lane::Urgent) if client.lock().session.positions().is_some() => {
                         return Err(ReasonCode::ImplementationSpecificError);
                     }
@@ -96,7 +96,7 @@ impl Subscriptions {
         filters
     }
 
-    /// Ends the exclusive subscriptions whose claims were lost.
+    /// Ends the exclusive subscriptions that clients of other nodes have won, and disconnects their clients here.
     pub(crate) fn end_lost_exclusive(&self, now: Instant) {
         for (filter, client) in self.routing.take_lost_exclusive() {
             self.context.metrics.exclusive_lost.inc();

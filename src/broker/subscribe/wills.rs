@@ -14,9 +14,8 @@ use crate::broker::naming::{Names, Rewritten};
 use crate::topic::Topic;
 
 impl Subscriptions {
-    /// Checks that a client may have a will with this topic, published in this way.
-    /// Rules that rename topics are applied first. The error is [`Refusal::NotAllowed`] if no valid topic
-    /// results.
+    /// Checks that a client may have a will with this topic, and with the QoS and retain flag in `publish`. Rewrite
+    /// rules are applied first. The error is [`Refusal::NotAllowed`] if no valid topic results.
     pub(crate) fn check_will_topic(
         &self,
         identity: &Identity,

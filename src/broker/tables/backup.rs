@@ -24,7 +24,7 @@ pub enum BackupKey {
 /// The reason why a user or a ban is not taken from a backup.
 #[derive(Debug, thiserror::Error)]
 pub enum AccessNotRestored {
-    /// It is neither a user, a ban nor a configuration.
+    /// The key belongs to no table that this release can import.
     #[error("the backup has something that this version does not know: upgrade the nodes first")]
     Unknown,
     /// The value cannot be read.
@@ -64,7 +64,8 @@ impl ClusterTables {
         self.lifetimes.lock().lasting_keys().map(str::to_owned).collect()
     }
 
-    /// Returns the value of a key for a backup, if backups have it. The value of a withdrawal is empty.
+    /// Returns the value to write to a backup for a key, or `None` to leave the key out. An empty value records that a
+    /// right was taken away.
     pub fn export(&self, key: &str) -> Option<String> {
         let ((table, name), (value, stamp)) = (TableSpec::of(key)?, self.stored(key)?);
         let exported = (table.backup?.export)(self, Row { key, name, value: &value, stamp });
@@ -73,7 +74,8 @@ impl ClusterTables {
             .or((table.winner == Winner::LaterChangeOrWithdrawal).then(String::new))
     }
 
-    /// Imports a row of a backup, unless the cluster has or has withdrawn its key. Returns whether it is imported.
+    /// Imports a row of a backup, unless the cluster has its key or has deleted it. Returns whether the row is
+    /// imported.
     ///
     /// # Errors
     /// The row cannot be read, or its table is full.
@@ -115,7 +117,7 @@ impl ClusterTables {
         Ok(entries.ok_or(AccessNotRestored::Unknown)??)
     }
 
-    /// Leaves out a removal that would hit this cluster's own operator of the same name.
+    /// Imports the removal of an operator, unless this cluster has written its own operator of the same name.
     pub(super) fn import_operator_removal(&self, row: Row<'_>) -> Imported {
         let (name, _) = row.name.split_once('/').ok_or(AccessNotRestored::Unknown)?;
         row.imported_if(!self.is_changed_here(&format!("{OPERATOR}{name}")))

@@ -7,7 +7,7 @@ use crate::machine::clock;
 
 pub(super) const BAN: &str = "ban/";
 
-/// There are as many bans as there may be: this number.
+/// The error when the table of bans is full. The number is the limit `max_bans`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("there can be {0} bans: lift some with `rumormq unban`, ban an address range, or raise max_bans")]
 pub struct BansFull(pub usize);
@@ -90,7 +90,7 @@ impl ClusterTables {
         until_ms
     }
 
-    /// Frees the room of an ended ban. Its key stays until the node that has written it removes it.
+    /// Drops an expired ban from this node's table. Its replicated key stays until the node that wrote it removes it.
     pub(super) fn drop_ended_ban(&self, key: &str) {
         if let Some(target) = key.strip_prefix(BAN).and_then(BanTarget::parse)
             && self.bans.get(&target).is_some_and(|ban| ban.has_ended(clock::cluster_ms()))

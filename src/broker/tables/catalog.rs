@@ -1,4 +1,4 @@
-//! Declares each replicated table: its keys, its conflicts, its withdrawals and its place in backups.
+//! Declares each replicated table: its key prefix, which write wins, how long deletions are kept, and its backup.
 
 use rumormq_gossip::Stamp;
 
@@ -12,7 +12,7 @@ use crate::team::{self, TeamEntry};
 /// The time for which [`Withdrawal::Month`] keeps a key, in milliseconds.
 pub(super) const MONTH_MS: u64 = 30 * 24 * 3600 * 1000;
 
-/// The rules of one table.
+/// The declaration of one replicated table.
 pub(super) struct TableSpec {
     /// The beginning of the table's keys.
     pub prefix: &'static str,
@@ -24,7 +24,7 @@ pub(super) struct TableSpec {
     pub apply: fn(&ClusterTables, Row<'_>) -> Option<u64>,
 }
 
-/// The latest entry of a key.
+/// The latest value of one key of a replicated table.
 #[derive(Clone, Copy)]
 pub(super) struct Row<'a> {
     pub key: &'a str,
@@ -35,30 +35,31 @@ pub(super) struct Row<'a> {
     pub stamp: Stamp,
 }
 
-/// The entry that counts when a key has several. Of two changes by operators, that is always the later one. A decision that must
-/// also beat later changes has a key of its own, as the removal of an operator has.
+/// The rule for which write to a key wins a conflict. Of two changes by operators, the later one always wins. A
+/// decision that must also beat later changes, such as the removal of an operator, has a key of its own.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Winner {
     /// The later write, even if it is an import.
     AnyLaterWrite,
     /// The later change by an operator. An import never replaces one.
     LaterChange,
-    /// Like `LaterChange`. A value grants a right, so backups also have the withdrawals, which beat the values of other backups.
+    /// Like `LaterChange`, for values that grant a right. Backups also record deleted keys, and an imported deletion
+    /// beats the value from another backup.
     LaterChangeOrWithdrawal,
 }
 
-/// The time for which a withdrawal is kept.
+/// How long a table keeps the tombstone of a deleted key.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Withdrawal {
     Forever,
-    /// 30 days. A value that returns afterwards grants nothing.
+    /// 30 days. For tables in which an old value grants no right if it comes back after that.
     Month,
 }
 
 /// The entries to write for a row of a backup.
 pub(super) type Imported = Result<Vec<TeamEntry>, AccessNotRestored>;
 
-/// The way of a table's rows into a backup and back.
+/// The functions that export a table's rows to a backup, and import them.
 #[derive(Clone, Copy)]
 pub(super) struct BackupSpec {
     /// Returns a row's value for a backup, or `None` if the row no longer counts.
@@ -71,7 +72,7 @@ const VERBATIM: BackupSpec =
     BackupSpec { export: |_, row| row.text(), import: |_, row| row.imported_if(true) };
 const OF_RIGHTS: BackupSpec = BackupSpec { import: ClusterTables::import_rights, ..VERBATIM };
 
-/// All tables. The first prefix that fits a key counts.
+/// All replicated tables. A key belongs to the first table whose prefix it has.
 #[rustfmt::skip]
 const TABLES: &[TableSpec] = {
     use {ClusterTables as T, Winner::*, Withdrawal::*};
@@ -93,7 +94,7 @@ const TABLES: &[TableSpec] = {
         table(revisions::REVISION, LaterChange, Forever, T::apply_revision)
             .in_backups(BackupSpec { export: T::export_revision, import: T::import_revision }),
         table(revisions::REPLACED, AnyLaterWrite, Month, T::apply_revision),
-        // Imported jobs need their queue, even after a purge.
+        // An import may bring a purged queue back, because the imported jobs need it.
         table(queues::QUEUE, AnyLaterWrite, Month, T::apply_queue).in_backups(VERBATIM),
         table(invitations::INVITATION, AnyLaterWrite, Month, T::apply_invitation),
         table(invitations::UNINFORMED, AnyLaterWrite, Month, T::apply_uninformed),

@@ -1,7 +1,7 @@
 //! The edges of this cluster, their grants and their secrets. All nodes have them, in the replicated set.
 //!
 //! `edge/NAME` has an [`EdgeRecord`], and `edge/NAME/DIGEST` an [`Enrolment`] for the secret with this digest. Each
-//! enrolment has a key of its own, so two boxes that have used one token in a split are both there afterwards.
+//! enrolment has its own key, so if two edge nodes use one enrolment token during a partition, both uses are kept.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -23,36 +23,36 @@ use crate::topic::check_name;
 pub(super) const EDGE: &str = "edge/";
 /// The most edges that are not revoked.
 const EDGES_MAX: usize = 10_000;
-/// The fewest bytes of the secret that a box makes.
+/// The fewest bytes of the secret that an edge node generates for itself.
 const SECRET_MIN: usize = 32;
 
-/// An operator's decision about an edge.
+/// The replicated record that an operator writes by adding, replacing or revoking an edge.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
 struct EdgeRecord {
     grant: String,
-    /// The digest of the secret in its token. It is empty once the edge is revoked: the record stays, so that no node
-    /// which has been away brings the edge back.
+    /// The digest of the secret in the enrolment token. Empty once the edge is revoked: the record stays, so that a
+    /// node which was down or unreachable cannot bring the edge back.
     token: String,
     added_ms: u64,
     /// A random number that `--replace` keeps. It differs for a later edge with the name of a revoked one.
     generation: u32,
 }
 
-/// The first use of a token by a box.
+/// The first use of an enrolment token by an edge node.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
 struct Enrolment {
     token: String,
     at_ms: u64,
-    /// Whether two boxes have used this secret.
+    /// Whether two edge nodes have connected with this enrolment's secret.
     is_cloned: bool,
 }
 
 #[derive(Debug, Default)]
 struct Entry {
     record: EdgeRecord,
-    /// By the digest of the box's secret.
+    /// The enrolments, by the digest of the edge node's secret.
     enrolments: BTreeMap<String, Enrolment>,
 }
 
@@ -60,39 +60,36 @@ struct Entry {
 pub(super) struct EdgeRegister {
     grants: RwLock<Vec<Arc<GrantConfig>>>,
     edges: RwLock<BTreeMap<String, Entry>>,
-    /// The number of changes of both.
+    /// Counts the changes of `grants` and `edges`.
     version: AtomicU64,
-    /// Held from the check of a token or a name until its use is written.
+    /// Held from checking that an enrolment token or an edge's name is unused until its use is written.
     deciding: Mutex<()>,
 }
 
 /// The rights of an edge that is enrolled. Its connection ends when they change.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct EdgeRights {
-    /// The name of the edge.
     pub name: String,
-    /// The user that its session belongs to. So the session of a revoked edge is none of a later one with its name.
+    /// The user that owns the edge's session. A new edge with a revoked edge's name is another user, and so cannot
+    /// resume the old session.
     pub user: String,
-    /// The digest of its box's secret.
+    /// The digest of the edge node's secret.
     pub secret: String,
-    /// Its grant.
     pub grant: Arc<GrantConfig>,
-    /// Its topics by that grant.
+    /// The topics that the grant gives this edge.
     pub topics: EdgeTopics,
 }
 
 /// An edge that is not revoked.
 #[derive(Clone, Debug)]
 pub struct KnownEdge {
-    /// Its name.
     pub name: String,
-    /// The name of its grant.
     pub grant: String,
-    /// When its token was made, in milliseconds since 1970.
+    /// When the edge's enrolment token was made, in milliseconds since 1970.
     pub added_ms: u64,
-    /// Whether a box has used that token.
+    /// Whether an edge node has used the enrolment token.
     pub is_enrolled: bool,
-    /// The reason why it needs an operator.
+    /// A problem that an operator has to fix, such as two edge nodes with one secret.
     pub fault: Option<&'static str>,
 }
 
@@ -102,7 +99,7 @@ pub enum EdgeRefused {
     /// The name or the grant is not valid.
     #[error("{0}")]
     Invalid(String),
-    /// There is such an edge.
+    /// An edge with this name exists already.
     #[error(
         "there is such an edge: --replace makes a new enrolment token for it, and locks out its current edge node"
     )]
@@ -117,7 +114,7 @@ impl Entry {
         !self.record.token.is_empty()
     }
 
-    /// Returns the enrolments with the present token. The earliest one counts.
+    /// Returns the enrolments that were made with the edge's current enrolment token. Only the earliest may connect.
     fn boxes(&self) -> impl Iterator<Item = (&String, &Enrolment)> {
         self.enrolments.iter().filter(|(_, it)| self.is_in_force() && it.token == self.record.token)
     }
@@ -159,7 +156,7 @@ impl EdgeRegister {
 }
 
 impl ClusterTables {
-    /// Puts these grants into force. With a mistake between them none is, because edges could reach each other's topics.
+    /// Puts these grants into force. If they conflict, no grant is in force: edges could reach each other's topics.
     pub fn replace_grants(&self, grants: &[GrantConfig]) {
         let grants = if GrantConfig::check_all(grants).is_ok() { grants } else { &[] };
         let grants: Vec<_> = grants.iter().cloned().map(Arc::new).collect();
@@ -185,7 +182,7 @@ impl ClusterTables {
         Ok(self.edges.grant(grant).ok_or_else(unknown)?.topics_of(name))
     }
 
-    /// Adds an edge on all nodes. `token` is the secret with which one box may enrol.
+    /// Adds an edge on all nodes. `token` is the secret with which one edge node may enrol.
     ///
     /// # Errors
     /// There is such an edge, unless it is to be replaced, or there are too many.
@@ -244,8 +241,8 @@ impl ClusterTables {
         Some(EdgeRights { name: name.to_owned(), user, secret, topics: grant.topics_of(name), grant })
     }
 
-    /// Returns the rights of the edge that a CONNECT proves to be. Its password is the box's secret, followed by a dot and
-    /// the secret of the token. The first such CONNECT enrols the box, and may be repeated.
+    /// Authenticates the CONNECT of an edge node, and returns its rights. The password is the node's own secret, a dot,
+    /// and the secret of the enrolment token. The first such CONNECT enrols the node, and may be repeated.
     pub(crate) fn admit_edge(&self, connect: &Connect<'_>) -> Option<EdgeRights> {
         let (name, register) = (edge_name(connect.client_id)?, &self.edges);
         let password = std::str::from_utf8(connect.password?).ok()?;
@@ -266,7 +263,7 @@ impl ClusterTables {
         self.edge_rights(name).filter(|rights| is_equal(&rights.secret, &secret))
     }
 
-    /// Notes on all nodes that two boxes have the secret of an edge.
+    /// Records on all nodes that two edge nodes use the secret of this edge.
     pub fn note_cloned_edge(&self, EdgeRights { name, secret, .. }: &EdgeRights) {
         let enrolment = self.edges.edges.read().get(name).and_then(|it| it.enrolments.get(secret).cloned());
         if let Some(enrolment) = enrolment.filter(|it| !it.is_cloned) {

@@ -19,7 +19,7 @@ pub(super) const UNINFORMED: &str = "invitation-unknown-to/";
 /// How long an invitation is remembered after it has expired, so that a refusal can name the reason.
 const EXPIRED_KEPT_MS: u64 = 24 * 3600 * 1000;
 
-/// An operator's decision to let nodes join.
+/// An invitation, with which an operator lets new nodes join the cluster.
 #[derive(Clone, Serialize, Deserialize)]
 pub struct InvitationRecord {
     /// The secret that authenticates the new node and the member to each other.
@@ -49,7 +49,7 @@ struct UninformedMembers {
 pub(super) struct InvitationRegister {
     uninformed: RwLock<BTreeMap<String, UninformedMembers>>,
     records: RwLock<BTreeMap<String, InvitationRecord>>,
-    /// By `ID/CLAIM`.
+    /// The uses of invitations, by `ID/CLAIM`: the invitation's identifier, and that of the use.
     uses: RwLock<BTreeMap<String, InvitationUse>>,
 }
 
@@ -85,7 +85,7 @@ impl ClusterTables {
         self.invitations.uninformed.read().get(id).is_none_or(|it| !it.names.contains(member))
     }
 
-    /// Tells all nodes that this one now knows the invitations that were made without it.
+    /// Tells all nodes that this node now knows the invitations that were made while it was down or unreachable.
     pub(super) fn confirm_invitations(&self) {
         let (me, all) = (self.context.node_name(), self.invitations.uninformed.read());
         let missed = Vec::from_iter(
@@ -103,12 +103,11 @@ impl ClusterTables {
         self.invitations.records.read().clone()
     }
 
-    /// Returns one invitation.
     pub fn invitation(&self, id: &str) -> Option<InvitationRecord> {
         self.invitations.records.read().get(id).cloned()
     }
 
-    /// Returns the names of the nodes that have used an invitation, by their claims.
+    /// Returns the names of the nodes that have used an invitation, by the identifier of each use.
     pub fn invitation_uses(&self, id: &str) -> BTreeMap<String, String> {
         let (uses, prefix) = (self.invitations.uses.read(), format!("{id}/"));
         uses.range(prefix.clone()..)

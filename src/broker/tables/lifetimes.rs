@@ -7,20 +7,20 @@ use rumormq_gossip::Stamp;
 
 use super::catalog::{MONTH_MS, Row, TableSpec, Withdrawal};
 
-/// The most withdrawals that are kept for ever. Beyond it, the oldest are forgotten.
+/// The most tombstones of deleted keys that are kept without expiry. Beyond this number, the oldest are forgotten.
 const WITHDRAWALS_MAX: usize = 1_000_000;
 /// The time between two searches for expired entries.
 const TIDY_EVERY: Duration = Duration::from_secs(1);
-/// The time until an expired entry is tried again. Another node has to remove it, and may be down.
+/// The time until the removal of an expired entry is tried again. Only its writer removes it, and may be down.
 const AGAIN_MS: u64 = 60_000;
 
 #[derive(Debug, Default)]
 pub(super) struct Lifetimes {
     /// The stamp of each entry that expires, and when it does, in milliseconds since 1970.
     expiring: HashMap<Box<str>, (Stamp, u64)>,
-    /// The withdrawals that are kept for ever.
+    /// The deleted keys whose tombstones never expire, each with the stamp of its deletion.
     withdrawals: HashMap<Box<str>, Stamp>,
-    /// The keys with a value, of the tables that backups have.
+    /// The keys that have a value and belong to a table that is backed up.
     backed_up: HashSet<Box<str>>,
     tidied: Option<Instant>,
 }
@@ -71,6 +71,7 @@ impl Lifetimes {
         let last = *Vec::from_iter(self.withdrawals.values().copied()).select_nth_unstable(surplus - 1).1;
         let oldest = self.withdrawals.extract_if(|_, stamp| *stamp <= last);
         self.expiring.extend(oldest.map(|(key, stamp)| (key, (stamp, 0))));
+        debug_assert!(self.withdrawals.len() <= max, "too many withdrawals are left");
         tracing::warn!(
             until_ms = last.ms(),
             "the cluster forgets its oldest withdrawals of rights: remove the backups and the disks of stopped nodes from before that time"

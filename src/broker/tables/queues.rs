@@ -30,14 +30,14 @@ impl ClusterTables {
         None
     }
 
-    /// Returns the terms of a queue that workers can read.
+    /// Returns the settings of a queue that is declared on this node, or that the cluster remembers.
     pub fn queue(&self, name: &str) -> Option<QueueTerms> {
         let KnownQueues { declared, remembered } = &self.queues;
         let own = declared.read().get(name).cloned();
         own.or_else(|| remembered.read().get(name).cloned())
     }
 
-    /// Returns all such queues by name, each with whether it is declared on this node.
+    /// Returns all declared and remembered queues by name, each with whether it is declared on this node.
     pub fn queues(&self) -> BTreeMap<String, (QueueTerms, bool)> {
         let KnownQueues { declared, remembered } = &self.queues;
         let (remembered, declared) = (remembered.read().clone(), declared.read().clone());
@@ -50,7 +50,7 @@ impl ClusterTables {
             queues.iter().map(|queue| (queue.name.clone(), queue.terms.clone())).collect();
     }
 
-    /// Has all nodes remember the queues that are declared here.
+    /// Writes the queues that are declared here to the replicated table, so that they outlive their declaration.
     pub fn remember_queues(&self) {
         let KnownQueues { declared, remembered } = &self.queues;
         let declared = declared.read().clone();

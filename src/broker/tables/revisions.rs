@@ -1,8 +1,8 @@
 //! The revisions of the cluster's configuration in the replicated set.
 //!
-//! Each revision has a key of its own, and names those that it replaces. So two that were made in a split are both there
-//! afterwards, and the nodes join them. If both change one table, the later one wins, and the other one is reported until a further
-//! revision replaces it.
+//! Each revision has a key of its own, and names those that it replaces. So two revisions from the two sides of a
+//! partition both survive, and the nodes merge them. If both change one table, the later one wins, and the other one is
+//! reported until a further revision replaces it.
 //!
 //! A revision that is replaced moves from `config/ID` to `revision/ID`. Under that key it is never in force, not even for
 //! the moment in which a returning node has it and lacks its successor.
@@ -23,25 +23,25 @@ pub(super) const REVISION: &str = "config/";
 /// The prefix of the keys of replaced revisions.
 pub(super) const REPLACED: &str = "revision/";
 
-/// One text of the cluster's configuration.
+/// One version of the cluster's configuration.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct Revision {
-    /// Its time, in milliseconds since 1970. It is after that of all revisions that it replaces.
+    /// When the revision was made, in milliseconds since 1970. Always later than the revisions that it replaces.
     pub at_ms: u64,
-    /// Its author.
+    /// The author of the revision.
     pub by: String,
     /// The authenticated operator.
     pub operator: String,
-    /// The settings and tables that it adds, changes and removes, for people.
+    /// A readable summary of the settings and tables that the revision adds, changes and removes.
     pub changes: String,
-    /// The earlier revision whose text it has, if it is a rollback.
+    /// For a rollback, the identifier of the earlier revision whose text is restored.
     pub restores: Option<String>,
-    /// The node on which it was made.
+    /// The node on which the revision was made.
     pub node: String,
-    /// The identifiers of the revisions that this node had then.
+    /// The identifiers of the revisions that this one replaces: those that its node had when it was made.
     pub replaces: Vec<String>,
-    /// The identifiers of the revisions of which it has only the changes that no later one contests.
+    /// The identifiers of revisions that were merged into this one only in part, because later changes conflicted.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub overrides: Vec<String>,
     /// The text, in TOML.
@@ -60,19 +60,19 @@ impl Revision {
     /// The most revisions that are kept, with the one in force.
     pub const KEPT: usize = 50;
 
-    /// Returns the identifier of the revision that was in force before it.
+    /// Returns the identifier of the revision that was in force before this revision.
     pub fn previous(&self) -> Option<&str> {
         self.replaces.iter().max().map(String::as_str)
     }
 
-    /// Returns its identifier. That of a later revision is greater.
+    /// Returns the revision's identifier. Identifiers sort by time.
     pub fn id(&self) -> String {
         format!("{:011x}{:05x}", self.at_ms, crc32fast::hash(self.node.as_bytes()) >> 12)
     }
 }
 
 impl Revisions {
-    /// Notes the value of a key. An empty one removes the revision.
+    /// Stores the revision in an entry of the replicated set. An empty value removes the revision.
     pub fn show(&self, key: &[u8], value: &[u8]) {
         let Ok(key) = std::str::from_utf8(key) else { return };
         let (id, table) = match (key.strip_prefix(REVISION), key.strip_prefix(REPLACED)) {
@@ -120,7 +120,7 @@ impl ClusterTables {
         Row { key, value: &super::to_json(&revision), ..row }.imported_if(self.revisions().is_empty())
     }
 
-    /// Returns the revision in force, followed by those that have lost against it.
+    /// Returns the revision in force, followed by concurrent, older revisions that nothing has replaced yet.
     pub fn revisions(&self) -> Vec<Arc<Revision>> {
         self.revisions.current()
     }

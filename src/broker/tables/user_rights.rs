@@ -27,10 +27,10 @@ const MAX_CONNECTIONS: &str = "max_connections";
 /// The most roles of a user.
 const ROLES_MAX: usize = 32;
 
-/// The rights of all users that have any. No other lock is taken under its own.
+/// The roles, limits and disabled flags of all users that have any. No other lock is taken under its locks.
 #[derive(Debug, Default)]
 pub(in crate::broker) struct RightsRegister {
-    /// The number of changes of rights. `Permissions` adds those of the access rules.
+    /// Counts the changes of user rights. `Permissions` also increments it when the access rules change.
     pub generation: Arc<AtomicU64>,
     removed: RwLock<HashMap<Arc<str>, Restrictions>>,
     users: RwLock<HashMap<Arc<str>, UserRights>>,
@@ -43,18 +43,18 @@ pub(in crate::broker) struct RightsRegister {
 /// The rights of a user.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct UserRights {
-    /// Its roles in the access rules.
+    /// The user's roles in the access rules.
     pub roles: Roles,
-    /// Whether its clients are refused.
+    /// Whether the user's clients are refused.
     pub is_disabled: bool,
-    /// The most connections that it may have in the cluster.
+    /// The most connections that the user may have in the cluster.
     pub max_connections: Option<u32>,
 }
 
 /// The limits that outlive the removal of a user, until an operator gives the name a password or roles again.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 struct Restrictions {
-    /// The roles whose denials still apply.
+    /// The removed user's roles. Only their denying access rules still apply.
     roles: Roles,
     max_connections: Option<u32>,
 }
@@ -62,15 +62,14 @@ struct Restrictions {
 /// A change of one user. `None` and an empty list of verifiers change nothing.
 #[derive(Clone, Default)]
 pub struct UserEdit {
-    /// The user name.
     pub name: String,
-    /// Its verifiers, as in a password file.
+    /// The user's new password hashes, in the format of a password file.
     pub verifiers: Vec<String>,
-    /// All its roles.
+    /// The roles that replace all of the user's roles.
     pub roles: Option<Vec<String>>,
-    /// Whether it is disabled.
+    /// Whether to disable or enable the user.
     pub disabled: Option<bool>,
-    /// Its limit of connections; 0 for none.
+    /// The user's new limit of connections; 0 removes the limit.
     pub max_connections: Option<u32>,
 }
 
@@ -83,9 +82,8 @@ pub enum UsersRefused {
     /// A change is not valid.
     #[error("user {name:?}: {reason}")]
     Invalid {
-        /// The name of the user.
         name: String,
-        /// The mistake.
+        /// What is wrong with the change.
         reason: &'static str,
     },
 }
@@ -132,7 +130,7 @@ impl ClusterTables {
 
     pub(super) fn write_rights(&self, edit: &UserEdit) {
         for (key, value) in edit.entries() {
-            // The roles may have been given on the other side of a partition.
+            // Write a removal of roles even if this node knows none: they may have been given across a partition.
             let withdraws_roles = key.starts_with(ROLES_OF) && edit.verifiers.is_empty();
             if value.is_some() || withdraws_roles || self.stored(&key).is_some() {
                 self.write(&key, value.as_ref());
@@ -145,7 +143,7 @@ impl ClusterTables {
         }
     }
 
-    /// Takes the rights of a user away, and keeps its restrictions. A disabled name stays disabled.
+    /// Removes a user's rights, but keeps its connection limit and its roles' denials. A disabled name stays disabled.
     pub(super) fn withdraw_rights(&self, name: &str, disables: bool) {
         let roles = self.rights_of(name).map(|it| it.roles).filter(|it| !it.is_empty());
         let roles = roles.or_else(|| Some(self.rights.restrictions(name)?.roles)).unwrap_or_default();
@@ -171,8 +169,8 @@ impl ClusterTables {
         None
     }
 
-    /// Leaves out the rights of a user that this cluster has already, except for the restrictions of an imported one.
-    /// In a backup, the rights precede their user.
+    /// Imports one of a user's rights from a backup, where rights precede their user. If the cluster has the user
+    /// already, only restrictions are imported, and only if that user came from an import itself.
     pub(super) fn import_rights(&self, row: Row<'_>) -> Imported {
         row.imported_if(split(row.key).is_some_and(|(aspect, name)| {
             self.added_user(name).is_none()
@@ -243,7 +241,7 @@ impl RightsRegister {
 }
 
 impl UserEdit {
-    /// Returns whether it changes more than a password.
+    /// Returns whether the edit changes more than the password.
     pub fn changes_rights(&self) -> bool {
         self.roles.is_some() || self.disabled.is_some() || self.max_connections.is_some()
     }
@@ -259,7 +257,7 @@ impl UserEdit {
         changes.into_iter().flatten().collect::<Vec<_>>().join(", ")
     }
 
-    /// Checks the rights. A name from a certificate or a JWT may be one that a password file cannot have.
+    /// Validates the edit. It allows names that a password file cannot have, as certificates and JWTs may have them.
     pub(super) fn check(&self) -> Result<(), UsersRefused> {
         let roles = self.roles.as_deref().unwrap_or_default();
         let reason = match () {
@@ -278,7 +276,7 @@ impl UserEdit {
         Err(UsersRefused::Invalid { name: self.name.chars().take(100).collect(), reason })
     }
 
-    /// Returns the keys of the rights that it names, with their values. `None` takes a right away.
+    /// Returns the replicated keys that the edit changes, with their new values. `None` deletes a key.
     pub(super) fn entries(&self) -> impl Iterator<Item = (String, Option<serde_json::Value>)> {
         let roles =
             self.roles.as_ref().map(|roles| (ROLES, (!roles.is_empty()).then(|| roles.clone().into())));
@@ -292,7 +290,7 @@ fn key(aspect: &str, name: &str) -> String {
     format!("{RIGHTS}{aspect}/{name}")
 }
 
-/// Returns the aspect and the user name in a key.
+/// Splits a key `rights/ASPECT/NAME` into the aspect, such as `roles`, and the user name.
 fn split(key: &str) -> Option<(&str, &str)> {
     key.strip_prefix(RIGHTS)?.split_once('/')
 }

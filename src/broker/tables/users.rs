@@ -16,14 +16,14 @@ pub(super) const USER: &str = "user/";
 #[derive(Debug, Default)]
 pub(super) struct UserTable {
     added: AddedUsers,
-    /// Whether clients cannot log in with the last changes yet.
+    /// Whether the table has changes that authentication has not picked up yet.
     changed: bool,
 }
 
 /// The value of a user in the replicated set.
 #[derive(Serialize, Deserialize)]
 struct SavedUser {
-    /// As in a password file.
+    /// The user's password hashes, in the format of a password file.
     verifiers: Vec<String>,
 }
 
@@ -33,7 +33,7 @@ pub enum UserRefused {
     /// The name or a verifier is not valid.
     #[error(transparent)]
     Invalid(#[from] Fault),
-    /// There are as many users as there may be: this number.
+    /// The table of users is full. The number is the limit `max_users`.
     #[error("there can be {0} added users: remove some with `rumormq users remove`, or raise max_users")]
     Full(usize),
     /// No client is asked for a password.
@@ -138,7 +138,7 @@ impl ClusterTables {
             .ok()
             .and_then(|it| User::parse(name, &it.verifiers).ok());
         let mut users = self.users.lock();
-        // The map is copied if clients log in with it. So many changes at a time cost one copy.
+        // The map is cloned only while authentication shares it, so a series of changes costs one clone.
         let map = Arc::make_mut(&mut users.added.users);
         match user {
             Some(user) => drop(map.insert(name.into(), Arc::new(user))),

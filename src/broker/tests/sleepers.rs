@@ -1,4 +1,4 @@
-//! A stored session without a connection sleeps, and nobody can tell.
+//! An offline persistent session is packed to save memory (it *sleeps*), without any effect that clients can see.
 
 use std::task::{Context, Waker};
 

@@ -5,7 +5,7 @@ use crate::broker::persistence::Saving;
 use crate::custody::id_reserve::RESERVED;
 use crate::store::Table;
 
-/// Returns a broker with a disk, a subscriber whose session is stored, and a publisher.
+/// Returns a broker with a disk, a subscriber with a persistent session, and a publisher.
 fn stand() -> (Arc<Broker>, ClientConnection, ClientConnection) {
     let broker = broker();
     broker.storage.note_unsaved();
