@@ -1,4 +1,4 @@
-//! Tells the periodic tasks of a node that it is in use. While it is not, they sleep.
+//! Wakes a node's periodic tasks when the node has work. On an idle node, these tasks sleep.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -13,7 +13,8 @@ use crate::machine::clock;
 /// A signal that periodic tasks may have work: a publish, a frame of a peer, a change that is to be saved.
 #[derive(Debug, Default)]
 pub struct Activity {
-    /// It is odd from a note until any watch has taken that. So a busy node writes it only a few times in a round.
+    /// A counter that a note of activity makes odd, and that the next task to begin a round makes even again. Notes
+    /// leave an odd value alone, so a busy node writes it only a few times in a round.
     epoch: AtomicU64,
     noted: Notify,
 }
@@ -27,27 +28,27 @@ pub struct ActivityWatch {
 }
 
 impl Activity {
-    /// Wakes the tasks that sleep. On a busy node, this is one load.
+    /// Signals activity, which wakes the sleeping periodic tasks. On a busy node, this costs one atomic load.
     #[inline(always)]
     pub fn note(&self) {
         self.note_if(|| true);
     }
 
-    /// Like [`Activity::note`], if `has_work` returns `true`. A busy node rarely calls it.
+    /// Like [`Activity::note`], if `has_work` returns `true`. `has_work` is not called while a signal is pending.
     #[inline(always)]
     pub fn note_if(&self, has_work: impl FnOnce() -> bool) {
-        // The work itself is behind locks, which order it.
+        // `Relaxed` is enough: the data that the woken tasks read is behind locks.
         if self.epoch.load(Ordering::Relaxed) & 1 == 0 && has_work() {
             self.wake();
         }
     }
 
-    /// Returns the number of rounds that notes have caused. It stands still while the node is idle.
+    /// Returns how often activity has woken the periodic tasks. The count stands still while the node is idle.
     pub fn rounds(&self) -> u64 {
         self.epoch.load(Ordering::Relaxed).div_ceil(2)
     }
 
-    /// Returns a watch whose first round is due.
+    /// Returns a watch for one periodic task. It starts out active, so that the task runs at least once.
     pub fn watch(self: &Arc<Self>) -> ActivityWatch {
         ActivityWatch { activity: self.clone(), seen: 0, lingers: true }
     }
@@ -60,12 +61,13 @@ impl Activity {
 }
 
 impl ActivityWatch {
-    /// Returns whether the task has to make a round. A note counts for two rounds, so it may come just before its change.
+    /// Returns whether the periodic task has to run. A signal causes two runs, so a caller may signal just before it
+    /// makes its change.
     pub fn is_active(&self) -> bool {
         self.lingers || self.activity.epoch.load(Ordering::SeqCst) != self.seen
     }
 
-    /// Begins a round. Returns whether activity has caused it.
+    /// Takes the pending signal at the start of a run of the task. Returns whether activity has caused this run.
     pub fn begin_round(&mut self) -> bool {
         let even = |epoch: u64| epoch.next_multiple_of(2);
         let (Ok(epoch) | Err(epoch)) =
@@ -74,7 +76,7 @@ impl ActivityWatch {
         std::mem::replace(&mut self.lingers, is_new) || is_new
     }
 
-    /// Waits until the task has to make a round.
+    /// Waits until there is activity for which the periodic task has to run.
     pub async fn active(&self) {
         let noted = self.activity.noted.notified();
         if !self.is_active() {
@@ -95,7 +97,8 @@ impl ActivityWatch {
     }
 }
 
-/// Reports that a sweep has found work of which no signal had told. The work is only late, but a simulation fails.
+/// Reports that the periodic safety check (the sweep) has found work for `part` that no wake-up had signalled. In
+/// production the work is only late, but a simulation fails.
 pub fn report_missed(part: &'static str) {
     tracing::trace!(target: "rumormq::custody", machine = "sweep", state = part);
 }

@@ -33,19 +33,19 @@ pub struct ClusterConfig {
     pub seeds: Vec<String>,
     /// Members that this node met before it was restarted.
     pub known: Vec<KnownPeer>,
-    /// Further facts about these members.
+    /// For each member in `known`: its further addresses, and whether it has a data directory.
     pub hints: std::collections::BTreeMap<rumormq_gossip::NodeName, crate::store::MemberHints>,
     /// Whether this node has no data directory.
     pub is_diskless: bool,
-    /// The facts that the data directory has about the last start.
+    /// The data directory's record of this node's previous incarnation.
     pub last_run: crate::store::LastRun,
-    /// When the cluster of its earlier starts was founded, in milliseconds since 1970.
+    /// When this node's cluster was founded, as stored before the restart, in milliseconds since 1970.
     pub founded: Option<u64>,
-    /// Whether all other members had left that cluster.
+    /// Whether all other members had left the cluster before this node was restarted.
     pub was_last: bool,
-    /// The starts with which members had left it, the latest departure first.
+    /// The last incarnations of the members that had left before the restart, the latest departure first.
     pub departed: Vec<ReplicaId>,
-    /// The last known start of each of its other members.
+    /// The last incarnation of each other member, as stored before the restart.
     pub last_starts: Vec<ReplicaId>,
     /// The keys that protect the traffic between nodes. `None` on loopback.
     pub keys: Option<ClusterKeys>,

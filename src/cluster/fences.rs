@@ -1,4 +1,5 @@
-//! Waits for publishes that other nodes have sent before they knew the session's new owner.
+//! Fences: a fence waits until the publishes that other nodes have already sent to this node have arrived. A moving
+//! session needs one for the publishes that were sent before their origins knew its new owner.
 
 use std::collections::{BTreeSet, HashMap};
 use std::sync::Arc;
@@ -21,17 +22,17 @@ use crate::machine::{spawn, spawn_in};
 /// The time between two checks whether a link is still up, and whether a claim still counts.
 pub(super) const CHECK_EVERY: Duration = Duration::from_millis(50);
 
-/// A node's answer about its publishes.
+/// An origin's answer to a fence, which asks how much the origin has sent to this node so far.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Fenced {
-    /// The last forward in its stream to this node.
+    /// The number of the last publish in the origin's stream to this node.
     pub sequence: u64,
-    /// How many publishes it had numbered when it knew the new owner's routes. Each of them is in the stream to this
-    /// node, or in no stream.
+    /// How many publishes the origin had numbered when it knew the routes of the session's new owner. Those of them
+    /// that are for this node are all in the stream to this node.
     pub publishes: u64,
 }
 
-/// The result of a fence around all peers.
+/// The result of waiting for the publishes that all peers had in flight to this node.
 #[derive(Debug, Default)]
 pub struct FenceResult {
     /// The origins from which everything has arrived, as in [`PublishId::origin`](crate::message::PublishId::origin).
@@ -41,12 +42,12 @@ pub struct FenceResult {
     pub missing: BTreeSet<u64>,
 }
 
-/// Asks for fences, and answers those of other nodes.
+/// Waits for publishes in flight from other nodes (a fence), and answers the nodes that wait for this node's.
 pub struct Fences {
     context: Arc<ClusterContext>,
     streams: Arc<Streams>,
     sets: Arc<Sets>,
-    /// The fences that wait for their answers, by token.
+    /// The unanswered fence requests of this node, by request number.
     open: Mutex<HashMap<u64, oneshot::Sender<Fenced>>>,
 }
 
@@ -55,10 +56,12 @@ impl Fences {
         Fences { context, streams, sets, open: Mutex::default() }
     }
 
-    /// Waits until this node has received all publishes that linked nodes, and this one, had matched before they knew
-    /// the routes of a session's new owner `to`, up to a sequence number in the set of routes. Without a new owner,
-    /// waits for everything that they have matched by now. `asked` is a node that was asked already, with its answer.
-    /// Other sites are asked with `afar`, or if clients wait for them anyway.
+    /// Waits, for at most `patience`, until the publishes in flight to this node have been delivered.
+    ///
+    /// `to` is a session's new owner with a sequence number in its routes. The wait covers all publishes that reachable
+    /// nodes, and this one, had matched before they knew these routes; without `to`, all that they have matched by now.
+    /// `asked` is a node that has answered already, with its answer. Nodes of other sites are asked only with `afar`,
+    /// or if publishers wait for them anyway.
     pub(in crate::cluster) async fn fence(
         self: &Arc<Self>,
         asked: Option<(ReplicaId, Fenced)>,
@@ -74,7 +77,7 @@ impl Fences {
             let Some(replica) = peer.destination().filter(|replica| peer.is_reachable_as(replica)) else {
                 continue;
             };
-            // The session does not wait for a line. It reads later what origins in other sites have for it.
+            // A moving session does not wait for a WAN link. It fetches its messages from other sites later.
             if !afar && !peer.is_awaited() {
                 continue;
             }
@@ -98,14 +101,14 @@ impl Fences {
             result.missing.remove(&origin_of(&replica));
             result.received.push((origin_of(&replica), fenced.publishes));
         }
-        // The link turns that have received the last forwards still deliver them. This node's own publishes are added
-        // to the streams meanwhile.
+        // Link readers may still be delivering the last publishes that they have received, and local publishers may
+        // still be appending to the streams. Wait for both.
         grace_period::wait().await;
         result
     }
 
-    /// Returns a channel that gets a value when this node has delivered all that an origin has sent to it by now. It is closed
-    /// without one if that takes long, or the origin cannot be reached.
+    /// Returns a channel that gets a value when this node has delivered all that an origin has sent to it by now. It is
+    /// closed without one if that takes long, or the origin cannot be reached.
     pub fn await_publishes_of(self: &Arc<Self>, origin: ReplicaId) -> oneshot::Receiver<()> {
         let ((done, awaited), fences) = (oneshot::channel(), self.clone());
         spawn(timeout(4 * self.context.move_timeout_with(Some(&origin)), async move {
@@ -118,8 +121,8 @@ impl Fences {
         awaited
     }
 
-    /// Answers when this node knows the routes of the new owner `to`, if there is one, and when all publishes that it
-    /// matched before are in its streams.
+    /// Tells `asker` the last position in this node's stream to it. First waits until this node knows the routes of the
+    /// session's new owner `to`, if any, and until all publishes matched before that are in the streams.
     pub(super) fn answer_fence(self: &Arc<Self>, asker: ReplicaId, token: u64, to: Option<(ReplicaId, u64)>) {
         let Some(answers) = self.context.enter_answer() else { return };
         let fences = self.clone();
@@ -144,8 +147,8 @@ impl Fences {
         });
     }
 
-    /// Answers that this node does not have the session. First all nodes get the will of the client's last connection,
-    /// which may still be on its way.
+    /// Tells `asker` that this node does not have the session `id`. First waits for the other nodes to receive this
+    /// node's publishes, because the will of the client's last connection may be among them.
     pub(super) fn answer_nothing(self: &Arc<Self>, asker: ReplicaId, id: Box<str>) {
         let Some(answers) = self.context.enter_answer() else { return };
         let fences = self.clone();
@@ -202,7 +205,7 @@ impl Fences {
     }
 }
 
-/// A question to another node. It is forgotten when no task waits for the answer any more.
+/// A guard that removes an unanswered fence request from the table when the asking task stops waiting.
 struct Asked<'a> {
     fences: &'a Fences,
     token: u64,

@@ -1,5 +1,5 @@
-//! Tells the other nodes when this node's cluster was [founded](Founding), and announces the publishes that it has taken
-//! outside an older one.
+//! Tells the other nodes when this node's cluster was [founded](Founding). If the node finds that it has served clients
+//! apart from an older cluster, it reports the publishes of that time as a possible loss.
 
 use parking_lot::Mutex;
 use rumormq_gossip::ReplicaId;
@@ -26,24 +26,25 @@ impl ClusterAge {
         self.founding.lock().founded()
     }
 
-    /// Returns whether the node is joining, and the age of a member that it reaches has still to arrive.
+    /// Returns whether this node is still joining, and lacks the founding time of a reachable member.
     pub(super) fn awaits_announcement(&self, context: &ClusterContext) -> bool {
         self.founded().is_none()
             && context.reachable().iter().any(|it| age_of(context, it) == MemberAge::Unheard)
     }
 
-    /// See [`Founding::has_to_ask`].
+    /// Returns whether this node has met an older cluster, and has still to ask its members what they hold.
     pub(super) fn has_to_ask(&self) -> bool {
         self.founding.lock().has_to_ask()
     }
 
-    /// See [`Founding::handle_answered`].
+    /// Notes that all reachable members have answered since this node met an older cluster.
     pub(super) fn handle_answered(&self) {
         self.founding.lock().handle_answered();
     }
 
-    /// Compares the time with those of the members. Called periodically. `was_emptied` is set once the node serves. If it is true,
-    /// the publishes of earlier starts count as one.
+    /// Compares this node's founding time with those of the reachable members, and reports a possible loss if it has
+    /// accepted publishes apart from an older cluster. Called periodically. `was_emptied` is `None` until the node
+    /// serves clients. If it is `Some(true)`, all publishes of earlier incarnations count as one further publish.
     pub(super) fn review(
         &self,
         was_emptied: Option<bool>,

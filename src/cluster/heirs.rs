@@ -1,4 +1,5 @@
-//! Delivers inherited streams, and takes those of other heirs.
+//! Sends and receives inherited streams. When an origin ends or is unreachable, a node that has its undelivered QoS 1
+//! and 2 messages (its *heir*) sends them to their destination nodes in its place.
 //!
 //! | message | from, to |
 //! |---|---|
@@ -27,7 +28,7 @@ use crate::message::{PublishId, ShareOutcome, TokenOrigin};
 /// The time between two checks whether subscribers have taken a batch.
 const CHECK_EVERY: Duration = Duration::from_millis(5);
 
-/// Delivers the streams of origins that have ended, and takes them from other heirs.
+/// Sends the undelivered messages of ended origins in their place, and receives such messages from other nodes.
 pub struct Heirs {
     context: Arc<ClusterContext>,
     transport: Arc<ClusterTransport>,
@@ -47,7 +48,8 @@ impl Heirs {
         Heirs { context, transport, streams, sets, readers }
     }
 
-    /// Handles a message of an heir, or for this node as an heir. The sender may be this node.
+    /// Handles a batch of messages that `from` delivers in place of their origin, or the acknowledgement of such a
+    /// batch. `from` may be this node.
     pub(in crate::cluster) fn handle_heir(self: &Arc<Self>, from: &ReplicaId, message: HeirMessage) {
         match message {
             HeirMessage::Forwards(origin, forwards) => self.take_from_heir(from, origin, forwards),
@@ -60,7 +62,7 @@ impl Heirs {
         }
     }
 
-    /// Sends a message to an heir or a destination, which may be this node.
+    /// Sends a batch of an inherited stream, or its acknowledgement, to the node `to`, which may be this node.
     pub(in crate::cluster) fn tell_heir(self: &Arc<Self>, to: &ReplicaId, message: HeirMessage) {
         if to.name != *self.context.name_of_node() {
             return self.context.tell(to, &CustodyMessage::Heir(message));
@@ -103,7 +105,7 @@ impl Heirs {
         });
     }
 
-    /// Sends what is due of the inherited streams. Called periodically.
+    /// Sends the due batches of the streams that this node delivers in place of their origins. Called periodically.
     pub fn handle_tick(self: &Arc<Self>, now: Instant) {
         let (streams, me) = (&self.streams, self.context.me());
         let names = streams.inherited_names();
@@ -111,7 +113,8 @@ impl Heirs {
             let peer = self.context.peers.find(&name.to).filter(|peer| peer.is_reachable());
             match peer.and_then(|peer| peer.destination()) {
                 _ if name.to == me.name => self.send_inherited(name, &me, now),
-                // If the origin is this node, the destination has left, and its name is that of a new member now.
+                // This incarnation inherits its own stream only when the destination has left. A reachable node with
+                // that name is then a new member, and must not get the stream.
                 Some(to) if name.origin != me && self.context.is_understood(&to) => {
                     self.send_inherited(name, &to, now)
                 }
@@ -142,7 +145,8 @@ impl Heirs {
     }
 }
 
-/// An origin whose forwards come from an heir. None of them is for a shared subscription, so there are no reports.
+/// An origin whose messages another node delivers in its place. None of them is for a shared subscription, so no
+/// outcome is reported back.
 struct Inherited(ReplicaId);
 
 impl TokenOrigin for Inherited {

@@ -15,7 +15,7 @@ use super::wire::STATUS;
 use super::{Cluster, tick};
 use crate::machine::clock;
 
-/// The longest time for which a node that ends waits until its peers have what it has written.
+/// The longest time for which a stopping node waits until its peers have its changes to the replicated sets.
 const FOLLOW_MAX: Duration = Duration::from_secs(2);
 
 impl Cluster {
@@ -41,9 +41,9 @@ impl Cluster {
         Ok(())
     }
 
-    /// Waits until the sessions that are on their way have moved, and the linked peers have all forwards and retained
-    /// messages, at most until `deadline`. The next batch then has all forwards that are not released, and the packet
-    /// identifiers of all QoS 2 publishes.
+    /// Prepares a stop: waits until moving sessions have arrived, and the reachable peers have all forwarded and
+    /// retained messages, at most until `deadline`. The next save then includes all forwarded messages that peers still
+    /// need, and the packet identifiers of all QoS 2 publishes.
     pub async fn finish_work(&self, deadline: Instant) {
         wait_while(deadline, || {
             self.handovers.has_moves() || self.context.peers.has_backlog() || self.sets.has_retained_waiters()
@@ -53,7 +53,7 @@ impl Cluster {
     }
 
     /// Takes over the retained messages, users and bans of nodes that have ended, at most until `deadline`, and gives
-    /// them to the linked peers. No other node may have them.
+    /// them to the linked peers. This node may be the only one that still has them.
     pub async fn hand_on_orphans(&self, deadline: Instant) {
         self.sets.share_losses(clock::now());
         let has_orphans =
@@ -63,7 +63,7 @@ impl Cluster {
         wait_while(clock::now() + FOLLOW_MAX, || !self.sets.is_followed()).await;
     }
 
-    /// Gives the lines of this node the time to carry what it has written last.
+    /// Waits briefly, so that this node's WAN links can carry its last changes to the replicated sets.
     pub async fn flush_lines(self: &Arc<Self>) {
         self.review_sites(clock::now());
         if !self.context.sites.lines().is_empty() {
@@ -80,7 +80,7 @@ impl Cluster {
             |peer: &Arc<Peer>| (peer.link().is_some() || peer.is_reachable()) && !peer.is_drained();
         wait_while(deadline, || self.context.peers.all().iter().any(is_waiting) || !self.sets.is_followed())
             .await;
-        // Peers close their links when they hear of it. These must not be dialled again.
+        // Peers close their links when they learn that this node has left. It must not dial them again.
         self.transport.refuse_links();
         self.sets.with_replication(clock::now(), |replication| replication.node.announce_left());
         self.transport.announce(STATUS, "left".to_owned());

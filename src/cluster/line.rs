@@ -1,6 +1,7 @@
-//! A line, the one [link](super::link) between two [sites](super::sites). It always has the streams of a slow [hop](super::hop).
+//! A WAN link, the one [link](super::link) between two [sites](super::sites). Its frames are always packed as on a slow
+//! [hop](super::hop), so that urgent ones can overtake.
 
-// Peers write what is read here, and none of them may end the node.
+// This module handles input from other nodes, which must never cause a panic.
 #![cfg_attr(not(test), warn(clippy::expect_used, clippy::indexing_slicing, clippy::unwrap_used))]
 
 use std::sync::Arc;
@@ -17,56 +18,57 @@ use crate::cluster::mesh::Gauge;
 use crate::cluster::sites::{LineEntry, SiteName};
 use crate::cluster::wire::relay::RoutedHead;
 
-/// The time between two pings. On an idle line, only the end that has dialled sends them.
+/// The time between two pings. On an idle WAN link, only the end that has dialled sends them.
 pub const PING_EVERY: Duration = Duration::from_secs(4);
-/// The longest time for which frames are gathered.
+/// The cap on the basic time for which a WAN link collects frames, to send them in fewer packets.
 const GATHER_MAX: Duration = Duration::from_millis(100);
-/// A line that carries more bytes a second has made its queue itself, and gains nothing from fuller packets.
+/// Above this traffic, in bytes a second, late pings do not count as a congested network: the WAN link has caused the
+/// queue itself, and gains nothing from fuller packets.
 const THIN_RATE_MAX: u64 = 8 << 10;
 
-/// A line that is up.
+/// A WAN link that is up.
 pub struct Line {
-    /// Its other end, its signals, and the peers whose first hop it is.
+    /// The underlying link: the node at the other end, the wake-ups, and the peers that are reached through it.
     pub link: Arc<Link>,
     /// The site at its other end.
     pub site: SiteName,
-    /// See [`LineEntry::id`].
+    /// Identifies the WAN link. The number is equal at both ends, and higher for a later link.
     pub id: u64,
     /// The most bytes a second in each direction.
     pub rate: Option<u64>,
-    /// The counters of all lines to that site.
+    /// The counters that all successive WAN links to the other site share.
     pub counters: Arc<LineCounters>,
-    /// Judges the lines to that site. No other lock is taken while this is held.
+    /// Measures round trips and loss to the other site, and picks TCP or QUIC. No other lock is taken under this one.
     pub(super) gauge: Arc<Mutex<Gauge>>,
-    /// Measures the queue of the network, with the bytes of the line at the last answer.
+    /// The estimator of queueing in the network, and the bytes sent and received up to the last round-trip sample.
     meter: Mutex<(Meter, u64)>,
     /// The round trip that other nodes were told, in milliseconds. It changes only by large steps.
     told_ms: AtomicU32,
 }
 
-/// The counters of all lines that a node has held to one site.
+/// The counters of all WAN links that a node has had to one site.
 #[derive(Debug, Default)]
 pub struct LineCounters {
-    /// The lines that have opened.
+    /// The number of WAN links that have opened.
     pub opened: AtomicU64,
-    /// The bytes that were written, without the heads of packets.
+    /// The bytes that were written, without packet headers.
     pub sent: AtomicU64,
     /// The bytes that were read.
     pub received: AtomicU64,
-    /// The bytes of the frames behind `sent`, as links would have carried them.
+    /// The size of the sent frames before packing and compression, in bytes.
     pub plain: AtomicU64,
     /// The packets that were sent, as far as the system tells.
     pub packets: AtomicU64,
-    /// Those of them that had to be sent again.
+    /// The packets that had to be retransmitted.
     pub lost_packets: AtomicU64,
     /// The frames for which there was no room, or which had QoS 0 and waited too long.
     pub dropped: AtomicU64,
-    /// The smoothed round trip of the present line in microseconds, or 0.
+    /// The smoothed round trip of the current WAN link in microseconds, or 0.
     pub round_trip_micros: AtomicU64,
 }
 
 impl Line {
-    /// Creates a line with an empty queue.
+    /// Creates a WAN link that has no measurements yet.
     pub fn new(
         link: Arc<Link>,
         site: SiteName,
@@ -78,7 +80,7 @@ impl Line {
         Line { link, site, id, rate, counters, gauge, meter: Mutex::default(), told_ms: 0.into() }
     }
 
-    /// Sends whole frames of one node to another.
+    /// Queues whole frames from node `head.from` to node `head.to`. Frames that find no room are dropped and counted.
     pub fn send(&self, head: &RoutedHead, frames: &[u8], now: Instant) {
         self.counters.dropped.fetch_add(self.link.pass(head, frames, now), Ordering::Relaxed);
     }
@@ -97,11 +99,11 @@ impl Line {
         self.link.wake.notify_one();
     }
 
-    /// Returns what other nodes are to know of the line.
+    /// Returns the id and the round trip of this WAN link, as published to other nodes.
     pub fn entry(&self) -> LineEntry {
         let (told, round_trip) = (self.told_ms.load(Ordering::Relaxed), self.link.round_trip());
         let present = u32::try_from((round_trip + 2 * self.gather()).as_millis()).unwrap_or(u32::MAX).max(1);
-        // Each change crosses all lines of the cluster, so jitter must cause none once the first pings have told.
+        // Each published change crosses all WAN links, so after the first pings only a large change is published.
         let is_new = crate::machine::clock::since(self.link.started) < 2 * PING_EVERY;
         let is_near = present.abs_diff(told) <= (told / if is_new { 10 } else { 2 }).max(5) && told > 0;
         let round_trip_ms = if is_near { told } else { present };
@@ -134,12 +136,13 @@ impl Line {
         meter.handle_answer(if is_light || shortest.is_zero() { round_trip } else { shortest }, None, now);
     }
 
-    /// Returns the state of the network, as pings show it. Unlike probes, they also wait for lost packets.
+    /// Returns the network's delay and queueing, as measured by pings. Unlike probes, pings also wait for
+    /// retransmissions.
     pub(super) fn conditions(&self) -> Conditions {
         self.meter.lock().0.conditions
     }
 
-    /// Returns the least time for which frames are gathered.
+    /// Returns the least time for which the writer collects frames, to send them in fewer packets.
     pub(super) fn gather(&self) -> Duration {
         (self.link.round_trip() / 2).min(GATHER_MAX)
     }

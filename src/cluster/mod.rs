@@ -1,5 +1,9 @@
 //! Connects a node to the others of its cluster. The broker above is known here only as a [`host::Host`].
 //!
+//! For example, client `display` subscribes to `room/temp` on node B, and `sets` brings that route to node A. When a
+//! client of A publishes to `room/temp` with QoS 1, `forward` keeps the message until B confirms it, and `connections`
+//! carries it there.
+//!
 //! A module uses only those below it in this table, and a test checks that.
 //!
 //! | module | part | job |
@@ -8,32 +12,32 @@
 //! | `copies` | `Copies` | lets sessions survive the loss of their machine |
 //! | `handover` | `Handovers` | moves sessions between nodes |
 //! | `heirs` | `Heirs` | delivers the streams of origins that have ended |
-//! | `readers` | `Readers` | reads streams for sessions that are behind in them |
-//! | `pins` | `Pins` | has origins keep what sessions that have left may still read |
+//! | `readers` | `Readers` | fetches the messages that moved sessions have missed |
+//! | `pins` | `Pins` | makes origins keep the messages that moved sessions have still to fetch |
 //! | `fences` | `Fences` | waits for publishes that are on their way |
 //! | `requests` | `Requests` | sends requests to other nodes, and answers theirs |
 //! | `shared` | `SharedCopies` | keeps messages of shared subscriptions until a member has them |
-//! | `paths` | `Paths` | publishes this node's links, and gives each peer its way |
+//! | `paths` | `Paths` | publishes this node's links, and gives each peer its path |
 //! | `sets` | `Sets` | has the data of all nodes: subscribers of this node become elements, and those of other nodes become routes of the trie |
 //! | `forward` | `Streams` | sends publishes to other nodes, and keeps them until these have them |
 //! | `founding` | `ClusterAge` | notices that the node has served outside its cluster |
 //! | `transport` | `ClusterTransport` | has the secrets and the membership gossip, and decides when to dial |
-//! | `context` | `ClusterContext` | has what all parts use: settings, broker, other nodes and the ways to them |
-//! | `line` | | is the one connection between two sites |
+//! | `context` | `ClusterContext` | has what all parts use: settings, broker, other nodes and the paths to them |
+//! | `line` | | is the WAN link, the one connection between two sites |
 //! | `membership` | | knows the other nodes |
 //! | `observe`, `config` | | have counters and events, and the settings |
 //! | `stream` | | has the two ends of a stream |
 //! | `host` | | is the interface to the broker |
-//! | `hop` | | queues and packs the frames of many nodes for one link or line |
+//! | `hop` | | queues and packs the frames of many nodes for one link or WAN link |
 //! | `link` | | opens a connection between two nodes |
 //! | `quic` | | has connections that survive loss, on the socket of the membership gossip |
 //! | `mesh` | | judges links, and computes the paths through them |
 //! | `wire` | | has the frames and messages |
-//! | `sites` | | works out the ways to other sites |
+//! | `sites` | | works out the paths to other sites |
 //! | `addresses` | | knows where nodes may be reached, while their addresses change |
 //! | `activity` | | wakes the periodic tasks of a node that is in use |
 //! | `time` | `ClusterClock` | decides the cluster's time |
-//! | `wakeups` | | waits |
+//! | `wakeups` | | has the signals and common deadlines that tasks wait for |
 
 pub mod activity;
 pub mod addresses;
@@ -113,16 +117,16 @@ pub struct Cluster {
     pub streams: Arc<Streams>,
     /// Messages of shared subscriptions that no member has acknowledged.
     pub shared: Arc<SharedCopies>,
-    /// Sessions that move.
+    /// Moves sessions between nodes.
     pub handovers: Arc<Handovers>,
-    /// Sessions that are behind.
+    /// Fetches missed messages from their origins, for sessions that have moved to this node.
     pub readers: Arc<Readers>,
-    /// Sessions that have left, and may still read the streams to this node.
+    /// Makes origins keep the messages that sessions which have moved off this node have still to fetch.
     pub pins: Arc<Pins>,
     /// Waits for publishes that are on their way.
     pub fences: Arc<Fences>,
     heirs: Arc<Heirs>,
-    /// Copies of sessions.
+    /// Sends this node's replica to its keeper, and holds the replicas of other nodes.
     pub copies: Arc<Copies>,
     /// When the cluster was founded.
     pub age: Arc<ClusterAge>,

@@ -1,4 +1,4 @@
-//! Publishes this node's links, and gives each peer of the site the way that follows from the links of all nodes.
+//! Publishes this node's links, and chooses the path to each peer of the site from the links of all nodes.
 //!
 //! [`mesh`](super::mesh) judges the links and computes the paths.
 
@@ -29,21 +29,21 @@ pub struct Paths {
     sets: Arc<Sets>,
     /// The locks of the replicated sets and of peers are taken under this one.
     state: Mutex<State>,
-    /// Only the pings of links are locked while this is held.
+    /// The working paths, as last given to the membership protocol. Only a link's `pings` is locked under this lock.
     ways: Mutex<Vec<(ReplicaId, Way)>>,
 }
 
 #[derive(Default)]
 struct State {
     graph: Graph,
-    /// The links of this node as they are, and as they are in the set.
+    /// This node's current links. `published` has them as they were last written to the replicated set.
     own: Links,
     published: Links,
     published_at: Option<Instant>,
-    /// Whether the paths are those for a slow network, and for a thin one.
+    /// Whether the network was slow, and whether it was recently congested, when the paths were computed.
     kind: (bool, bool),
     paths: BTreeMap<u64, Path>,
-    /// The members that the replicated sets know to have a sound path.
+    /// The members with a path whose links all answer, as last told to the replicated sets.
     reached: BTreeSet<ReplicaId>,
 }
 
@@ -59,7 +59,8 @@ impl Paths {
         Paths { context, transport, sets, state: Mutex::default(), ways: Mutex::default() }
     }
 
-    /// Brings the set of links and all ways up to date. Returns when to publish changes of links that are held back.
+    /// Publishes this node's links, and updates the path to each peer. If a change of the links is held back, returns
+    /// when to publish it.
     pub(super) fn review(&self, now: Instant) -> Option<Instant> {
         let (state, network) = (&mut *self.state.lock(), self.transport.conditions());
         let (mut own, mut links) = (Links::new(), BTreeMap::new());
@@ -98,12 +99,12 @@ impl Paths {
         next
     }
 
-    /// Returns the working ways, for the membership.
+    /// Returns the working path to each member, for the membership protocol.
     pub(super) fn ways(&self) -> Vec<(ReplicaId, Way)> {
         self.ways.lock().clone()
     }
 
-    /// Gives the membership the present ways. `paths` has those that were chosen.
+    /// Tells the membership protocol by which link or path each member is reached. `paths` has the chosen paths.
     fn share_ways(
         &self,
         paths: &[(&ReplicaId, &Path)],
@@ -129,7 +130,7 @@ impl Paths {
         });
         let (ways, mut shared) = (Vec::from_iter(direct.chain(further)), self.ways.lock());
         if *shared != ways {
-            // The other end of a link may have found it silent.
+            // Ping each link that a new detour avoids: its other end may have found it silent.
             let detoured = ways.iter().filter(|way| way.1.kind == WayKind::Detour && !shared.contains(way));
             detoured.filter_map(|(to, _)| links.get(&origin_of(to))).for_each(|link| link.test(now));
             *shared = ways;
@@ -138,7 +139,7 @@ impl Paths {
         }
     }
 
-    /// Handles the end of a link or a line. The frames that it carried need another way.
+    /// Handles the end of a link or a WAN link: finds other paths for the peers that were reached through it.
     pub(super) fn handle_carrier_down(&self, link: &Link, now: Instant) {
         let carried = link.carried.peers();
         self.review(now);
@@ -151,7 +152,7 @@ impl Paths {
         self.context.changes.note();
     }
 
-    /// Returns the link to a peer and what to publish of it, if there is one.
+    /// Measures the link to a peer. Returns the link and its entry for the replicated set of links, if there is one.
     pub(super) fn judge(
         &self,
         peer: &Peer,
@@ -202,7 +203,7 @@ impl Paths {
             members.iter().filter(|it| it.0.name != me.name && !context.is_far(&it.0.name))
         {
             let is_alive = state.is_some_and(MemberState::is_live);
-            // A node that has announced its stop still hands its state on.
+            // A member that no longer counts as alive keeps a working path: a stopping node still hands over its state.
             if let Some(path) =
                 path.as_ref().filter(|path| path.is_sound || is_alive || path.through.is_empty())
             {
@@ -225,7 +226,8 @@ impl Paths {
                 convoy: None,
             });
             let mut delay = Delay { queue: queueing, is_thin: network.is_thin, ..path.delay };
-            // A node that starts on a full network has no published round trip yet, and takes the queue for distance.
+            // A node that starts on a congested network has no published round trip yet. It uses the shortest one
+            // measured on the first link, although that includes queueing.
             let on_link =
                 links.get(&path.first).map(|link| link.pings.lock().network.shortest()).unwrap_or_default();
             if delay.round_trip.is_zero() && on_link > UNMEASURED {
@@ -245,7 +247,7 @@ impl Paths {
             }
         }
         context.set_delays(longest, queueing);
-        // In a grid, datagrams pass between nodes that have no link.
+        // Without a full mesh, relayed paths are normal, and datagrams still pass between nodes without a link.
         let is_sparse =
             has_routed && (self.sets.node().is_full_mesh() || has_direct.len() < members.len().isqrt());
         self.transport.gossip_with(if is_sparse { &has_direct } else { &[] });
@@ -254,7 +256,7 @@ impl Paths {
 }
 
 impl State {
-    /// Takes this node's present links, and reads those of other nodes that have changed. Returns whether any has.
+    /// Stores this node's current links, and reads the changed links of other nodes. Returns whether any link changed.
     fn read(&mut self, replication: &mut Replication, own: Links) -> bool {
         let (changed, node) = (std::mem::take(&mut replication.changed_links), &mut replication.node);
         for replica in &changed {
@@ -265,8 +267,8 @@ impl State {
         std::mem::replace(&mut self.own, own) != self.own || !changed.is_empty()
     }
 
-    /// Writes this node's links to the set, if a path may depend on their changes. Each change goes to all nodes, so a slow network
-    /// gets several together. Returns the time until which changes are held back.
+    /// Writes this node's links to the set, if a path may depend on their changes. Each change goes to all nodes, so a
+    /// slow network gets several together. Returns the time until which changes are held back.
     fn publish(&mut self, node: &mut Node, network: Conditions, now: Instant) -> Option<Instant> {
         let (own, published) = (&self.own, &self.published);
         if own == published

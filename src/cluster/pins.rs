@@ -1,7 +1,10 @@
-//! Sets and ends the pins that make up this node's [floors](crate::custody::Floors).
+//! Sets and ends pins. A *pin* marks a position in an origin's stream to this node, after which a session that has
+//! moved off this node has still to fetch its messages. The origin keeps the stream from the lowest pin, the
+//! [floor](crate::custody::Floors).
 //!
-//! A session that moves away gets a pin for each origin that this node could not reach, or in which the session is behind.
-//! This node keeps the session's routes for so long, also through a restart, because the origin may not know the owner's yet.
+//! A moving session gets a pin for each origin that this node could not reach, or whose messages the session still
+//! lacks. While it has pins, this node keeps the session's routes, also through a restart, because the origin may not
+//! know the new owner's routes yet.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -22,22 +25,23 @@ use crate::machine::clock;
 use crate::thin::ThinCollect;
 use crate::topic::{SubscriptionFilter, TopicFilter};
 
-/// How often owners are asked whether their sessions still need pins, and about how many each time. They also tell by
-/// themselves.
+/// How often this node asks the new owners of moved sessions whether messages must still be kept for them, and about
+/// how many pins (marked stream positions) each time. Owners also tell without being asked.
 const ASK_EVERY: (Duration, usize) = (Duration::from_secs(1), 10 * PINS_MAX);
-/// The pause grows to this while the same number of pins is in doubt.
+/// The longest pause between questions to the owners of moved sessions. It grows while their answers change nothing.
 const PAUSE_MAX: Duration = Duration::from_secs(30);
 
 #[derive(Debug, Default)]
 struct Table {
-    /// The restored routes, while they also lead into the stream of this node to itself.
+    /// The restored filters of sessions that have moved off this node, while it keeps its own publishes for them.
     own_routes: Vec<TopicFilter>,
     asked: Option<Instant>,
-    /// The number of pins in the last questions, since when it has been the same, and when they were last sent.
+    /// How many pins other nodes were last asked about, since when that count is unchanged, and when they were asked.
     repeated: Option<(usize, Instant, Instant)>,
 }
 
-/// The pins of the sessions that have left this node, and the routes that stay for them.
+/// Keeps messages available for sessions that have moved off this node. It holds their routes, and their *pins*: the
+/// stream positions after which origins must keep messages for them.
 pub struct Pins {
     context: Arc<ClusterContext>,
     streams: Arc<Streams>,
@@ -55,7 +59,8 @@ impl Pins {
         (!self.streams.floors().is_empty()).then(|| next_slow_round(now))
     }
 
-    /// Asks the current owners which pins their sessions still need.
+    /// Asks the owners of moved sessions whether origins must still keep messages for them. Releases the pins (marked
+    /// stream positions) of sessions and origins that have ended.
     pub(super) fn handle_tick(
         self: &Arc<Self>,
         departs: impl Fn(&str) -> bool,
@@ -68,7 +73,7 @@ impl Pins {
         }
         self.table.lock().asked = Some(now);
         let mut pins = self.streams.floors().poll_doubts(ASK_EVERY.1);
-        // The next owner may not have the snapshot yet.
+        // Skip sessions that are still moving: the next owner may not have the snapshot yet.
         pins.retain(|pin| !departs(&pin.client));
         let (presence, me) = (self.sets.presence(now), self.context.me());
         self.sets.want_heirs(&presence, pins.iter().map(|pin| pin.origin));
@@ -98,7 +103,8 @@ impl Pins {
         }
     }
 
-    /// Returns whether other nodes are asked about this many pins now. The pause is an eighth of the time without news.
+    /// Returns whether it is time to ask other nodes about these `pins` again. While their count stays unchanged, the
+    /// pause grows: it is an eighth of the time since the count last changed.
     fn may_ask(&self, pins: usize, now: Instant) -> bool {
         let (round_trip, mut table) = (self.context.round_trip(), self.table.lock());
         let same = table.repeated.filter(|(former, ..)| *former == pins && pins < ASK_EVERY.1);
@@ -109,8 +115,9 @@ impl Pins {
         true
     }
 
-    /// Takes a snapshot of a session that moves to `owner`, and pins the positions that it has reached. Publishes that
-    /// arrive later are not in the snapshot. Also returns the pins.
+    /// Takes a snapshot of a session that moves to `owner`. Later publishes are not in it, so the session's position is
+    /// pinned in each stream of which it may lack messages: the origin keeps what follows. Returns the snapshot and the
+    /// pins.
     pub(super) fn freeze(
         &self,
         client: &str,
@@ -123,7 +130,7 @@ impl Pins {
         let open = fence.missing.iter().chain(&behind);
         let open: BTreeMap<&ReplicaId, u64> =
             open.filter_map(|origin| Some((present.get(origin)?, *origin))).collect_map();
-        // This node keeps what its own publishers send to a session that is behind in a stream to itself.
+        // If the session still lacks messages of this node's own publishers, pin this node's stream to itself, too.
         let kept = self.context.peers.find(self.context.name_of_node()).map_or(0, |it| it.last_forward());
         let kept = behind.contains(&me).then_some((me, StreamPosition { sequence: kept, from: 0 }));
         let streams: Vec<_> = open.keys().map(|replica| self.streams.inbound().stream(replica)).collect();
@@ -145,7 +152,8 @@ impl Pins {
         Some((state, pins.collect()))
     }
 
-    /// Keeps the routes of a session with these filters that has moved to its next owner with these pins.
+    /// Keeps a moved session's filters as routes to this node while the session has pins (marked stream positions). An
+    /// origin that does not know the new owner yet then goes on keeping messages for the session.
     pub(super) fn keep_routes(&self, client: &str, pins: &[PinId], filters: Vec<TopicFilter>) {
         let present = if pins.is_empty() { return } else { self.sets.present_replicas() };
         if pins.iter().filter_map(|pin| present.get(&pin.origin)).any(|origin| self.sets.is_member(origin)) {
@@ -155,8 +163,9 @@ impl Pins {
         }
     }
 
-    /// Announces the routes of the restored pins. This start is a new origin, which may learn only old routes of the owners,
-    /// from a node that was cut off. So it keeps its own publishes for these sessions, too.
+    /// Announces, after a restart, the routes that this node keeps for sessions that have moved off it. The node also
+    /// keeps its own publishes for these sessions, because it may learn only outdated routes of their owners, from a
+    /// node that was partitioned.
     pub(crate) fn restore_routes(&self, mut filters: Vec<TopicFilter>) {
         if filters.is_empty() {
             return;
@@ -172,7 +181,7 @@ impl Pins {
         }
     }
 
-    /// Keeps no further publishes of this node, if the sessions of the restored pins have read them.
+    /// Stops keeping this node's own publishes for sessions that have moved off it, once no such session needs them.
     fn drop_own_routes(&self) {
         if self.streams.floors().of(self.streams.number()).is_some() {
             return;
@@ -186,12 +195,14 @@ impl Pins {
         }
     }
 
-    /// Returns the replica that has these routes in the trie. Incarnation 1 has a node's route for all topics.
+    /// Returns the placeholder incarnation under which `own_routes` are in the trie. It has number 2, because number 1
+    /// is the placeholder for a node's route for all topics.
     fn stand_in(&self) -> ReplicaId {
         ReplicaId { name: self.context.name_of_node().clone(), incarnation: Incarnation(2) }
     }
 
-    /// Removes pins that sessions do not need any more. Origins learn of the new floors with the next round.
+    /// Removes pins (marked stream positions) that moved sessions no longer need. In the next round, the origins learn
+    /// that they may drop the messages.
     pub(super) fn release_pins(&self, not_needed: &[PinId]) {
         for pins in not_needed.chunk_by(|one, next| one.client == next.client) {
             pins.iter().for_each(|pin| self.streams.floors().unpin(pin));
@@ -208,14 +219,15 @@ impl Pins {
         }
     }
 
-    /// Tells the former owners of a session which of its parts it no longer needs, once it has stored that.
+    /// Tells a session's former owners which origins need no longer keep messages for it. Waits until the session's
+    /// progress is stored.
     pub(in crate::cluster) fn tell_not_needed(self: &Arc<Self>, client: &str, not_needed: Vec<NotNeeded>) {
         if not_needed.is_empty() {
             return;
         }
         let (this, client) = (self.clone(), Box::<str>::from(client));
         self.context.host.when_stored(Box::new(move || {
-            // The owner's holding may need the same publishes.
+            // Another node owns the session by now, and its version of the session may still need these publishes.
             if this.sets.is_owned_elsewhere(&client) {
                 return;
             }
@@ -226,7 +238,8 @@ impl Pins {
         }));
     }
 
-    /// Tells a former owner, which may be this node, which of these pins the sessions here do not need.
+    /// Tells a former owner, which may be this node, which of its pins (stream positions from which messages are kept)
+    /// the sessions on this node no longer need.
     pub(super) fn answer_needs(
         self: &Arc<Self>,
         former: &str,
@@ -234,7 +247,7 @@ impl Pins {
         is_known: impl Fn(u64) -> bool,
     ) {
         pins.retain(|pin| {
-            // A session that is behind will read an origin of which this node has still to hear.
+            // A session that still lacks messages will also fetch from an origin that this node does not know yet.
             let origin = Some(pin.origin).filter(|origin| is_known(*origin));
             self.context.host.needs(&pin.client, former, pin.claim, origin) == Some(false)
         });

@@ -20,12 +20,12 @@ use super::{Cluster, wakeups};
 use crate::backlog::Overflow;
 use crate::machine::clock;
 
-/// The time between two sweeps.
+/// The time between two sweeps. A sweep runs all periodic jobs, in case a wake-up was missed.
 const SWEEP_EVERY: Duration = Duration::from_secs(2);
-/// The time between two announcements of the work that is left.
+/// The time between two announcements of how many sessions this node has still to replicate and to take over.
 const PROGRESS_EVERY: Duration = Duration::from_secs(1);
 
-/// Work that is done together.
+/// A periodic job of the cluster, with a deadline of its own.
 #[derive(Clone, Copy, Debug)]
 enum Part {
     Sites,
@@ -58,7 +58,7 @@ struct Driver {
     health: HealthWatch,
     /// The earliest time for the next check of the health.
     next_health_check: Instant,
-    /// The work that was last announced, and the earliest time for the next announcement.
+    /// The last announced counts of sessions to replicate and to take over, and the earliest time to announce again.
     progress: ([u64; 2], Instant),
 }
 
@@ -103,7 +103,7 @@ pub(super) async fn run(cluster: Arc<Cluster>) {
             && !activity.is_active()
             && let Some(part) = driver.find_unplanned(now)
         {
-            // The signal follows the change, and may be on its way.
+            // A wake-up is signalled after its change, so wait briefly before reporting it as missed.
             let has_come = timeout(2 * ROUND, activity.active()).await.is_ok();
             if !has_come && !matches!(changes.has_changed(), Ok(true)) && driver.find_unplanned(now).is_some()
             {
@@ -122,7 +122,8 @@ impl Driver {
         for (at, (part, _, period)) in PARTS.into_iter().enumerate() {
             let (planned, period) = (self.deadlines[at], period.filter(|_| is_active));
             if !runs_all && period != Some(ROUND) && planned.is_none_or(|due| now < due) {
-                // A planned run stays, because a part has to see that its work is over.
+                // Keep a planned run even if the job names no deadline now: it has to run to notice that its work is
+                // done.
                 let wanted = self.poll_timeout(part, now);
                 if wanted.is_none_or(|due| due > now + ROUND) || wanted == planned {
                     self.deadlines[at] = earliest([planned, wanted, period.map(|it| wakeups::next(now, it))]);
@@ -134,7 +135,7 @@ impl Driver {
         }
     }
 
-    /// Returns the name of a part that has work before the next sweep, and no deadline for it.
+    /// Returns the name of a periodic job that has work due soon but is not scheduled, which means a missed wake-up.
     fn find_unplanned(&self, now: Instant) -> Option<&'static str> {
         let is_near = |due: Option<Instant>| due.is_some_and(|due| due < now + SWEEP_EVERY);
         let mut unplanned = PARTS.into_iter().zip(self.deadlines).filter(|(_, planned)| !is_near(*planned));

@@ -16,11 +16,11 @@ use crate::custody::Phase;
 use crate::machine::clock;
 use crate::thin::ThinSort;
 
-/// The pauses between the votes of a node whose time is contested.
+/// The growing pauses between two polls of the members' clocks, while the clocks disagree on the cluster's time.
 const CONTESTED: Backoff = Backoff::from_millis(2_000, 300_000);
-/// The time between two other votes. Clocks without NTP drift apart by some seconds a day.
+/// The usual time between two polls of the members' clocks. Clocks without NTP drift apart by some seconds a day.
 const VOTE_EVERY: Duration = Duration::from_secs(3600);
-/// The time between two measurements of a member's lead, in this site and in another one.
+/// The time between two measurements of how far a member's clock is ahead: in this site, and in another site.
 const LEAD_EVERY: (Duration, Duration) = (Duration::from_secs(2), Duration::from_secs(60));
 
 /// The request for a node's clocks.
@@ -39,7 +39,8 @@ impl Request for GetTime {
 }
 
 impl Cluster {
-    /// Answers the members, and holds the votes that are due, until the node stops.
+    /// Answers requests for this node's clocks, and polls the members' clocks to set the cluster's time. Runs until the
+    /// node stops.
     pub(super) async fn keep_time(self: Arc<Self>) {
         self.requests.dispatcher.serve_async(&self.context, |GetTime { has_moved }, context| {
             if has_moved {
@@ -49,7 +50,7 @@ impl Cluster {
         });
         let (time, mut voted, mut repeats) = (&self.context.clock, clock::now(), 0);
         loop {
-            // The system tells of no step of its clock.
+            // Poll, because the operating system gives no signal when its clock jumps.
             wakeups::sleep(wakeups::SLOW_ROUND).await;
             let is_contested = time.is_contested() && self.context.phase() == Phase::Serving;
             repeats = if is_contested { repeats } else { 0 };
@@ -68,17 +69,18 @@ impl Cluster {
         }
     }
 
-    /// Sets the time by the clocks that are known.
+    /// Sets the cluster's time on this node from the known clock readings of the members.
     pub fn decide_time(&self) {
         let others = self.sets.other_members().union(&self.transport.lasting_members()).count();
         self.context.clock.decide(1 + others.max((!self.transport.is_cluster_of_one()).into()));
     }
 
-    /// Measures the [leads](super::time::ClusterClock::lead_us) that are due, and pauses. Call this for as long as they are needed.
+    /// Measures how far the members' clocks are [ahead](super::time::ClusterClock::lead_us), where that is due, and
+    /// then pauses. Call this in a loop while the measurements are needed.
     pub async fn measure_leads(&self) {
         let (context, mut due) = (&self.context, self.context.reachable());
         due.retain(|peer| {
-            // A slow way is often thin, too.
+            // Ask less often over a path with a long round trip, which often has little bandwidth, too.
             let near = (200 * context.round_trip_to(peer)).clamp(LEAD_EVERY.0, LEAD_EVERY.1);
             let every = if context.is_far(&peer.name) { LEAD_EVERY.1 } else { near };
             context.clock.read_at(&peer.name).is_none_or(|at| clock::since(at) >= every)

@@ -1,4 +1,5 @@
-//! Signals that wake tasks, and common times for their deadlines. If tasks wake together, a small machine sleeps longer.
+//! Signals that wake tasks, and common times for their deadlines. If tasks wake together, a small machine sleeps
+//! longer.
 
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
@@ -8,9 +9,9 @@ use tokio::sync::{Notify, watch};
 use crate::custody::Patience;
 use crate::machine::clock;
 
-/// The time between two rounds of a part with unfinished work.
+/// The time between two runs of a periodic job that has unfinished work.
 pub const ROUND: Duration = Duration::from_millis(100);
-/// The time between two rounds of a part that only waits, for example for a member that is down.
+/// The time between two runs of a periodic job that only waits, for example for a member that is down.
 pub const SLOW_ROUND: Duration = Duration::from_millis(500);
 
 /// A signal that some state has changed. It does not say how: a task that it wakes reads the state again.
@@ -46,7 +47,7 @@ pub struct Condition {
 }
 
 impl Condition {
-    /// Has the waiting tasks check their conditions. Call this after the change, or under the lock that guards it.
+    /// Wakes the waiting tasks to check their conditions. Call this after the change, or under the lock that guards it.
     #[inline]
     pub fn notify(&self) {
         if self.is_awaited.load(Ordering::SeqCst) {
@@ -73,7 +74,7 @@ impl Condition {
     }
 }
 
-/// Returns the next common time after `now` for a task that wakes once every `period`.
+/// Returns the next multiple of `period` after `now`, counted from a fixed instant, so that tasks wake together.
 pub fn next(now: Instant, period: Duration) -> Instant {
     let passed = now.saturating_duration_since(clock::beginning()).as_nanos() % period.as_nanos();
     now + period - Duration::from_nanos(passed as u64)
@@ -94,7 +95,7 @@ pub fn earliest<const N: usize>(deadlines: [Option<Instant>; N]) -> Option<Insta
     deadlines.into_iter().flatten().min()
 }
 
-/// Sleeps until the next common time of tasks with this period.
+/// Sleeps until the next multiple of `period`, at which all tasks with this period wake together.
 pub async fn sleep(period: Duration) {
     let now = tokio::time::Instant::now();
     tokio::time::sleep_until(next(now.into_std(), period).into()).await;
@@ -110,7 +111,8 @@ pub async fn wait_while(deadline: Instant, is_waiting: impl Fn() -> bool) {
     }
 }
 
-/// Waits for `event` until the work that is `left` has stood still for `stall`. Returns whether the event has come.
+/// Waits for `event`, but gives up if the remaining work, which `left` returns, makes no progress for `stall`. Returns
+/// whether the event has come.
 pub async fn while_progressing<K: Ord, L: IntoIterator<Item = (K, u64)>>(
     stall: Duration,
     left: impl Fn() -> L,

@@ -1,4 +1,4 @@
-//! Acknowledges forwards that had to wait until stored sessions acknowledged them, or until they were written.
+//! Acknowledges forwarded publishes to their origin later, once persistent sessions have acknowledged or saved them.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -13,13 +13,15 @@ use crate::cluster::stream::Received;
 use crate::cluster::wire::origin_of;
 use crate::custody::Floors;
 
-/// The origin of one stream, as it waits for its receipts. The slot of a receipt is the first forward of its turn.
+/// Acknowledges forwarded publishes to one origin once they are safe on this node. Each receipt stands for publishes
+/// that were read together, and its `slot` is the stream position of the first.
 pub(super) struct DeferredAcks {
     pub peer: Arc<Peer>,
     pub origin: ReplicaId,
     pub received: Received,
     pub floors: Arc<Mutex<Floors>>,
-    /// Whether the link [holds acknowledgements back](crate::cluster::link::HeldAck). It then sends the next one itself.
+    /// Whether the link's reader [holds acknowledgements back](crate::cluster::link::HeldAck) for slow subscribers. The
+    /// reader then sends the next one itself.
     pub is_held: AtomicBool,
 }
 

@@ -25,8 +25,8 @@ const RESOLVE_MAX: Duration = Duration::from_secs(5);
 const ADDRESSES_MAX: usize = 16;
 /// The next address of a name is tried if the one before has not led to a link in this time.
 const NEXT_ADDRESS_AFTER: Duration = Duration::from_millis(250);
-/// The most attempts side by side when a link on a fast network changes to QUIC. A handshake doubles its wait with each lost
-/// packet, so a new one is often done sooner.
+/// The most attempts side by side when a link on a fast network changes to QUIC. A handshake doubles its wait with each
+/// lost packet, so a new one is often done sooner.
 const CHANGES_MAX: usize = 5;
 
 /// Resolves a host name and dials its addresses one after the other, with a short wait in between, until a link is up.
@@ -89,8 +89,8 @@ pub async fn dial_host(cluster: &Arc<Cluster>, host: &str, turn: usize) -> DialO
     }
 }
 
-/// Dials the addresses of a node side by side, a moment apart (RFC 8305), and runs the first link to that node. Returns when
-/// it has ended. A connection is closed if another node answers, or if it is not wanted any more.
+/// Dials the addresses of a node side by side, a moment apart (RFC 8305), and runs the first link to that node. Returns
+/// when it has ended. A connection is closed if another node answers, or if it is not wanted any more.
 pub async fn dial_node(
     cluster: &Arc<Cluster>,
     name: &NodeName,
@@ -154,7 +154,7 @@ fn own_addresses(cluster: &Cluster) -> Vec<SocketAddr> {
     }
 }
 
-/// Dials a node of another site, and runs the line if one comes up. Returns when it has ended.
+/// Dials a node of another site, and runs the WAN link if one comes up. Returns when the link has ended.
 pub async fn dial_site(cluster: &Arc<Cluster>, site: &SiteName, host: &str) {
     let mut found = resolve(host).await.unwrap_or_default();
     let own = own_addresses(cluster);
@@ -169,9 +169,9 @@ pub async fn dial_site(cluster: &Arc<Cluster>, site: &SiteName, host: &str) {
     } else {
         cluster.transport.seed_plan()
     };
-    // A line that has failed may return on a slower network.
+    // Expect at least the default round trip: a WAN link that has failed may return on a slower network.
     let dial = Dial { plan, round_trip: Some(measured.max(UNMEASURED)), is_metered: true };
-    // The other site may have dialled meanwhile. A further line would replace that one, and lose its frames.
+    // The other site may have dialled meanwhile. A second WAN link would replace the first, and lose its frames.
     let sites = &cluster.context.sites;
     let has_line = || {
         sites.lines().iter().any(|line| line.site == *site)
@@ -188,9 +188,10 @@ pub async fn dial_site(cluster: &Arc<Cluster>, site: &SiteName, host: &str) {
     }
 }
 
-/// Opens a line over another transport, in place of one that works. Returns when it has ended.
+/// Replaces a working WAN link by one over the transport `to`. The future ends when the new link has ended.
 ///
-/// The former line loses its last frames, which breaks off a session's move. With `may_yield`, it stays while there is one.
+/// The old link loses its last frames, which breaks off a session's move. With `may_yield`, the old link stays if a
+/// session is moving.
 pub fn change_transport(cluster: Arc<Cluster>, line: &Line, to: Transport, may_yield: bool) -> Pending<()> {
     let dial =
         Dial { plan: DialPlan::Change(to), round_trip: Some(line.link.round_trip()), is_metered: false };

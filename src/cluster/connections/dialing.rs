@@ -16,7 +16,7 @@ use crate::thin::{ThinCollect, ThinSort};
 /// The time between two attempts to find any of the missing members. A slow network adds to it.
 const SEEK_EVERY: Duration = Duration::from_secs(10);
 
-/// The times on which dialling depends.
+/// The timers that decide when to dial seeds and missing members.
 #[derive(Default)]
 pub struct Dialing {
     /// Since when this node has reached no other site, and since when it has lacked a member.
@@ -93,7 +93,7 @@ fn dial_seed(cluster: &Arc<Cluster>, seed: String, now: Instant) {
             }
             host => dial_host(&cluster, host, turn).await,
         };
-        // A member whose former address this node has got is still awaited.
+        // An address that leads to this node is not given up if it was another member's: that member is still expected.
         let config = &cluster.context.config;
         let itself =
             outcome == DialOutcome::Itself && (config.seeds.contains(&seed) || !config.addressing.announces);

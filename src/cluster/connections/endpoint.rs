@@ -85,7 +85,7 @@ async fn accept(cluster: Arc<Cluster>, listener: SocketListener) {
 
 /// Accepts links over QUIC.
 async fn accept_quic(cluster: Arc<Cluster>, quic: Arc<QuicEndpoint>) {
-    // A link that changes its transport has measured the path.
+    // The expected round trip to a dialling node. If it is changing from TCP to QUIC, its old link has measured that.
     let delay = |from: SocketAddr| {
         let links = cluster.context.connections().filter(|link| link.remote.ip() == from.ip());
         links

@@ -19,12 +19,12 @@ use crate::cluster::wire::relay::{self, AskPosition, Position};
 use crate::cluster::wire::{ShareReport, kind, origin_of};
 use crate::message::PublishId;
 
-/// One incarnation of a node as the sender of frames on one way. For each batch of frames, call `begin`, then
-/// `handle_frame` for each, then `finish`.
+/// Handles the frames that one incarnation of a peer sends over one link or relayed path. For each batch of frames,
+/// call `begin`, then `handle_frame` for each, then `finish`.
 pub struct FrameHandler {
     peer: Arc<Peer>,
     replica: ReplicaId,
-    /// The number that stands for the replica in the names of publishes.
+    /// The number that identifies the sending incarnation as the origin of publishes.
     origin: u64,
     received: Received,
     inbound: Box<dyn Inbound>,
@@ -42,11 +42,11 @@ struct Turn {
     received: u64,
     duplicate: u64,
     acknowledge: bool,
-    /// Number of QoS 0 publishes that arrived after newer ones, which had come on another way.
+    /// The number of QoS 0 publishes that were dropped because newer ones had overtaken them on another path.
     late: u64,
-    /// The number with which to confirm letters, if any has come.
+    /// The number to acknowledge, if the batch had letters (frames that the peer repeats until they are confirmed).
     letters: Option<u64>,
-    /// Frames to send back on the way by which the batch came.
+    /// Frames to send back on the path by which the batch came.
     answers: Vec<u8>,
 }
 
@@ -79,12 +79,12 @@ impl FrameHandler {
             relayed,
             way: Way::next(),
             held: HeldAck::default(),
-            // The greeting has the position in the stream, but not which messages were released.
+            // Acknowledge at once on a new link: HELLO says what has arrived, but not what the origin may forget.
             turn: Turn { acknowledge: !relayed, ..Turn::default() },
         }
     }
 
-    /// Returns whether the position in the stream is still counted in `received`.
+    /// Returns whether this handler tracks its stream position in `received`, and not in a record that was replaced.
     pub fn counts_in(&self, received: &Received) -> bool {
         Arc::ptr_eq(&self.received, received)
     }
@@ -126,9 +126,10 @@ impl FrameHandler {
             kind::ASK_POSITION => {
                 let AskPosition { token } = read_body(frame)?;
                 let received = self.received.lock().sequence_for_origin();
-                // The last acknowledgement may be lost, too.
+                // Repeat the last acknowledgement, which a relay may have dropped.
                 self.turn.acknowledge |= self.relayed;
-                // The peer avoids a link on which this node still relies.
+                // The peer asks only when it uses a relay. If this node still uses the direct link, check that the link
+                // works.
                 self.peer.link().filter(|_| self.peer.first_hop().is_none()).inspect(|link| link.test(now));
                 append_small(&mut self.turn.answers, kind::POSITION, &Position { token, received });
             }
@@ -161,7 +162,7 @@ impl FrameHandler {
         Ok(true)
     }
 
-    /// Ends the batch. Returns the frames to send back on the way by which it came.
+    /// Ends the batch. Returns the frames to send back on the path by which it came.
     pub fn finish(&mut self, now: Instant) -> Vec<u8> {
         self.inbound.finish();
         self.peer.progress.notify();
@@ -222,8 +223,8 @@ impl FrameHandler {
         }
         forward::read(frame.body, now, |place, application, addressees| {
             let publish = PublishId { origin: *origin, number: place.publication.number };
-            // The lock is held until the message is delivered, because the next one may arrive on another way at the
-            // same time.
+            // The lock is held until the message is delivered, because the next one may arrive on another path
+            // meanwhile.
             let mut received = received.lock();
             if place.sequence == 0 {
                 turn.received += 1;
@@ -250,7 +251,8 @@ impl FrameHandler {
                 }
                 ForwardVerdict::Overtaken if !addressees.shares.is_empty() => {
                     inbound.deliver(publish, application, None, Addressees { plain: false, ..addressees });
-                    // The stored position is beyond this forward, so the origin goes on answering for it.
+                    // This node's stored stream position is already past this message, so the origin stays responsible
+                    // for it.
                     received.note_returned();
                     turn.acknowledge = true;
                     Ok(())

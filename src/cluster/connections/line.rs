@@ -1,6 +1,6 @@
-//! The rules of a link between two sites: which one counts, and how its ends know that the other site is there.
+//! The rules of a WAN link: which of two links is kept, and how its ends know that the other site is alive.
 
-// Peers write what is read here, and none of them may end the node.
+// This module handles input from other nodes, which must never cause a panic.
 #![cfg_attr(not(test), warn(clippy::expect_used, clippy::indexing_slicing, clippy::unwrap_used))]
 
 use std::sync::Arc;
@@ -22,12 +22,13 @@ use crate::cluster::wire::origin_of;
 use crate::cluster::{Cluster, wakeups};
 use crate::machine::{clock, spawn};
 
-/// A line on which nothing arrives for two pings and this many round trips is closed.
+/// A WAN link is closed if nothing arrives for two ping intervals and this many round trips.
 const SILENT_ROUND_TRIPS: u32 = 8;
-/// With so many packets between two readings, a ping adds little.
+/// A WAN link with waiting messages gets an extra ping if it has sent this many packets since the last check. The ping
+/// then adds little traffic.
 const STEADY_PACKETS: u64 = 4;
 
-/// Pings a line that this node has dialled, and chooses its transport, until it has been silent for too long.
+/// Pings a WAN link and chooses its transport. Returns when the link has been silent for too long.
 pub async fn watch(cluster: &Arc<Cluster>, line: &Arc<Line>, dialled: bool) -> LinkError {
     if !dialled {
         line.ping();
@@ -37,7 +38,8 @@ pub async fn watch(cluster: &Arc<Cluster>, line: &Arc<Line>, dialled: bool) -> L
     loop {
         let (now, round_trip) = (clock::now(), line.round_trip());
         let silent_at = link.heard() + 2 * PING_EVERY + SILENT_ROUND_TRIPS * round_trip;
-        // If this process has not run, bytes may wait in its socket.
+        // A late wake-up means that this process was suspended. Bytes may wait in its socket, so the link is not
+        // silent.
         if now > next_ping + PING_EVERY / 4 {
             link.note_heard(now);
         } else if now >= silent_at {
@@ -45,7 +47,7 @@ pub async fn watch(cluster: &Arc<Cluster>, line: &Arc<Line>, dialled: bool) -> L
         }
         if now >= next_ping {
             next_ping = now + PING_EVERY;
-            // The other end needs further answers only to tell a blocked line from a slow node.
+            // The accepting end pings only while messages stall, to tell a blocked WAN link from a slow node.
             if dialled || link.carried.peers().iter().any(|it| it.stall(PING_EVERY / 2, now).is_some()) {
                 line.ping();
             }
@@ -54,7 +56,7 @@ pub async fn watch(cluster: &Arc<Cluster>, line: &Arc<Line>, dialled: bool) -> L
         packets = link.packets.read().unwrap_or(packets);
         line.counters.packets.fetch_add(packets.0.saturating_sub(sent), Ordering::Relaxed);
         line.counters.lost_packets.fetch_add(packets.1.saturating_sub(lost), Ordering::Relaxed);
-        // A network that fills up must show before its queue is seconds long.
+        // Ping more often under load, to notice congestion before the network's queue is seconds long.
         let has_messages = || link.carried.peers().iter().any(|it| it.backlog(now).messages > 0);
         if packets.0 >= sent + STEADY_PACKETS && has_messages() {
             line.ping();
@@ -71,8 +73,8 @@ pub async fn watch(cluster: &Arc<Cluster>, line: &Arc<Line>, dialled: bool) -> L
     }
 }
 
-/// Waits for the line that may be about to replace one which the other end has closed. That end has the new line first, and
-/// without a line its whole site would count as dead.
+/// Waits briefly for a replacement of a WAN link that the other end has closed. That end has the new link first, and
+/// without any link its whole site would count as dead here.
 pub async fn await_successor(cluster: &Cluster, line: &Line) {
     let (link, best) = (&line.link, line.gauge.lock().best_transport());
     if link.forced.unwrap_or(best) != link.transport || !cluster.transport.handshakes().is_empty() {
@@ -81,7 +83,7 @@ pub async fn await_successor(cluster: &Cluster, line: &Line) {
     }
 }
 
-/// Has the gauge judge a line that has sent and lost so many packets, and returns the transport that suits it.
+/// Returns the transport that suits a WAN link. `packets` has the numbers of its sent and its lost packets.
 fn best_transport(line: &Line, packets: (u64, u64), now: Instant) -> Transport {
     let (link, delay) = (&line.link, line.round_trip());
     let network = Conditions { delay, measured: delay, ..Conditions::default() };
@@ -94,7 +96,7 @@ fn best_transport(line: &Line, packets: (u64, u64), now: Instant) -> Transport {
             end: link.origin,
             moved: None,
             transport: link.transport,
-            // The gauge gets the round trips of a line as they are measured.
+            // A placeholder: the gauge gets each round trip of a WAN link directly, when it is measured.
             proof: LinkProof { answered: link.started, asked: link.started },
             silent_since: None,
             network,
@@ -108,7 +110,7 @@ fn best_transport(line: &Line, packets: (u64, u64), now: Instant) -> Transport {
 }
 
 impl Cluster {
-    /// Handles a link to another site, on which this node has greeted with `own`. Returns an error if it is not wanted.
+    /// Registers a new WAN link. `own` is this node's HELLO, and `hello` the peer's. Fails if the link is not wanted.
     pub(super) fn handle_line_up(
         &self,
         own: &Hello,
@@ -129,7 +131,7 @@ impl Cluster {
             sites.gauge_of(site),
         ));
         self.sets.with_replication(now, |replication| {
-            // Both ends keep the same one of two lines that cross.
+            // If both ends have dialled at once, both keep the WAN link with the higher id.
             let is_older = sites.line_to(theirs).is_some_and(|present| present.id > line.id);
             let is_ending = self.copies.is_stopping() && self.context.peers.links().next().is_some();
             if self.transport.has_ended() || is_ending || replication.node.me() != me || is_older {
@@ -148,7 +150,7 @@ impl Cluster {
         })?;
         link.wake.notify_one();
         tracing::info!(site = %line.site, peer = %theirs, transport = link.transport.name(), "WAN link is up");
-        // The handshake takes at least one round trip. The first ping tells more.
+        // Use the handshake, which takes at least one round trip, as the estimate until the first ping is answered.
         line.gauge.lock().round_trips = Default::default();
         line.note_round_trip(link.handshake, now);
         line.counters.opened.fetch_add(1, Ordering::Relaxed);

@@ -1,6 +1,6 @@
 //! Drives one link, from a connected stream to its end.
 
-// Peers write what is read here, and none of them may end the node.
+// This module handles input from other nodes, which must never cause a panic.
 #![cfg_attr(not(test), warn(clippy::expect_used, clippy::indexing_slicing, clippy::unwrap_used))]
 
 use std::io;
@@ -24,7 +24,8 @@ use crate::machine::{clock, spawn_in};
 
 /// Longest time for the handshake.
 const HANDSHAKE_MAX: Duration = Duration::from_secs(5);
-/// The round trips that are added to it. A handshake that is given up on a full network has only added to the load.
+/// The round trips that are added to the handshake's time limit. They are many, because a handshake that is given up on
+/// a congested network has only added to the load.
 const HANDSHAKE_ROUND_TRIPS: u32 = 32;
 
 /// The other end of a link.
@@ -78,8 +79,8 @@ pub async fn run(
     let mut reader = Reader::new(&cluster, &link, is_compressed);
     carrier.prepare(hello.site.name != own.site.name);
     let end = if hello.site.name == own.site.name {
-        // A handshake may be all that is known of the network. It takes one to three round trips, and a guess that is too
-        // short would make all later ones look like a queue.
+        // The handshake may be the only measurement so far. It takes one to three round trips, but counts as one: too
+        // short a guess would make all later round trips look like congestion.
         cluster.transport.handle_round_trip(link.handshake);
         let opened = cluster.handle_link_up(&own.replica, &hello, &link, gossip);
         cluster.transport.note_handshake(&hello, remote, dialled);
@@ -93,13 +94,14 @@ pub async fn run(
         let opened = cluster.handle_line_up(&own, &hello, &link);
         cluster.transport.note_handshake(&hello, remote, dialled);
         let line = opened?;
-        // This node's entry has to name the line before it crosses. Otherwise the other end finds no way to this site, which is a death.
+        // Add the WAN link to this node's entry in the set of sites before the entry is sent. Otherwise the other end
+        // finds no path to this site, and takes its members for dead.
         cluster.review_sites(clock::now());
         End::Site(line)
     };
     let _up = Up { cluster: &cluster, end: &end, link: &link };
     let advertised = cluster.context.members.address_of(&link.replica);
-    // TCP is dialled from any port.
+    // Check whether the peer connects from an address that it announces. The source port of TCP is arbitrary.
     let is_known = hello
         .listens_at
         .iter()

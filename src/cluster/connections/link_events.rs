@@ -41,8 +41,8 @@ impl Cluster {
         }
     }
 
-    /// Checks a completed handshake, in which this node was `me`. Returns the connection and the peer's digest, or an
-    /// error if it leads to a node with this name.
+    /// Checks a completed handshake, in which this node was `me`. Returns the link and the peer's digest of the
+    /// replicated sets. Fails if, for example, the peer has this node's name.
     pub(crate) fn admit_link(
         &self,
         me: &ReplicaId,
@@ -69,7 +69,7 @@ impl Cluster {
         if !self.context.clock.handle_reading(&theirs.name, hello.clock_reading(), handshake) {
             self.context.clock.doubt();
         }
-        // The peer's entries must not be judged by a wrong clock.
+        // Settle the cluster's time first, so that the peer's timestamps are not checked against a wrong clock.
         if !self.context.clock.is_confirmed() {
             self.decide_time();
         }
@@ -117,7 +117,7 @@ impl Cluster {
         let received = hello.forwards_received.get(me).copied().unwrap_or(0);
         let lower = (&me.name).min(&theirs.name);
         let (peer, done) = self.sets.with_replication(now, |replication| {
-            // The incarnation that greeted the peer may have ended meanwhile.
+            // This node may have stopped, or begun a new incarnation, since it sent its HELLO.
             if self.transport.has_ended() || replication.node.me() != me {
                 return Err(LinkError::Superseded);
             }
@@ -154,7 +154,7 @@ impl Cluster {
         Ok((peer, self.streams.inbound().stream(theirs)))
     }
 
-    /// Handles a link or a line that is up.
+    /// Records the peer of a new link or WAN link as a present member. Closes the link if its certificate is revoked.
     pub(crate) fn handle_met(&self, hello: &Hello, link: &Link, now: Instant) {
         let theirs = &hello.replica;
         let node = self.sets.node();
@@ -171,14 +171,14 @@ impl Cluster {
         self.transport.end_if_revoked(link); // The handshake may have begun with a former revocation list.
     }
 
-    /// Takes a later incarnation if others remember one. This happens if the node's clock was behind when it started:
-    /// it would be taken for an earlier start. Once clients are accepted, a higher incarnation means that another node
-    /// has the name, and then both keep theirs.
+    /// Begins a higher incarnation if the peer remembers a higher one of this node than the current one. This happens
+    /// if the node's clock was behind when it started. Once clients are accepted, a higher incarnation means that
+    /// another node has the name, and then both keep theirs.
     fn outdo_earlier_starts(&self, gossip: &Digest, me: &ReplicaId, now: Instant) -> Result<(), LinkError> {
         let remembered = gossip.applied.iter().map(|(replica, _)| replica);
         let gone = gossip.left.iter().chain(&gossip.forgotten);
         let starts = remembered.chain(gone).filter(|other| other.name == me.name);
-        // No node can have started with such an incarnation. It is forged, and would leave no later one to take.
+        // Ignore impossibly high incarnation numbers. They are forged, and would leave no higher one to take.
         let starts = starts.filter(|other| other.incarnation <= Incarnation::MAX_HEARSAY);
         match starts.map(|start| start.incarnation).max() {
             Some(highest) if highest > me.incarnation => {
@@ -242,7 +242,7 @@ const DOUBTFUL_AFTER: Duration = Duration::from_millis(1500);
 /// Returns whether a new link replaces the present one. Both ends decide the same, whichever link came up first for
 /// them.
 fn is_preferred(present: &Link, new: &Link, lower: &NodeName, now: Instant) -> bool {
-    // Links whose handshakes have overlapped cross, however slow the network is.
+    // Allow for the handshakes, so that two links dialled at once count as simultaneous even on a slow network.
     let doubtful = now > present.heard() + DOUBTFUL_AFTER + 2 * new.handshake.max(present.handshake);
     match new.replica.incarnation.cmp(&present.replica.incarnation) {
         // If the earlier incarnation still answers, its end has not been noticed yet, or two nodes have the same name.
@@ -250,7 +250,7 @@ fn is_preferred(present: &Link, new: &Link, lower: &NodeName, now: Instant) -> b
         std::cmp::Ordering::Less => false,
         // If a node dials again, it has lost its present link, or wants another transport.
         std::cmp::Ordering::Equal if new.dialled_by == present.dialled_by || doubtful => true,
-        // If two links cross, QUIC stays, or else the one that was dialled by the node with the lower name.
+        // If both nodes have dialled at once, QUIC wins, or else the link dialled by the node with the lower name.
         std::cmp::Ordering::Equal if new.transport != present.transport => new.transport == Transport::Quic,
         std::cmp::Ordering::Equal => new.dialled_by == *lower,
     }

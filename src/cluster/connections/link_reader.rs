@@ -1,6 +1,6 @@
 //! Reads a link, and gives its frames to the parts of the node.
 
-// Peers write what is read here, and none of them may end the node.
+// This module handles input from other nodes, which must never cause a panic.
 #![cfg_attr(not(test), warn(clippy::expect_used, clippy::indexing_slicing, clippy::unwrap_used))]
 
 use std::io;
@@ -37,7 +37,7 @@ const READ_MAX: usize = 256 << 10;
 pub struct Input {
     pub read: ReadHalf,
     pub opener: Option<RecordOpener>,
-    /// The bytes that were read and not handled, before and after `opener`.
+    /// Bytes that were read and are not decrypted yet. `plain` has the decrypted bytes that are not handled yet.
     pub sealed: BytesMut,
     pub plain: Vec<u8>,
 }
@@ -46,12 +46,12 @@ pub struct Input {
 pub struct Reader<'a> {
     cluster: &'a Arc<Cluster>,
     link: &'a Arc<Link>,
-    /// The peer and the handler of its own frames. Between sites, all frames are routed.
+    /// The peer at the other end, and the handler of its own frames. `None` on a WAN link, where all frames are routed.
     direct: Option<(Arc<Peer>, FrameHandler)>,
     routed: RoutedInbound,
     /// The decoder of records, and the beginning of a record whose end has not arrived.
     records: (Decoder, Vec<u8>),
-    /// The streams, while the other end finds the link slow.
+    /// The decoder of the chunked format, which the other end uses while it finds the link slow.
     streams: Option<Box<StreamReader>>,
     is_compressed: bool,
     gossip: GossipDecoder,
@@ -134,7 +134,7 @@ impl<'a> Reader<'a> {
         result
     }
 
-    /// Sends the answers to the peer's own frames.
+    /// Sends the frames that `take` gets from the frame handler back to the peer. Does nothing on a WAN link.
     fn answer(&mut self, take: impl FnOnce(&mut FrameHandler) -> Vec<u8>) {
         if let Some((peer, handler)) = &mut self.direct
             && let answers @ [_, ..] = &take(handler)[..]
@@ -143,7 +143,8 @@ impl<'a> Reader<'a> {
         }
     }
 
-    /// Handles the complete frames at the beginning of `frames`, and removes them. Records contain no records.
+    /// Handles the complete frames at the beginning of `frames`, and removes them. `has_records` allows the frames that
+    /// contain other frames; these must not be nested.
     fn handle_each(&mut self, frames: &mut &[u8], has_records: bool, now: Instant) -> Result<(), LinkError> {
         while let Some((mut frame, length)) = Frame::parse(frames)? {
             *frames = frames.get(length..).unwrap_or_default();

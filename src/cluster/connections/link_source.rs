@@ -1,4 +1,4 @@
-//! Takes what this node has for a link, and adds the pings that are due.
+//! Collects the frames to write on a link, and adds the pings that are due.
 
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -15,7 +15,7 @@ use crate::cluster::wire::frame::Frame;
 use crate::cluster::wire::kind;
 use crate::cluster::wire::relay::RoutedHead;
 
-/// The bytes of frames for the peer that may wait in the queue of the hop. Further ones stay in the peer's queue.
+/// The most bytes for the directly linked peer in the link's own queue. Further frames stay in the peer's queue.
 const DIRECT_MAX: usize = 4 << 20;
 
 /// The source of the frames on one link.
@@ -36,17 +36,17 @@ impl LinkSource {
         LinkSource { sets, link, end, probes, is_probe_due: false, is_superseded: false }
     }
 
-    /// Handles that the time of [`LossProbes::due`] has come.
+    /// Decides, at the time of [`LossProbes::due`], whether the next write gets a ping that reveals a lost packet.
     pub fn handle_probe_due(&mut self, now: Instant) {
         self.is_probe_due = self.probes.handle_due(self.link.heard(), round_trip(&self.link), now);
     }
 
-    /// Returns whether the peer's queue is not taken at present. Pongs wait there, too.
+    /// Returns whether the link's queue is too full to take more frames from the peer's queue, where pongs wait, too.
     pub fn is_backed_up(&self) -> bool {
         self.link.passing.lock().direct_bytes() >= DIRECT_MAX
     }
 
-    /// Has a ping go with the next write.
+    /// Adds a ping to the next write.
     pub fn ping(&mut self) {
         match &self.end {
             End::Peer(_) => self.is_probe_due = true,
@@ -54,8 +54,8 @@ impl LinkSource {
         }
     }
 
-    /// Takes the frames for one write, with about `passing_bytes` of other nodes. They are taken in the opposite order of that
-    /// in which they are written, so that a frame overtakes none that it must follow.
+    /// Takes the frames for one write, including about `passing_bytes` that this node relays for others. The queues are
+    /// read in the reverse of the order of writing, so that no frame overtakes one that it must follow.
     pub fn take_batch<'a>(&mut self, own: &'a mut Vec<u8>, passing_bytes: usize, now: Instant) -> Batch<'a> {
         let mut dropped = 0;
         let passing = self.link.passing.lock().take(passing_bytes, &mut dropped, now);
@@ -66,7 +66,7 @@ impl LinkSource {
         Batch { carried, own, passing }
     }
 
-    /// Puts this node's frames into the queue of the hop.
+    /// Puts this node's frames into the link's queue: `carried` for further nodes, and `own` for the linked peer.
     pub fn enqueue(&self, carried: &[(Arc<RoutedHead>, Vec<u8>)], own: &[u8], now: Instant) {
         let mut queue = self.link.passing.lock();
         self.count_dropped(carried.iter().map(|(head, frames)| queue.push(head, frames, now)).sum());
@@ -75,7 +75,7 @@ impl LinkSource {
         }
     }
 
-    /// Counts routed frames that the link does not carry.
+    /// Adds to the counter of routed frames that this link has dropped.
     pub fn count_dropped(&self, frames: u64) {
         match &self.end {
             _ if frames == 0 => {}
@@ -136,7 +136,7 @@ impl Source for LinkSource {
     }
 }
 
-/// The frames of a write, by how much they expect an answer.
+/// Classifies the frames of a write by whether the peer will answer them, which decides whether a ping follows.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Content {
     /// Only pongs and messages of the membership. A ping behind each would keep an idle link busy.
@@ -164,7 +164,8 @@ impl Content {
     }
 }
 
-/// Returns whether a message of the sets is a request, or a delta that is acknowledged. It begins with its variant and its set.
+/// Returns whether the peer will answer this gossip frame: a request, or a delta that is acknowledged. The first two
+/// bytes of the body are the message's variant and its set.
 fn expects_answer(frame: Frame<'_>) -> bool {
     const DELTA: u8 = 0;
     const PULL: u8 = 2;
@@ -180,7 +181,7 @@ fn kinds_and_lengths(mut frames: &[u8]) -> Vec<(u8, usize)> {
     std::iter::from_fn(next).collect()
 }
 
-/// Returns the round trip without losses, and with the queue of the network.
+/// Returns the link's round trip, including queueing in the network but no retransmissions.
 fn round_trip(link: &Link) -> Duration {
     let network = link.pings.lock().network;
     (link.round_trip() + network.queueing).max(network.delay)

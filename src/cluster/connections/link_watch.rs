@@ -15,16 +15,17 @@ use crate::machine::clock;
 
 /// The time between two pings while their answers are needed.
 const BUSY_INTERVAL: Duration = Duration::from_millis(550);
-/// An idle link gets a ping after this time for each peer of the node. So all links together cost the same in any cluster.
+/// The time between pings on an idle link is this, times the number of peers. So a node's idle traffic does not grow
+/// with the cluster.
 const IDLE_INTERVAL: Duration = Duration::from_secs(4);
-/// The longest such time. Firewalls forget an idle TCP connection after some minutes.
+/// The longest time between pings on an idle link. Firewalls forget an idle TCP connection after some minutes.
 const IDLE_INTERVAL_MAX: Duration = Duration::from_secs(120);
-/// The longest such time for QUIC through NAT, which forgets an idle UDP flow after about 30 s.
+/// The longest time between pings on an idle QUIC link through NAT, which forgets an idle UDP flow after about 30 s.
 const NAT_INTERVAL: Duration = Duration::from_secs(20);
 
-/// On a thin network, and on a slow and lossy one while its peer answers probes,
-/// a link gets so many further round trips, up to this time. It is most likely
-/// repeating a packet, and a detour would burden the network twice.
+/// The extra round trips, and the cap on their time, before a link counts as silent. They apply to TCP on a recently
+/// congested network, and to a slow, lossy network while the peer answers probes. The link is then most likely
+/// retransmitting, and a detour would burden the network twice.
 const SLOW_SLACK: (u32, Duration) = (200, Duration::from_secs(10));
 
 /// The attempts to replace one link by a link over the other transport.
@@ -37,12 +38,13 @@ pub struct TransportChanges {
 impl TransportChanges {
     const PAUSES: Backoff = Backoff::from_millis(10_000, 3_600_000);
 
-    /// Returns whether the present attempt may give way to other work. Later ones do not, since a node may always have some.
+    /// Returns whether this attempt to change the transport may be dropped because a session is moving. Only the first
+    /// two may, since a node may always have a moving session.
     pub fn may_yield(&self) -> bool {
         self.count <= 2
     }
 
-    /// Returns the transport to change to now, if any. `best` suits the network.
+    /// Returns the transport to change to now, if any. `best` is the one that the measurements recommend.
     pub fn poll(&mut self, link: &Link, best: Transport, now: Instant) -> Option<Transport> {
         let wanted = link.forced.unwrap_or(best);
         if wanted == link.transport || !link.is_quiet() || self.next.is_some_and(|next| now < next) {
@@ -75,7 +77,7 @@ pub async fn watch(
             || network.loss > 0.0 && network.shortest() > FAST && cluster.transport.hears(&link.replica, now);
         let slack = peer.gauge.lock().slack()
             + if is_only_slow { (SLOW_SLACK.0 * network.delay).min(SLOW_SLACK.1) } else { Duration::ZERO };
-        // Publishers wait for a peer that holds its acknowledgement back, but only while it is heard.
+        // Keep pinging a peer that owes an acknowledgement: publishers wait for it only while it is heard.
         let is_awaited = peer.first_hop().is_none() && peer.stream().waiting_since().is_some();
         let has_progress =
             is_slow(network) && std::mem::replace(&mut acknowledged, acknowledgements()) != acknowledged;
@@ -95,7 +97,7 @@ pub async fn watch(
             _ => {}
         }
         let entry = cluster.paths.judge(peer, network, now).map(|(_, entry)| entry);
-        // The waits for other nodes follow the queue and the round trip whenever one has doubled or halved.
+        // Timeouts depend on the queueing delay and the round trip. Review them whenever either has doubled or halved.
         let queue = network.is_strained().then(|| network.queueing.as_millis().ilog2());
         let round_trip = (network.measured.as_millis() / 100).checked_ilog2();
         let present = (entry, peer.gauge.lock().best_transport(), queue, round_trip, network.is_thin);

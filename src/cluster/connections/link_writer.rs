@@ -1,5 +1,5 @@
-//! Writes a link. A fast one gets its frames as they are. A slow one gets them gathered, in [streams](crate::cluster::hop) that let
-//! urgent frames overtake, and compressed.
+//! Writes a link. A fast one gets its frames as they are. A slow one gets them gathered, in
+//! [streams](crate::cluster::hop) that let urgent frames overtake, and compressed.
 
 use std::io;
 use std::sync::Arc;
@@ -21,15 +21,15 @@ use crate::cluster::wire::relay::RoutedHead;
 use crate::cluster::wire::{BytesByPurpose, Purpose, kind};
 use crate::machine::clock;
 
-/// On a thin network, the heads and acknowledgements of packets cost more than small frames. So after a write of fewer bytes than
-/// this, frames gather for two round trips, up to this time.
+/// On a recently congested network, packet headers and acknowledgements cost more than small frames. So after a write
+/// of fewer bytes than this, the writer collects frames for two round trips, at most for `GATHER_MAX`.
 const SMALL_WRITE: usize = 1000;
 const GATHER_MAX: Duration = Duration::from_millis(250);
-/// While small writes follow each other without a pause, each adds a twentieth of this time, up to all of it.
+/// The longest time for collecting frames under a steady flow of small writes. Each write in a row adds a twentieth.
 const STEADY_GATHER_MAX: Duration = Duration::from_millis(400);
 /// Most capacity that an idle link keeps in a buffer.
 const CAPACITY_KEPT: usize = 256 << 10;
-/// The bytes of the heads of a packet, and the most that it carries.
+/// The header bytes of a network packet, and its most payload bytes.
 const PACKET: (usize, usize) = (70, 1170);
 
 /// The writing end of a link.
@@ -38,13 +38,13 @@ pub struct Writer {
     carrier: Carrier,
     compression: Option<Compression>,
     packer: Packer,
-    /// The bytes of this node's frames in the last batch. Other nodes get as many in the next one.
+    /// The bytes of this node's own frames in the last write. Relayed frames get as many bytes in the next one.
     own_bytes: usize,
-    /// The streams, while the link is slow.
+    /// The encoder of the chunked format, in which urgent frames overtake long ones. It is used while the link is slow.
     streams: Option<Box<StreamWriter>>,
     part_size: PartSize,
     flight: Flight,
-    /// Since when the next part of a long frame waits for `flight`.
+    /// Since when the next piece of a long frame waits because too many earlier pieces are unconfirmed.
     held_since: Option<Instant>,
     /// Whether the link has carried a long frame so fast that nothing needs to overtake one.
     is_proven: bool,
@@ -101,7 +101,8 @@ impl Writer {
         }
     }
 
-    /// Puts the next write into `out`, and returns its content. Returns `None` if nothing waits.
+    /// Puts the bytes of the next write into `out`, and returns their counts by purpose. Returns `None` if nothing
+    /// waits.
     fn poll_write(&mut self, out: &mut Vec<u8>, now: Instant) -> Result<Option<BytesByPurpose>, LinkError> {
         let link = &self.source.link;
         let is_slow =
@@ -125,7 +126,7 @@ impl Writer {
         let batch = self.source.take_batch(out, self.own_bytes.max(PART_MAX), now);
         self.own_bytes =
             batch.own.len() + batch.carried.iter().map(|(_, frames)| frames.len()).sum::<usize>();
-        // A short round trip says nothing about the rate.
+        // A short round trip says nothing about bandwidth, so long frames go in pieces until the link has proved fast.
         let is_doubtful = !self.is_proven && self.source.link.is_quiet() && batch.passing.is_empty();
         if is_doubtful && (has_long_frame(batch.own) || batch.carried.iter().any(|it| has_long_frame(&it.1)))
         {
@@ -146,7 +147,8 @@ impl Writer {
                 none.insert(Box::new(StreamWriter::new(self.compression, link.started)?))
             }
         };
-        // QUIC's own window follows the queue. Two ends that are backed up would wait for each other's pongs.
+        // Pace long frames by pongs only on TCP: QUIC's own window adapts to queueing. Do not pace while the link's
+        // queue is full, or both ends could wait for each other's pongs.
         let is_paced = streams.has_long() && link.transport == Transport::Tcp && !self.source.is_backed_up();
         streams.holds_long = is_paced && self.flight.is_full(*link.proof.lock(), link.round_trip());
         if streams.holds_long {
@@ -170,7 +172,7 @@ impl Writer {
         Ok(part.content)
     }
 
-    /// Packs all that waits, because later frames must not overtake it, and returns to whole frames.
+    /// Switches from the chunked format back to whole frames. All waiting frames go first, so that none is overtaken.
     fn end_streams(&mut self, out: &mut Vec<u8>, now: Instant) -> Result<BytesByPurpose, LinkError> {
         let Some(streams) = &mut self.streams else { return Ok(BytesByPurpose::default()) };
         let mut part = streams.poll_part(PartSize::WHOLE, &self.source.link.passing, &mut (), now)?;
@@ -186,7 +188,7 @@ impl Writer {
         Ok(part.content)
     }
 
-    /// Writes bytes, no faster than the rate of a line allows.
+    /// Writes bytes, no faster than the rate limit of a WAN link allows.
     async fn write(
         &mut self,
         write: &mut WriteHalf,
@@ -213,7 +215,8 @@ impl Writer {
         Ok(())
     }
 
-    /// Returns the time for which frames gather after a write of so many bytes. `steady` grows with each write in a row.
+    /// Returns how long to collect frames after a write of `written` bytes. `steady` grows with each small write in a
+    /// row.
     fn gathering_after(&self, written: usize, steady: &mut Duration) -> Option<Duration> {
         self.streams.as_ref().filter(|streams| !streams.has_more())?;
         let (network, least) = match &self.source.end {
@@ -223,7 +226,8 @@ impl Writer {
         if written >= SMALL_WRITE {
             return least;
         }
-        // No window holds messages for another site back. So gathering begins in full there, and ends gradually.
+        // No send window slows down messages for another site. So on a congested WAN link, the time for collecting
+        // frames starts at its maximum and shrinks gradually.
         let before = if least.is_some() && network.is_strained() { STEADY_GATHER_MAX } else { *steady };
         let time = before.min(10 * network.shortest());
         if !network.is_thin {
@@ -261,7 +265,7 @@ async fn write_within(write: &mut WriteHalf, link: &Link, bytes: &[u8]) -> Resul
         if count == 0 {
             return Err(io::Error::from(io::ErrorKind::WriteZero).into());
         }
-        // The transport was full, and the peer has made room.
+        // The send buffer was full and has taken more bytes, which shows that the peer is reading.
         if rest.len() < bytes.len() {
             link.pings.lock().handle_progress(clock::now());
         }

@@ -13,10 +13,11 @@ use crate::cluster::membership::Link;
 use crate::cluster::wire::{frame, kind};
 use crate::machine::{clock, spawn};
 
-/// No method waits for the lock of the replicated sets, which a large merge holds for long.
+/// Gives the membership protocol access to the cluster's links and paths. No method waits for the lock of the
+/// replicated sets, which a large merge holds for long.
 pub struct MembershipLinks {
     cluster: Weak<Cluster>,
-    /// The summary of the sets when they were last free.
+    /// The last hash of the replicated sets that could be read. It is used while the sets are locked.
     summary: AtomicU32,
 }
 
@@ -37,7 +38,7 @@ impl Links for MembershipLinks {
 
     fn send(&self, to: &ReplicaId, message: &[u8]) {
         if let Some(peer) = self.cluster.upgrade().and_then(|cluster| cluster.context.peers.find(&to.name)) {
-            // A message has at most 64 KiB, and fits.
+            // Appending cannot fail: a membership message has at most 64 KiB, which fits a frame.
             peer.send(to, |out| {
                 _ = frame::append(out, kind::MEMBERSHIP, true, |out| out.extend_from_slice(message))
             });

@@ -1,6 +1,9 @@
-//! The tasks that connect this node to others: they dial, accept, read and write, and pass what arrives to the parts.
+//! The tasks that connect this node to others: they dial, accept, read and write, and pass received frames on.
 //!
-//! Two nodes have at most one link, and both ends agree which one. Two sites have one line.
+//! Two nodes have at most one link, and both ends agree which one. Two sites have one WAN link.
+//!
+//! For example, node A dials node B (`dialing`). When client `sensor` publishes to `room/temp` on A, `link_writer`
+//! sends the frame. On B, `link_reader` gives it to `frame_handler`, which delivers it to B's subscribers.
 
 mod deferred_acks;
 mod dial_host;

@@ -17,7 +17,7 @@ use crate::machine::mdns::{Mdns, Service};
 use crate::machine::socket::{self, InterfaceWatch};
 use crate::thin::ThinCollect;
 
-/// The time for which events are gathered. An address that is replaced makes several.
+/// How long to wait for further network events before handling them. Replacing one address causes several.
 const GATHER_FOR: Duration = Duration::from_millis(200);
 /// The pause after an error of the system.
 const RETRY_AFTER: Duration = Duration::from_secs(5);
@@ -38,7 +38,7 @@ pub struct Neighbourhood {
 }
 
 impl Neighbourhood {
-    /// Announces the node's addresses, unless it has fixed ones and no use for mDNS.
+    /// Announces the node's addresses and begins to watch them. Returns `None` if they are fixed and mDNS is not used.
     pub fn start(cluster: Arc<Cluster>) -> Option<Neighbourhood> {
         let addressing = &cluster.context.config.addressing;
         (addressing.announces || addressing.discovers || addressing.mqtt_service.is_some()).then_some(())?;

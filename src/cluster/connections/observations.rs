@@ -45,7 +45,7 @@ async fn observe(cluster: &Cluster, observations: &mut Observations) {
         {
             cluster.context.peers.note_site(&replica.name, None);
         }
-        // The links to all members that have died together are silent. No path may still lead through one of them.
+        // Recompute the paths first: several members may have died together, and no path may still lead through one.
         if observation.liveness == Liveness::Dead {
             cluster.paths.review(clock::now());
         }
@@ -68,7 +68,7 @@ impl Cluster {
         if observation.conflict {
             tracing::error!(replica = %observation.replica, "two nodes have one name: stop one of them, and start it under another --node");
         }
-        // Members of other sites, and those of release 0.1.2, have heads among their keys.
+        // Members of other sites, and those of release 0.1.2, announce their latest change of each set as a gossip key.
         let heads = SETS.iter().enumerate().filter_map(|(at, set)| {
             let head: Head = observation.keys.get(&head_key(set.name))?.parse().ok()?;
             Some((SetId(at as u8), head))
@@ -99,7 +99,7 @@ impl Cluster {
         self.context.changes.note();
     }
 
-    /// Returns the keys that the parts announce from the beginning.
+    /// Returns the gossip keys about streams and replicas that this node announces when the membership protocol starts.
     pub(super) fn published_keys(&self) -> Vec<(String, String)> {
         [self.streams.published_key()].into_iter().chain(self.copies.published_keys()).collect()
     }

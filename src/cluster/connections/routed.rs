@@ -1,6 +1,6 @@
-//! The frames that arrive on one link or line from further nodes. They are handled here, or passed on.
+//! Routed frames, which name their sender and their destination. They are handled on this node, or relayed.
 
-// Peers write what is read here, and none of them may end the node.
+// This module handles input from other nodes, which must never cause a panic.
 #![cfg_attr(not(test), warn(clippy::expect_used, clippy::indexing_slicing, clippy::unwrap_used))]
 
 use std::collections::BTreeMap;
@@ -17,15 +17,15 @@ use crate::cluster::wire::frame::Frame;
 use crate::cluster::wire::relay::RoutedHead;
 use crate::cluster::wire::{kind, origin_of};
 
-/// The nodes whose frames for this node arrive over one link or line. Their number is limited by that of the members.
+/// A frame handler for each node whose routed frames arrive over one link or WAN link. Only members get one.
 #[derive(Default)]
 pub struct RoutedInbound {
     frame_handlers: BTreeMap<ReplicaId, FrameHandler>,
 }
 
 impl RoutedInbound {
-    /// Handles frames that have come on `link`. Answers go back there. Invalid frames are the fault of their origin, and are
-    /// dropped.
+    /// Handles frames that have come on `link`. Answers go back there. Invalid frames are the fault of their origin,
+    /// and are dropped.
     pub fn handle(
         &mut self,
         cluster: &Arc<Cluster>,
@@ -113,7 +113,7 @@ impl RoutedInbound {
         if self.frame_handlers.get(origin).is_none_or(|frame_handler| !frame_handler.counts_in(&received)) {
             // The streams of earlier incarnations are over.
             self.frame_handlers.retain(|other, _| other.name != origin.name);
-            // The position in a stream outlives its origin, for the heirs.
+            // Check the membership: a stream position outlives its origin, because other nodes may deliver the rest.
             let is_member = cluster.sets.node().is_member(origin);
             let peer = is_member.then(|| cluster.context.peers.find_or_insert(&origin.name))?;
             let frame_handler = FrameHandler::new(cluster, peer, origin.clone(), received, true);

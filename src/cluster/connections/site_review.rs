@@ -24,17 +24,17 @@ use crate::machine::{clock, spawn};
 use crate::store::KnownPeer;
 use crate::thin::{ThinCollect, ThinSort};
 
-/// The time in which a node that starts has met its own site. Until then it dials no other.
+/// How long a starting node waits to meet the members of its own site before it dials another site.
 const MEETS_WITHIN: Duration = Duration::from_secs(1);
 
-/// A line that is replaced stays for this time and two round trips, until all nodes use the later one.
+/// A replaced WAN link stays open for this time and two round trips, until all nodes use the new one.
 const OVERLAP: Duration = Duration::from_millis(500);
 
 /// The sites as this node has last seen them.
 #[derive(Default)]
 pub struct Review {
     pub(super) directory: Directory,
-    /// This node's incarnation, and the members of its site that are there, itself included.
+    /// This node's incarnation at the last review. `near` has the running members of its site, itself included.
     me: Option<ReplicaId>,
     pub(super) near: BTreeSet<ReplicaId>,
     pub(super) far: BTreeMap<ReplicaId, FarMember>,
@@ -43,7 +43,7 @@ pub struct Review {
     convoys: BTreeMap<SiteName, Arc<Convoy>>,
     dialers: BTreeMap<SiteName, SiteDialer>,
     pub(super) drains: Drains,
-    /// The lines of this node that later ones replace, each with the time at which it ends.
+    /// The ids of this node's WAN links that newer ones replace, each with the time at which it is closed.
     replaced: BTreeMap<u64, Instant>,
     began: Option<Instant>,
 }
@@ -55,11 +55,11 @@ impl Cluster {
         let attempts = review.dialers.values().filter_map(SiteDialer::poll_timeout);
         let deadlines =
             attempts.chain(review.replaced.values().copied()).chain(review.began.map(|at| at + MEETS_WITHIN));
-        // Backlogs and round trips are measured.
+        // A review is also due at each periodic measurement of backlogs and round trips.
         deadlines.filter(|due| *due > now).chain([wakeups::next(now, MEASURE_EVERY)]).min()
     }
 
-    /// Brings all that depends on the sites up to date.
+    /// Updates the members of other sites, the paths to them and their status, and dials or closes WAN links.
     pub(in crate::cluster) fn review_sites(self: &Arc<Self>, now: Instant) {
         if !self.context.has_sites() {
             return;
@@ -93,7 +93,8 @@ impl Cluster {
         }
     }
 
-    /// Reads the entries that have changed, and writes this node's. Returns the former, and whether anything has changed.
+    /// Reads the changed entries in the set of sites, and writes this node's own. Returns the incarnations whose
+    /// entries were read, and whether the topology has changed.
     fn read_and_write(
         &self,
         review: &mut Review,
@@ -194,7 +195,7 @@ impl Cluster {
         for (name, member) in newest.iter().filter_map(|(name, replica)| Some((name, far.get(replica)?))) {
             context.peers.note_site(name, Some(&member.site));
         }
-        // Two nodes of a site may have joined through another one, and have never heard each other.
+        // Two nodes of one site may each have joined through another site, and never have met. Introduce them.
         for (replica, entry) in unmet.iter().filter_map(|replica| directory.get_key_value(replica)) {
             let Placement { host, address, site, .. } = &entry.placement;
             context.members.note_introduction(
@@ -214,7 +215,7 @@ impl Cluster {
         (review.addresses, review.replaced) = (self.site_addresses(review), replaced);
     }
 
-    /// Tells the sets and the table of members what gossip would tell of a member of this site.
+    /// Turns the state of a member of another site into a membership event, as gossip does for members of this site.
     fn observe_far(&self, replica: &ReplicaId, member: &FarMember, entry: Option<&NodeEntry>, now: Instant) {
         let (alive, has_stopped) =
             (member.seen == Some(Seen::Live), matches!(member.seen, Some(Seen::Ending | Seen::Stopped)));
@@ -232,7 +233,8 @@ impl Cluster {
         let mut keys = announced.clone();
         let empty_sets = placement.empty_sets.iter().filter_map(|set| SETS.get(usize::from(*set)));
         keys.extend(empty_sets.map(|set| (head_key(set.name), Head::default().to_string())));
-        // The news that a node has left comes behind the routes of those that have its sessions.
+        // Treat "left" as "stopped" here. A departure must count only after the routes of the nodes that took the
+        // sessions.
         if has_stopped || keys.get(STATUS).is_some_and(|status| status == "left") {
             keys.insert(STATUS.to_owned(), "stopped".to_owned());
         }
@@ -262,7 +264,7 @@ impl Cluster {
                 false => context.link_towards(&route.holder),
             };
             let Some(via) = via else { continue };
-            // The way to the holder of the line is a part of this one.
+            // The path begins with the path to the node of this site that has the WAN link.
             let near = context.path_to(&route.holder).map(|path| path.through).unwrap_or_default();
             let holder = Some(&route.holder).filter(|holder| **holder != me);
             let ends = holder.into_iter().chain([&route.far_end]).filter(|it| *it != replica);
@@ -274,7 +276,7 @@ impl Cluster {
                 is_sound: true,
                 convoy: Some(review.convoys.entry(member.site.clone()).or_default().clone()),
             };
-            // The newest incarnation comes last.
+            // The newest incarnation of a node comes last, and overwrites the older ones.
             ways.insert(
                 &replica.name,
                 (way, Delay { round_trip: route.round_trip, ..Delay::default() }, state.is_live()),
@@ -359,7 +361,7 @@ impl Cluster {
     }
 }
 
-/// Returns a node's place in the order in which the nodes of its site hold the line to another one.
+/// Returns a hash that ranks the nodes of one site for the WAN link to `site`. The lowest is tried first.
 fn turn(site: &str, node: &NodeName) -> u64 {
     identity_of(&format!("{site}/{node}")).wrapping_mul(0x9e37_79b9_7f4a_7c15)
 }

@@ -18,7 +18,7 @@ pub(super) const MEASURE_EVERY: Duration = Duration::from_secs(1);
 #[derive(Debug, Default)]
 pub(super) struct Drains {
     measured: Option<Instant>,
-    /// The messages that each backlog loses in a second, smoothed.
+    /// By how many messages a second the backlog for each site shrinks, smoothed.
     rates: BTreeMap<SiteName, f64>,
 }
 
@@ -31,7 +31,7 @@ impl Cluster {
         topology::kept_apart(&review.directory, review.near.iter().chain(far))
     }
 
-    /// Brings the statuses up to date, if the topology has changed or it is time.
+    /// Updates the status of each other site for operators, if the topology has changed or a measurement is due.
     pub(super) fn note_statuses(&self, review: &mut Review, is_changed: bool, now: Instant) {
         let since = review.drains.measured.map_or(MEASURE_EVERY, |at| now.saturating_duration_since(at));
         let is_due = review.drains.measured.is_none_or(|at| now >= wakeups::next(at, MEASURE_EVERY));

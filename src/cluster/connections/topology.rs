@@ -1,4 +1,5 @@
-//! Follows changes of members and links: it brings the paths up to date, dials, and lets clients in when the node has joined.
+//! Follows changes of members and links: it brings the paths up to date, dials, and lets clients in when the node has
+//! joined.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -9,9 +10,9 @@ use crate::cluster::wakeups::{ROUND, earliest, next_round, next_slow_round};
 use crate::cluster::{Cluster, wakeups};
 use crate::machine::clock;
 
-/// The longest time after which the present members are noted as met again.
+/// The longest time between two updates of when each present member was last seen.
 const NOTE_EVERY: Duration = Duration::from_secs(10);
-/// The shortest time between two reviews, for each peer. Changes come in bursts.
+/// The shortest time between two reviews of the topology is this, times the number of peers. Changes come in bursts.
 const REST: Duration = Duration::from_millis(2);
 
 /// Reviews the topology whenever it changes, until the node ends.

@@ -10,7 +10,7 @@ use crate::machine::socket::{PacketCount, SocketControl, SocketStream};
 /// The two directions of a connection as one stream.
 pub type Halves = Join<ReadHalf, WriteHalf>;
 
-/// A connection that has opened, and whose other end has proved nothing yet.
+/// An open connection before the handshake. Its other end is not authenticated yet.
 pub struct Connection {
     /// The connection's bytes.
     pub stream: Halves,
@@ -57,7 +57,8 @@ impl Carrier {
         }
     }
 
-    /// Returns a function that counts the acknowledgements of the other process. Those of TCP also come from one that stands still.
+    /// Returns a function that counts the peer's QUIC acknowledgements, as a sign of life. With TCP the count is 0,
+    /// because the kernel also acknowledges for a suspended process.
     pub fn acknowledgements(&self) -> Box<dyn Fn() -> u64 + Send + Sync> {
         match self {
             Carrier::Tcp(_) => Box::new(|| 0),
@@ -74,7 +75,7 @@ impl Carrier {
         }
     }
 
-    /// Sets whether few bytes wait in the transport, so that later ones can still be overtaken. With QUIC that is always so.
+    /// Sets whether TCP's send buffer is kept small, so that urgent frames can overtake waiting ones. QUIC's always is.
     pub fn keep_short(&self, is_short: bool) {
         if let Carrier::Tcp(socket) = self {
             socket.keep_short(is_short);

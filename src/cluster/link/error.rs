@@ -101,7 +101,7 @@ pub fn read_body<T: serde::de::DeserializeOwned>(frame: Frame<'_>) -> Result<T, 
     postcard::from_bytes(frame.body).map_err(|_| LinkError::MalformedFrame(frame.kind))
 }
 
-/// The error for bytes that are no records.
+/// The error for bytes from a peer that cannot be decoded as records, the packed form of frames.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("the peer sent a malformed record")]
 pub struct MalformedLine;

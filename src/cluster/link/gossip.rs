@@ -33,7 +33,7 @@ pub struct GossipEncoder {
 /// Decodes the messages of one link.
 #[derive(Default)]
 pub struct GossipDecoder {
-    /// The last digest that named only its sender's lanes, with the body of its frame. Others are rarely repeated.
+    /// The last digest that described only its sender's own changes, with its encoding. Other digests rarely repeat.
     last: Option<Known>,
 }
 

@@ -221,7 +221,7 @@ pub async fn read_hello<S: AsyncRead + AsyncWrite + Unpin>(
     }
 }
 
-/// Runs the handshake up to the peer's HELLO. If `hello` returns one, that is sent before.
+/// Runs the handshake until the peer's HELLO has arrived. If `hello` returns this node's HELLO, that is sent first.
 async fn await_hello<S: AsyncRead + AsyncWrite + Unpin>(
     stream: S,
     theirs: [u8; Preamble::LEN],

@@ -12,11 +12,11 @@ const HELD_MAX: Duration = Duration::from_millis(250);
 /// If holding back did not help, no acknowledgement is held back for this time.
 const NOT_AGAIN_FOR: Duration = Duration::from_secs(5);
 
-/// Whether the acknowledgement of a link's forwards is held back.
+/// Delays the acknowledgement of forwarded publishes while subscribers catch up, which slows down the origin.
 #[derive(Debug, Default)]
 pub struct HeldAck {
     since: Option<Instant>,
-    /// The greatest number of messages that waited for clients since then.
+    /// The greatest number of messages that have waited for clients while the acknowledgement was held back.
     most: usize,
     useless_until: Option<Instant>,
 }

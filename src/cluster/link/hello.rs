@@ -38,19 +38,19 @@ pub struct Hello {
     pub replica: ReplicaId,
     /// The addresses of the node.
     pub addresses: Addresses,
-    /// The greeting of the replicated sets. It is opaque here.
+    /// The encoded digest that says how far the node has the replicated sets. It is opaque here.
     pub gossip: Vec<u8>,
     /// The number of the last forward that the node received in each stream towards it, by the stream's origin.
     pub forwards_received: BTreeMap<ReplicaId, u64>,
     /// The cluster's time when the HELLO was sent, in milliseconds since 1970.
     pub time_ms: u64,
-    /// The node's further facts about its clocks.
+    /// The state of the node's clocks, such as the offset of its wall clock from the cluster's time.
     pub clock: ClockState,
-    /// The node's site. Between two sites, the connection becomes a line.
+    /// The node's site. Between two sites, the connection becomes a WAN link.
     pub site: SiteGreeting,
     /// The transport that the node wants for links.
     pub transport: TransportChoice,
-    /// The present addresses of a node that listens on all, for other nodes.
+    /// The node's current addresses for links, if it listens on all interfaces.
     pub listens_at: Vec<SocketAddr>,
 }
 
@@ -59,7 +59,7 @@ pub struct Hello {
 /// highest version of the release before, from which a cluster is upgraded node by node.
 pub const SPOKEN: ProtocolRange = ProtocolRange { min: 7, max: 8 };
 
-/// The first version without periodic pings and digests, and with messages of the membership.
+/// The first protocol version in which links carry membership messages, and need no periodic pings and digests.
 pub const QUIET_PROTOCOL: u16 = 8;
 
 /// A range of protocol versions, both ends included.

@@ -10,24 +10,25 @@ use std::time::{Duration, Instant};
 /// Least time to wait for an answer before a ping. If it were shorter than two round trips, pings would be sent for
 /// nothing.
 const PATIENCE: Duration = Duration::from_millis(20);
-/// This number of pings in a row is sent at that pace. By then TCP repeats packets by itself, which makes it slow for a
-/// while.
+/// The number of unanswered pings in a row that are sent `PATIENCE` apart. By then TCP retransmits by itself, which
+/// makes it slow for a while.
 const QUICK: u32 = 9;
-/// Time to wait for an answer after these.
+/// The time to wait for an answer once `QUICK` pings in a row have got none.
 const LATER: Duration = Duration::from_millis(100);
-/// A later ping than this gains little on the transport's own timer, and burdens a slow network.
+/// No extra ping is sent if it would follow its frame later than this. It would gain little over the transport's
+/// retransmission timer, and burden a slow network.
 const USEFUL_WITHIN: Duration = Duration::from_millis(80);
 /// A peer that was silent for this long gets no additional pings: lost packets are not the reason for its silence.
 const GIVE_UP: Duration = Duration::from_secs(2);
 
-/// The state of the additional pings on a link.
+/// Schedules the extra pings after a burst of frames, which make TCP notice a lost last packet sooner.
 #[derive(Debug)]
 pub struct LossProbes {
     /// The number of pings in a row that got no answer.
     unanswered: u32,
     /// The time of the last frames to which the peer should answer.
     written: Instant,
-    /// The time of the first of them.
+    /// When the first frame of the current burst was written.
     began: Instant,
     /// When to check whether the peer has sent anything since `since`.
     armed: Option<Armed>,
@@ -47,7 +48,8 @@ impl LossProbes {
 
     /// Handles that frames were written, other than answers to pings.
     pub fn handle_written(&mut self, round_trip: Duration, is_question: bool, now: Instant) {
-        // Behind a frame without an answer, a ping follows even if nothing is lost. Only a fast network has room for that.
+        // A frame that expects no answer is followed by a ping even if nothing is lost. Only a fast network can afford
+        // that.
         if 2 * round_trip > if is_question { USEFUL_WITHIN } else { PATIENCE } {
             return;
         }

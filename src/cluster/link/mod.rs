@@ -8,8 +8,11 @@
 //! runs them on a stream; `held` decides when to acknowledge delayed forwards. `gossip` encodes the
 //! messages of the replicated sets. `tls` is an alternative to the records of `secure`, and `identity` reads the
 //! names in its certificates.
+//!
+//! For example, node A dials node B. Both prove that they have the cookie, and B's HELLO says that it has A's messages
+//! up to number 41. A goes on with number 42, a publish of client `sensor` to `room/temp`.
 
-// Peers write what is read here, and none of them may end the node.
+// This module handles input from other nodes, which must never cause a panic.
 #![cfg_attr(not(test), warn(clippy::expect_used, clippy::indexing_slicing, clippy::unwrap_used))]
 
 mod connection;

@@ -1,7 +1,7 @@
 //! Decides when a link is pinged, and when it is silent. The module does no I/O.
 //!
-//! Anything that arrives proves that the link works, so a ping may wait behind data. If only one direction is broken, the end that
-//! receives nothing notices, and publishes it for both.
+//! Anything that arrives proves that the link works, so a ping may wait behind data. If only one direction is broken,
+//! the end that receives nothing notices, and publishes it for both.
 
 use std::time::{Duration, Instant};
 
@@ -9,7 +9,7 @@ use rumormq_gossip::probe::Conditions;
 
 /// A frame that has got no answer for this time and four round trips is followed by a ping.
 const PING_AFTER: Duration = Duration::from_millis(200);
-/// A link is silent if nothing arrives for this time and its slack after a ping.
+/// A link counts as silent if nothing arrives for this long after a ping, plus an allowance for a slow network.
 const SILENT_AFTER: Duration = Duration::from_millis(600);
 /// A silent link is closed after this time. Other paths are used sooner.
 const CLOSED_AFTER: Duration = Duration::from_secs(15);
@@ -23,22 +23,23 @@ const PAUSE_FROM: Duration = Duration::from_millis(200);
 pub struct Pings {
     /// The state of the network at the last timeout.
     pub network: Conditions,
-    /// The first ping since the last pong. Only a pong shows that this direction works.
+    /// When the first ping since the last pong was sent. Only a pong shows that the outgoing direction works.
     pub unanswered_since: Option<Instant>,
     pinged: Instant,
     written: Instant,
-    /// The first frame that expects an answer, and the first ping, since anything has arrived.
+    /// When the first frame that expects an answer was sent since the last read. `waiting_since` is that time for a
+    /// ping.
     asked: Option<Instant>,
     waiting_since: Option<Instant>,
     /// Whether the next write is to have a ping.
     is_wanted: bool,
     is_silent: bool,
-    /// When its last silence has ended.
+    /// When bytes last arrived on the link after it had counted as silent.
     recovered: Option<Instant>,
     due: Instant,
 }
 
-/// The state of a link after a timeout.
+/// Whether the peer answers a link's pings in time.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Answering {
     Yes,
@@ -83,23 +84,25 @@ impl Pings {
         pings
     }
 
-    /// Handles the arrival of bytes. `is_partial` says that they end within a frame. Returns whether the link was silent.
+    /// Handles the arrival of bytes. `is_partial` says that they end within a frame. Returns whether the link was
+    /// silent.
     pub fn handle_read(&mut self, is_partial: bool, now: Instant) -> bool {
         if self.is_silent {
             self.recovered = Some(now);
         }
         (self.asked, self.waiting_since) = (None, None);
-        // The peer's ping waits behind the long frame, so the peer needs another sign.
+        // The peer's ping is stuck behind the long frame that it is sending, so send it a ping as a sign of life.
         self.is_wanted |= is_partial && now >= self.written + SILENT_AFTER / 2 + 2 * self.network.delay;
         std::mem::take(&mut self.is_silent)
     }
 
-    /// Handles that the peer has made room in a full transport.
+    /// Restarts the wait for a ping's answer, for example because the peer has read from a full send buffer.
     pub fn handle_progress(&mut self, now: Instant) {
         self.waiting_since = self.waiting_since.map(|_| now);
     }
 
-    /// Handles that the peer's transport has acknowledged packets. Answers may then wait behind a lost one, but not for ever.
+    /// Restarts the wait for a ping's answer, because the peer's transport has acknowledged packets: the answer may be
+    /// stuck behind a lost packet. This extends the wait only up to `CLOSED_AFTER`.
     pub fn handle_acknowledged(&mut self, now: Instant) {
         if self.asked.is_some_and(|at| now < at + CLOSED_AFTER) {
             self.handle_progress(now);
@@ -157,7 +160,7 @@ impl Pings {
         self.due
     }
 
-    /// Returns whether a write has made that time earlier.
+    /// Brings the next timeout forward if a write needs an earlier one. Returns whether it did.
     pub fn poll_earlier(&mut self) -> bool {
         let due =
             self.asked.map(|at| at + self.ping_after()).filter(|due| (self.written..self.due).contains(due));
@@ -169,8 +172,8 @@ impl Pings {
         self.is_wanted
     }
 
-    /// Returns whether the link is silent, or was so lately. The bytes that end a silence may be old: a kernel goes on sending
-    /// for a process that has died.
+    /// Returns whether the link is silent, or was so lately. The bytes that end a silence may be old: a kernel goes on
+    /// sending for a process that has died.
     pub fn was_silent(&self, now: Instant) -> bool {
         self.is_silent || self.recovered.is_some_and(|at| now < at + CLOSED_AFTER)
     }

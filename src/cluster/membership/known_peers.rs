@@ -1,8 +1,8 @@
 //! The members that this node has met, with their addresses. A node that knows no live member tries these. The module
 //! does no I/O; `now` is an argument.
 //!
-//! A member with a data directory stays until it leaves, or an operator has it forgotten. So both sides of a partition find each other
-//! after any time, even if no seed connects them.
+//! A member with a data directory stays until it leaves, or an operator has it forgotten. So both sides of a partition
+//! find each other after any time, even if no seed connects them.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::net::SocketAddr;
@@ -16,10 +16,10 @@ use crate::store::{KnownPeer, MemberHints};
 /// Most members in the list, as many as a cluster may have. Beyond that, the one that was met longest ago is removed.
 const MAX_PEERS: usize = MEMBERS_MAX;
 
-/// The most addresses of a member that have worked, and the most other ones.
+/// The most addresses kept for a member in each of two lists: those that have worked, and untried ones.
 const HINTS_MAX: usize = 4;
 
-/// The members that were met.
+/// The members that this node has been in contact with, also before a restart, and their addresses.
 #[derive(Debug)]
 pub struct KnownPeers {
     peers: BTreeMap<NodeName, Known>,
@@ -33,8 +33,8 @@ pub struct KnownPeers {
 struct Known {
     address: String,
     last_seen_ms: u64,
-    /// The same time by this process's clock. For members from before a restart, it is the start of this process, so
-    /// that there is time to meet them again. It is `None` if they had been missing for long by then.
+    /// When the member was last met, by the monotonic clock. For members from before a restart, it is the start of this
+    /// process, so that there is time to meet them again, or `None` if they had been missing for long by then.
     met: Option<Instant>,
     hints: MemberHints,
 }
@@ -103,7 +103,7 @@ impl KnownPeers {
         }
     }
 
-    /// Returns the further facts about a member.
+    /// Returns a member's further addresses, whether it was ever linked, and whether it has a data directory.
     pub fn hints(&self, name: &NodeName) -> Option<&MemberHints> {
         self.peers.get(name).map(|known| &known.hints)
     }
@@ -120,7 +120,7 @@ impl KnownPeers {
         self.peers.contains_key(name)
     }
 
-    /// Lets a member count as met now, if it is known.
+    /// Sets the time of the last contact with a member to now, if the member is in the list.
     pub fn renew(&mut self, name: &NodeName, now: Instant, now_ms: u64) {
         if let Some(known) = self.peers.get_mut(name) {
             (known.met, known.last_seen_ms) = (Some(now), now_ms);
@@ -129,6 +129,7 @@ impl KnownPeers {
 
     /// Removes a member that has left for good. Returns `true` if it was known.
     pub fn remove(&mut self, name: &NodeName) -> bool {
+        debug_assert!(self.removed.len() <= MAX_PEERS, "the list of removed members exceeds its limit");
         if self.removed.len() == MAX_PEERS {
             self.removed.pop_first();
         }

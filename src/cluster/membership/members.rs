@@ -28,7 +28,7 @@ const DEAD_WITHIN: Duration = Duration::from_secs(10);
 #[derive(Debug, Default)]
 pub struct Members {
     known: Mutex<BTreeMap<ReplicaId, Member>>,
-    /// Whether any of them may be [full](Member::is_full).
+    /// Whether any member may have [no room for backlogs](Member::is_full). It can be read without the lock.
     may_be_full: AtomicBool,
 }
 
@@ -43,35 +43,36 @@ pub struct Member {
     pub alive: bool,
     /// Whether it is about to leave.
     pub draining: bool,
-    /// Its keepers.
+    /// The nodes that hold, or have held, the member's replica.
     pub keepers: KeeperNames,
-    /// The nodes of which it has declined blocks.
+    /// The nodes for whose replicas this member, as their keeper, has declined blocks of message bodies.
     pub declined: Vec<String>,
-    /// The number of its last complete copy.
+    /// The number of the member's last replica that a keeper has received completely.
     pub copied: Option<u64>,
-    /// See [`KNOWS_ALL`].
+    /// Whether the member has run long enough to know all members; see [`KNOWS_ALL`].
     pub knows_all: bool,
-    /// Whether it has no data directory, if its announcements have arrived.
+    /// Whether the member has no data directory. `None` until its gossip has arrived.
     pub is_diskless: Option<bool>,
-    /// See [`WORK_LEFT`].
+    /// The thousands of sessions that the member has still to replicate, and to take over; see [`WORK_LEFT`].
     pub work_left: [u64; 2],
-    /// Whether it is alive and says that it is [`FULL`].
+    /// Whether the member is alive and has no room for backlogs; see [`FULL`].
     pub is_full: bool,
     /// The highest link protocol that it speaks, if it says so.
     pub protocol: Option<u16>,
-    /// The origins whose streams it has inherited.
+    /// The origins whose undelivered messages this member sends in their place.
     pub heir_of: Vec<ReplicaId>,
     /// When its cluster was founded, unless it is still joining.
     pub founded: Option<u64>,
-    /// Whether the sessions of its earlier starts have routes again, if its announcements have arrived.
+    /// Whether the sessions of the member's earlier incarnations have routes again. `None` until its gossip has
+    /// arrived.
     pub has_sessions: Option<bool>,
-    /// See [`INVENTORY`].
+    /// The member's largest named backlogs with their message counts, in JSON; see [`INVENTORY`].
     pub inventory: Option<Arc<str>>,
-    /// How it has ended, as of the last observation.
+    /// How this incarnation has ended (for example stopped or crashed), as of the last membership event.
     end: StartEnd,
-    /// When it has closed a working link, unless there was a further one.
+    /// When the member closed a working link, which suggests a crash. A new link resets this.
     closed_at: Option<Instant>,
-    /// The start before this one and its end, once that start is removed.
+    /// The node's previous incarnation and how it ended, once that incarnation is removed from the table.
     predecessor: Option<(rumormq_gossip::Incarnation, StartEnd)>,
     /// Its zone.
     pub zone: Option<String>,
@@ -80,7 +81,7 @@ pub struct Member {
 }
 
 impl Member {
-    /// Returns how the member has ended, given that it has.
+    /// Returns how the member has ended, assuming that it has. A recently closed link counts as a crash.
     fn end(&self, now: Instant) -> StartEnd {
         self.end.max(if self.closed_at.is_some_and(|at| now < at + DEAD_WITHIN) {
             StartEnd::Crashed
@@ -106,18 +107,19 @@ impl Members {
         self.known.lock().get(replica)?.cluster_addr
     }
 
-    /// Returns [`Member::founded`], if the member's announcements have arrived.
+    /// Returns when a member's cluster was founded: `None` until its gossip has arrived, `Some(None)` while it is
+    /// joining.
     pub fn founded(&self, replica: &ReplicaId) -> Option<Option<u64>> {
         self.known.lock().get(replica).filter(|member| member.protocol.is_some()).map(|member| member.founded)
     }
 
-    /// Returns `false` if no member is [full](Member::is_full).
+    /// Returns `false` if all members have [room for backlogs](Member::is_full). It takes no lock.
     #[inline]
     pub fn may_be_full(&self) -> bool {
         self.may_be_full.load(Ordering::Relaxed)
     }
 
-    /// Returns whether the node with this name is [full](Member::is_full).
+    /// Returns whether the node with this name has [no room for backlogs](Member::is_full).
     pub fn is_full(&self, name: &NodeName) -> bool {
         self.may_be_full()
             && self.known.lock().iter().any(|(replica, it)| it.is_full && replica.name == *name)
@@ -129,7 +131,7 @@ impl Members {
         let member =
             known.entry(hello.replica.clone()).or_insert_with(|| Member::at(hello.addresses.clone()));
         (member.addresses, member.closed_at) = (hello.addresses.clone(), None);
-        // The peer can send any number.
+        // The arithmetic wraps, because the peer can send any number.
         member.clock_skew_ms =
             Some(hello.time_ms.wrapping_add_signed(hello.clock.wall_offset_ms).wrapping_sub(wall_clock_ms)
                 as i64);
@@ -143,7 +145,7 @@ impl Members {
         }
     }
 
-    /// Returns for each replica its addresses and whether it is alive, if it is known.
+    /// Returns for each incarnation its addresses and whether it is alive, or `None` if it is not known.
     pub fn look_up<'a>(
         &self,
         replicas: impl Iterator<Item = &'a ReplicaId>,
@@ -216,14 +218,14 @@ impl Members {
         self.known.lock().get_mut(replica).into_iter().for_each(|member| member.closed_at = Some(now));
     }
 
-    /// Notes that a member has a complete copy with this number, before gossip says so.
+    /// Notes that a keeper has all of a member's replica number `series`, before gossip says so.
     pub fn note_copied(&self, replica: &ReplicaId, series: u64) {
         if let Some(member) = self.known.lock().get_mut(replica) {
             member.copied = member.copied.max(Some(series));
         }
     }
 
-    /// Returns the origins whose streams members have inherited, each with such a member.
+    /// Returns pairs of an origin and its heir: a member that sends the origin's undelivered messages in its place.
     pub fn heirs(&self) -> Vec<(ReplicaId, ReplicaId)> {
         let known = self.known.lock();
         let heirs =
@@ -231,7 +233,7 @@ impl Members {
         heirs.map(|(origin, heir)| (origin.clone(), heir.clone())).collect()
     }
 
-    /// Removes a replica that will not come back.
+    /// Removes an incarnation that will not come back. The entry of the node's next incarnation keeps how it ended.
     pub fn forget(&self, replica: &ReplicaId) {
         let mut known = self.known.lock();
         let Some(ended) = known.remove(replica) else { return };
@@ -242,7 +244,8 @@ impl Members {
         }
     }
 
-    /// Returns how a start has ended, given that it has. Its successor may ask for that after it is removed.
+    /// Returns how an incarnation has ended, assuming that it has. This works after its removal, too, because the
+    /// node's next incarnation may ask.
     pub fn end_of(&self, start: &ReplicaId, now: Instant) -> StartEnd {
         let known = self.known.lock();
         let ends =

@@ -1,8 +1,9 @@
-//! Members and groups that have come while this node was down, and of which nobody could tell it at its start.
+//! Newcomers: members and groups that appeared while this node was down, and of which no peer could tell it at its
+//! start.
 //!
-//! Until its earlier starts are settled, such a node keeps all its publishes in its own stream. A newcomer
-//! gets them from there, as if the node had known it all along. Between sites, a subscription counts when it has crossed the
-//! line, so a member of another site is no newcomer.
+//! Until the sessions of its earlier incarnations are accounted for, such a node keeps all its publishes in a stream to
+//! itself. A newcomer gets them from there, as if the node had known it all along. Between sites, a subscription counts
+//! only when it has crossed the WAN link, so a member of another site is no newcomer.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -13,20 +14,21 @@ use rumormq_gossip::NodeName;
 use super::peer::{Destinations, Peer};
 use crate::topic::SubscriptionFilter;
 
-/// The newcomers of a node, until it needs its own stream no longer. The locks of peers are taken under this one.
+/// Tracks the members and groups that appeared while this node was down, so that they get the publishes since its
+/// start. It is `None` once the node has caught up. The locks of peers are taken under this one.
 #[derive(Debug)]
 pub struct Newcomers(Mutex<Option<Expected>>);
 
 #[derive(Debug, Default)]
 struct Expected {
-    /// The own stream, once the node serves without the routes of a member.
+    /// This node as its own peer, whose stream keeps all publishes. Set once the node serves without a member's routes.
     own: Option<Arc<Peer>>,
-    /// The members and the groups that are no newcomers, or have been served.
+    /// The members and the groups that were known at the start, or have been handled since.
     members: BTreeSet<NodeName>,
     groups: BTreeSet<SubscriptionFilter>,
-    /// The newcomers that get all publishes, because their routes are not here yet.
+    /// The newly discovered members that get all publishes, because their routes have not arrived yet.
     unrouted: Vec<Arc<Peer>>,
-    /// The newcomers that lack the own streams of earlier starts.
+    /// The newly discovered members that have still to get the publishes which this node's earlier incarnations kept.
     unserved: Vec<NodeName>,
 }
 
@@ -43,7 +45,7 @@ impl Newcomers {
         }
     }
 
-    /// Notes that the node serves without the routes of a member, and keeps all publishes for `own`.
+    /// Notes that this node serves clients without a member's routes, and keeps all publishes in the stream of `own`.
     pub fn begin(&self, own: &Arc<Peer>) {
         self.0.lock().iter_mut().for_each(|expected| expected.own = Some(own.clone()));
     }
@@ -53,7 +55,8 @@ impl Newcomers {
         *self.0.lock() = None;
     }
 
-    /// Handles a peer of this site whose stream is new and empty.
+    /// Handles a new peer of this site, whose stream is empty. If this node did not know the peer at its start, the
+    /// peer gets the publishes that were kept since.
     pub fn handle_peer(&self, peer: &Arc<Peer>) {
         let Some(expected) = &mut *self.0.lock() else { return };
         if expected.members.insert(peer.name().clone()) {
@@ -66,7 +69,8 @@ impl Newcomers {
         }
     }
 
-    /// Adds the newcomers to the destinations of a publish for the own stream. No further one comes until the result is dropped.
+    /// Adds the newly discovered members whose routes are missing to a publish's destinations. Returns a lock guard,
+    /// which keeps further such members from being registered meanwhile.
     #[cold]
     pub(crate) fn add_to(&self, to: &mut Destinations) -> impl Sized + use<'_> {
         let expected = self.0.lock();
@@ -78,7 +82,8 @@ impl Newcomers {
         expected
     }
 
-    /// Notes a group. If it is a newcomer, returns whether this node has served without it.
+    /// Notes a group. If this node is still catching up and did not know the group, returns whether the node has
+    /// already served clients without it. Returns `None` otherwise.
     pub fn handle_group(&self, group: &SubscriptionFilter) -> Option<bool> {
         self.0.lock().as_mut().and_then(|it| it.groups.insert(group.clone()).then_some(it.own.is_some()))
     }
@@ -88,12 +93,13 @@ impl Newcomers {
         self.0.lock().as_ref().is_some_and(|it| !it.unserved.is_empty() || !it.unrouted.is_empty())
     }
 
-    /// Returns the members that have come since the last call, and all newcomers that still get every publish.
+    /// Returns the members discovered since the last call, and those that get every publish for lack of their routes.
+    /// Returns `None` once this node has caught up.
     pub fn poll(&self) -> Option<(Vec<NodeName>, Vec<Arc<Peer>>)> {
         self.0.lock().as_mut().map(|it| (std::mem::take(&mut it.unserved), it.unrouted.clone()))
     }
 
-    /// Notes that a newcomer gets publishes by its routes from now on.
+    /// Notes that a newly discovered member's routes have arrived, so that it gets only matching publishes from now on.
     pub fn note_routed(&self, name: &NodeName) {
         self.0.lock().iter_mut().for_each(|it| it.unrouted.retain(|other| other.name() != name));
     }

@@ -1,12 +1,13 @@
-//! Another node, by name: the way to it, if there is one, and the messages that wait for it.
+//! Another node, by name: the path to it, if there is one, and the messages that wait for it. A *forward* is a publish
+//! that is sent to the peer. Those with QoS 1 and 2 are numbered, and kept in the peer's *stream*.
 //!
 //! | question | the node is reachable if |
 //! |---|---|
-//! | [`Peer::has_way_to`] | there is a link or a route to this incarnation of it |
-//! | [`Peer::answers`] | the same, and no link on that way is silent |
-//! | [`Peer::is_reachable`] | there is a reliable way to any incarnation, and the node counts as alive |
-//! | [`Peer::is_reachable_as`] | the same for this incarnation |
-//! | [`Peer::is_reached`] | the same as `is_reachable` a moment ago, without a lock |
+//! | [`Peer::has_way_to`] | there is a link or a relayed path to this incarnation of it |
+//! | [`Peer::answers`] | there is a path to this incarnation, and no link on it is silent |
+//! | [`Peer::is_reachable`] | there is a path to any incarnation, and the node counts as alive |
+//! | [`Peer::is_reachable_as`] | there is a path to this incarnation, and the node counts as alive |
+//! | [`Peer::is_reached`] | `is_reachable` held a moment ago; this takes no lock |
 
 mod far;
 mod letters;
@@ -59,19 +60,19 @@ pub struct Peer {
     name: NodeName,
     /// Counters of the forwards to this peer.
     pub counters: ForwardCounters,
-    /// The incarnation that can be reached at the moment, or 0 if none can. It is a copy from the state that can be
-    /// read without the lock.
+    /// The incarnation that can be reached at the moment, or 0 if none can. It mirrors `state`, for reads without the
+    /// lock.
     reached: AtomicU64,
-    /// Whether it is known to be in another site, and whether in this one.
+    /// Whether the peer is known to be in another site. If neither this nor `is_near` is set, its site is unknown.
     is_far: AtomicBool,
     is_near: AtomicBool,
-    /// Whether publishers wait for it even if it is in another site.
+    /// Whether publishers wait for the peer's acknowledgement even if the peer is in another site.
     is_awaited_afar: bool,
     activity: Arc<Activity>,
     /// Notified when frames of the peer were handled, when its queue was taken, and when it comes or goes.
     pub(in crate::cluster) progress: Condition,
     state: Mutex<PeerState>,
-    /// Judges the links to it. No other lock of the cluster is taken while this is held.
+    /// Measures the quality of the links to the peer. No other lock of the cluster is taken while this is held.
     pub(in crate::cluster) gauge: Mutex<Gauge>,
 }
 
@@ -81,15 +82,15 @@ struct PeerState {
     link: Option<Arc<Link>>,
     /// Frames for the link's writer.
     queue: Vec<u8>,
-    /// The way to the peer, if it is not the link.
+    /// The path through relays, if the peer is not reached over a direct link.
     routed: Option<Routed>,
-    /// When the current way was chosen, or an acknowledgement last arrived.
+    /// When the current path was chosen, or an acknowledgement last arrived.
     progress: Instant,
-    /// When reports on shared messages were last sent to it.
+    /// When the peer was last sent outcomes of its messages for shared subscriptions.
     told_at: Instant,
     last_token: u64,
     stream: ForwardStream,
-    /// The reports to send to it, on shared messages that it keeps copies of.
+    /// The outcomes to report to the peer, for messages of shared subscriptions that it keeps as their origin.
     share_reports: ShareReports,
     letters: LettersOut,
     letters_in: LettersIn,
@@ -150,13 +151,13 @@ impl Peer {
         self.state.lock().link.clone()
     }
 
-    /// Returns whether there is a way to this incarnation of the peer.
+    /// Returns whether a link or a relayed path leads to this incarnation of the peer.
     pub fn has_way_to(&self, replica: &ReplicaId) -> bool {
         self.state.lock().destination() == Some(replica)
     }
 
-    /// Returns whether there is a way to this incarnation of the peer, and no link on it is silent. A
-    /// machine that has lost its power closes no link.
+    /// Returns whether there is a path to this incarnation of the peer, and all its links answer pings. An open link is
+    /// not enough: a machine that has lost its power closes none.
     pub fn answers(&self, replica: &ReplicaId) -> bool {
         let state = self.state.lock();
         let has_answered = match (&state.routed, &state.link) {
@@ -173,12 +174,12 @@ impl Peer {
         state.link.as_ref().map(|link| link.protocol)
     }
 
-    /// Returns the incarnation to which there is a way.
+    /// Returns the incarnation of the peer to which the current link or relayed path leads.
     pub fn destination(&self) -> Option<ReplicaId> {
         self.state.lock().destination().cloned()
     }
 
-    /// Returns whether there is a reliable way to this incarnation of the peer, and the peer counts as alive.
+    /// Returns whether there is a path to this incarnation of the peer, and the peer counts as alive.
     pub fn is_reachable_as(&self, replica: &ReplicaId) -> bool {
         self.reached.load(Ordering::Acquire) == replica.incarnation.0
     }
@@ -213,8 +214,9 @@ impl Peer {
         self.counters.sent.inc();
     }
 
-    /// Appends a QoS 1 or 2 message to the stream of forwards. If nobody can confirm it at the moment, its receipt is
-    /// returned in `done`, unless publishers wait until it is stored.
+    /// Appends a QoS 1 or 2 message to the stream to the peer. `receipt` stands for the publisher's pending
+    /// acknowledgement. If the peer is unreachable or is not waited for, the receipt is returned in `done` at once,
+    /// unless publishers wait until the message is stored.
     pub fn forward(
         &self,
         publication: Publication,
@@ -231,7 +233,7 @@ impl Peer {
         if !reachable || !self.is_awaited() {
             state.stream.confirm_last(done);
         }
-        // If the peer is alive, its publishers are slowed down before messages are dropped.
+        // While the peer is reachable, publishers are slowed down before messages for it are dropped.
         if let dropped @ 1.. = state.stream.trim(reachable, done) {
             self.counters.dropped_overflow.inc_by(dropped);
             state.stream.note_loss(LossReason::Limit, self.name.as_str());
@@ -258,7 +260,7 @@ impl Peer {
         state.wake_link();
     }
 
-    /// Appends a frame of the cluster itself, on the current way. Does nothing if that leads to another incarnation.
+    /// Queues a control frame on the current path to the peer. Does nothing if that leads to another incarnation.
     pub fn send(&self, replica: &ReplicaId, append: impl FnOnce(&mut Vec<u8>)) {
         let mut state = self.state.lock();
         if state.destination() != Some(replica) {
@@ -293,7 +295,7 @@ impl Peer {
         let has_route = |it: &Routed| it.route.head.to == link.replica && it.answered_in.is_some();
         let stays_routed = state.routed.as_ref().is_some_and(has_route);
         (state.link, state.queue, state.heard) = (Some(link), Vec::new(), now);
-        // The route may still be the better way. The next review decides.
+        // The relayed path may still be better than the new link. The next review of the paths decides.
         if stays_routed {
             return;
         }
@@ -389,7 +391,7 @@ impl Peer {
         state.letters.expire(now);
         if state.routed.is_some() {
             state.ask_if_silent(now);
-            // The stream may have waited for its convoy.
+            // The stream may have been held back to keep in step with the other streams to the peer's site.
             self.fill(&mut state, now);
         }
         let late = now >= state.answered() + patience || state.stream.is_late();
@@ -410,7 +412,8 @@ impl Peer {
         confirm_all(done, now);
     }
 
-    /// Takes the forwards of a run of the stream, and sends the first. Returns `false` if it is not needed any more.
+    /// Puts messages that were loaded from storage (`run`) back into the stream, and goes on sending. Returns `false`
+    /// if the stream no longer needs them.
     pub(in crate::cluster) fn handle_loaded(&self, run: &Run, forwards: Vec<Forward>, now: Instant) -> bool {
         let mut state = self.state.lock();
         let is_needed = state.stream.handle_loaded(run, forwards);
@@ -418,14 +421,14 @@ impl Peer {
         is_needed
     }
 
-    /// Sets whether the stream of forwards waits, because forwards of this node's earlier starts come first.
+    /// Pauses or resumes the stream to the peer. It pauses while messages of this node's earlier incarnations go first.
     pub fn pause_stream(&self, is_paused: bool, now: Instant) {
         let mut state = self.state.lock();
         state.stream.is_paused = is_paused;
         self.fill(&mut state, now);
     }
 
-    /// Sets which forwards are sent.
+    /// Sets the filter that decides which messages of the stream are sent to the peer.
     pub(in crate::cluster) fn set_sieve(&self, sieve: Sieve, now: Instant) {
         let mut state = self.state.lock();
         state.stream.sieve = sieve;
@@ -443,7 +446,8 @@ impl Peer {
         MutexGuard::map(self.state.lock(), |state| &mut state.stream)
     }
 
-    /// Queues a report on a message that this incarnation of the peer keeps a copy of.
+    /// Queues the outcome of a shared subscription's message, which this incarnation of the peer keeps as number
+    /// `copy`.
     pub fn report(&self, replica: &ReplicaId, copy: u64, outcome: ShareOutcome) {
         let mut state = self.state.lock();
         self.counters.dropped_overflow.inc_by(state.share_reports.push(replica, copy, outcome));
@@ -468,7 +472,7 @@ impl Peer {
         }
     }
 
-    /// Returns whether there is a reliable way to the peer, and the peer counts as alive.
+    /// Returns whether there is a path to the peer, and the peer counts as alive.
     pub fn is_reachable(&self) -> bool {
         self.state.lock().is_reachable()
     }
@@ -484,7 +488,7 @@ impl Peer {
         self.counters.sent.get() + self.counters.dropped_no_link.get() + self.last_forward()
     }
 
-    /// Returns the round trip of the way to the peer, with the time that lost packets take.
+    /// Returns the round trip of the path to the peer, including the time for retransmissions.
     pub fn round_trip(&self) -> Duration {
         self.state.lock().stream.delay().total()
     }
@@ -507,7 +511,7 @@ impl Peer {
         self.state.lock().stream.backlog(now)
     }
 
-    /// Moves forwards from the stream into the queue of the current way, up to its limit.
+    /// Moves waiting messages and reports into the write queue of the current path, up to the queue's limit.
     fn fill(&self, state: &mut PeerState, now: Instant) {
         let (is_relayed, mut horizon) = (state.routed.is_some(), u64::MAX);
         if is_relayed {
@@ -585,10 +589,11 @@ impl TokenOrigin for PeerOrigin {
 }
 
 impl PeerState {
-    /// Returns when the peer has last answered. Its own frames also arrive on a link that is blocked towards it.
+    /// Returns when the peer last showed that it receives this node's frames. Hearing from the peer is not enough,
+    /// because a link may be blocked in one direction.
     fn answered(&self) -> Instant {
         let link = self.link.as_ref().filter(|_| self.routed.is_none());
-        // A long message must not hold up the publishers of others.
+        // While a long message occupies the link, only acknowledgements count, so that other publishers stop waiting.
         if link.is_some_and(|link| link.has_long_frame.load(Ordering::Relaxed)) && self.stream.unsent() > 0 {
             return self.acknowledged;
         }
@@ -596,7 +601,7 @@ impl PeerState {
         unanswered_since.map_or(self.heard, |since| self.heard.min(since.max(self.acknowledged)))
     }
 
-    /// Returns the incarnation to which the current way leads.
+    /// Returns the incarnation to which the current path leads.
     fn destination(&self) -> Option<&ReplicaId> {
         match (&self.routed, &self.link) {
             (Some(routed), _) => Some(&routed.route.head.to),
@@ -608,7 +613,7 @@ impl PeerState {
         self.alive && (self.link.is_some() || self.routed.is_some())
     }
 
-    /// Wakes the writer of the current way.
+    /// Wakes the writer of the first link on the current path.
     fn wake(&self) {
         match &self.routed {
             Some(routed) => routed.route.via.wake.notify_one(),

@@ -23,14 +23,15 @@ pub struct Peers {
     budget: Arc<ForwardBudget>,
     names: RwLock<BTreeMap<NodeName, Arc<Peer>>>,
     indexes: RwLock<Indexes>,
-    /// The nodes whose sites are known, each with its site if that is another one. It is locked after `names`.
+    /// The site of each node whose site is known; `None` stands for this node's own. It is locked after `names`.
     sites: RwLock<BTreeMap<NodeName, Option<SiteName>>>,
     has_sites: AtomicBool,
     wait_for: WaitFor,
     activity: Arc<Activity>,
-    /// The highest number in the streams to peers that were removed. Such a peer may return, and remember it.
+    /// The highest stream position of any removed peer. New streams are numbered from here on, because such a peer may
+    /// return and remember its position.
     last_forward: AtomicU64,
-    /// It is locked after `names`.
+    /// The members and groups that appeared while this node was down. It is locked after `names`.
     pub(in crate::cluster) newcomers: Newcomers,
 }
 
@@ -73,7 +74,7 @@ impl Peers {
         self.has_sites.store(true, Ordering::Relaxed);
     }
 
-    /// Notes that a node is in this other site, or in the own one.
+    /// Notes a node's site. `None` stands for this node's own site.
     pub fn note_site(&self, name: &NodeName, site: Option<&SiteName>) {
         if self.sites.read().get(name).is_none_or(|known| known.as_ref() != site) {
             self.has_sites.fetch_or(site.is_some(), Ordering::Relaxed);
@@ -89,13 +90,13 @@ impl Peers {
         }
     }
 
-    /// Forgets the sites of the nodes that have no peer, and that `stays` does not accept.
+    /// Forgets the site of each node that is not in the table of peers, unless `stays` returns `true` for it.
     pub fn retain_sites(&self, stays: impl Fn(&NodeName) -> bool) {
         let names = self.names.read();
         self.sites.write().retain(|name, _| names.contains_key(name) || stays(name));
     }
 
-    /// Returns the site of a node, if that is known to be another one.
+    /// Returns the site of a node, or `None` if it is unknown or is this node's own.
     pub fn site_of(&self, name: &NodeName) -> Option<SiteName> {
         self.sites.read().get(name)?.clone()
     }
@@ -159,7 +160,8 @@ impl Peers {
         Some(peer)
     }
 
-    /// Returns the integer that stands for `replica`, or `None` if more than [`PeerIndex::LIMIT`] replicas have routes.
+    /// Returns the index that stands for an incarnation in the routing trie, and assigns one if needed. Returns `None`
+    /// if all [`PeerIndex::LIMIT`] indexes are in use.
     pub fn index_of(&self, replica: &ReplicaId) -> Option<PeerIndex> {
         if let Some(index) = self.indexes.read().by_replica.get(replica) {
             return Some(*index);
@@ -181,8 +183,8 @@ impl Peers {
         Some(index)
     }
 
-    /// Releases the integer of `replica`, which has no routes any more. It may stand for another replica from now on,
-    /// because no current match contains it.
+    /// Frees the trie index of an incarnation that has no routes any more. The index may be reused at once, because no
+    /// current match contains it.
     pub fn release_index(&self, replica: &ReplicaId) {
         let mut indexes = self.indexes.write();
         if let Some(index) = indexes.by_replica.remove(replica)
@@ -192,29 +194,30 @@ impl Peers {
         }
     }
 
-    /// Returns whether an integer stands for any incarnation of this node.
+    /// Returns whether any incarnation of the named node has an index in the routing trie.
     pub fn has_routes(&self, name: &NodeName) -> bool {
         self.indexes.read().by_replica.keys().any(|replica| replica.name == *name)
     }
 
-    /// Returns the replica that an integer stands for.
+    /// Returns the incarnation that an index of the routing trie stands for.
     pub fn replica(&self, index: PeerIndex) -> Option<ReplicaId> {
         self.indexes.read().peers.get(index.index())?.as_ref().map(|(replica, _)| replica.clone())
     }
 
-    /// Returns the replica that an integer stands for, with its peer.
+    /// Returns the incarnation that an index of the routing trie stands for, with its peer.
     pub fn entry(&self, index: PeerIndex) -> Option<(ReplicaId, Arc<Peer>)> {
         self.indexes.read().peers.get(index.index())?.clone()
     }
 
-    /// Returns whether the replica can be reached now.
+    /// Returns whether the incarnation with this trie index can be reached now.
     pub fn reaches(&self, index: PeerIndex) -> bool {
         let indexes = self.indexes.read();
         let entry = indexes.peers.get(index.index()).and_then(Option::as_ref);
         entry.is_some_and(|(replica, peer)| peer.is_reachable_as(replica))
     }
 
-    /// Returns the nodes of a match. Each node is included once, even if several of its incarnations have routes.
+    /// Returns the peers whose routes a publish has matched. Each comes once, even if several of its incarnations
+    /// match.
     #[inline]
     pub fn destinations(&self, matched: &PeerSet) -> Destinations {
         let indexes = self.indexes.read();
@@ -233,7 +236,7 @@ impl Peers {
         self.find(name)?.link()
     }
 
-    /// Returns the incarnation of a peer to which there is a way.
+    /// Returns the incarnation of the named peer to which there is a path.
     pub fn destination(&self, name: &str) -> Option<ReplicaId> {
         self.find(&NodeName::parse(name).ok()?)?.destination()
     }

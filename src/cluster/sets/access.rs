@@ -1,8 +1,8 @@
-//! Decisions of operators about clients while the nodes run, in the replicated set. The node that is asked writes
-//! it, and all nodes show it to their broker.
+//! Operators' changes to users, bans and the like, in the replicated set `ACCESS`. The node that is asked writes a
+//! change, and all nodes pass it to their broker.
 //!
-//! A decision is taken back by writing another value, not by clearing the key: a node that was away for long, and
-//! returns with the former value, then still finds a later one.
+//! A change is taken back by writing another value, not by clearing the key: a node that was down for long, and returns
+//! with the former value, then still finds a later one.
 
 use std::time::{Duration, Instant};
 
@@ -13,10 +13,10 @@ use super::Sets;
 use super::interest::ACCESS;
 use crate::machine::clock;
 
-/// Longest time that an operator waits for a decision to reach other nodes.
+/// Longest time that an operator waits for a change, such as a ban, to reach other nodes.
 const SPREAD_MAX: Duration = Duration::from_secs(3);
 
-/// The decisions that a node has written up to some moment.
+/// A position in one node's changes to users, bans and the like. Other nodes can be checked for having reached it.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct AccessWatermark {
     origin: ReplicaId,
@@ -24,11 +24,11 @@ pub struct AccessWatermark {
 }
 
 impl Sets {
-    /// Waits until every live node that can be reached has the decisions that this node has written so far, or has not
-    /// confirmed them in time. Returns their watermark.
+    /// Waits until every reachable live node has this node's changes to users, bans and the like, or the time is over.
+    /// Returns the position of the last change.
     pub async fn spread_access(&self) -> AccessWatermark {
         let watermark = AccessWatermark { origin: self.context.me(), sequence: self.last_change(ACCESS) };
-        // The watermark shows which nodes were too late.
+        // A timeout is no error: with the watermark, the caller can find the nodes that lack the changes.
         let _ = tokio::time::timeout(SPREAD_MAX, self.settle_own(ACCESS)).await;
         watermark
     }
@@ -41,7 +41,7 @@ impl Sets {
         });
     }
 
-    /// Shows the broker the value that a key has after a write of this node.
+    /// Passes the latest value of a key to the broker, after this node has written the key.
     pub(super) fn show_latest_access(&self, node: &rumormq_gossip::Node, key: &[u8]) {
         node.latest(ACCESS, key).inspect(|latest| self.context.host.show_access(&latest.entry));
     }
@@ -76,19 +76,20 @@ impl Sets {
         });
     }
 
-    /// Returns whether the broker has been shown all decisions up to a watermark.
+    /// Returns whether this node has applied the changes to users, bans and the like up to a watermark.
     pub fn has_access_up_to(&self, watermark: &AccessWatermark) -> bool {
         let applied = self.node().applied(ACCESS, &watermark.origin);
         applied.map_or(0, |head| head.seq) >= watermark.sequence
     }
 
-    /// Returns the value of a key with its stamp. The value of a withdrawal is empty.
+    /// Returns the value of a key with its timestamp. The value is empty if an operator has taken the entry back.
     pub fn access_entry(&self, key: &[u8]) -> Option<(Vec<u8>, Stamp)> {
         let latest = self.node().latest(ACCESS, key)?;
         Some((latest.entry.value()?.to_vec(), latest.entry.stamp()))
     }
 
-    /// Like [`Sets::write_access`], with the lowest stamp that replaces the known value. Any write with a real time beats it.
+    /// Like [`Sets::write_access`], with the lowest stamp that replaces the known value. Any write with a real time
+    /// beats it.
     pub fn write_access_weakly(&self, key: &[u8], value: &[u8], now: Instant) {
         self.with_replication(now, |replication| {
             if replication.node.write_next(ACCESS, key, value, now).is_none() {

@@ -1,5 +1,5 @@
-//! Members that have been away for `forget_after`. Such a member is forgotten, unless it still owns a session that
-//! outlives its connection, or its sessions are not known. Then it is *awaited*, for `forward_buffer_age` in all: messages
+//! Members that have been down or unreachable for `forget_after`. Such a member is forgotten, unless it still owns a
+//! persistent session, or its sessions are not known. Then it is *awaited*, for `forward_buffer_age` in all: messages
 //! for those sessions go on waiting, and tombstones stay. Its other routes count again only when it is back.
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -17,24 +17,25 @@ use crate::cluster::context::ClusterContext;
 use crate::cluster::membership::Peer;
 use crate::topic::TopicFilter;
 
-/// The time between two searches for the sessions of an awaited member.
+/// The time between two checks whether a member that has long been unreachable still owns a persistent session.
 const SEARCH_EVERY: Duration = Duration::from_secs(10);
-/// The time in which a member that is back gets the tombstones.
+/// How long tombstones are kept after the last unreachable member has returned, so that it receives them.
 const CAUGHT_UP_WITHIN: Duration = Duration::from_secs(600);
 
-/// The members that are awaited.
+/// The members that have been unreachable for `forget_after`, but are kept because they may own persistent sessions.
 #[derive(Debug, Default)]
 pub(super) struct AwaitedMembers {
-    /// The replicas whose transient routes are not in the trie, each with the time of the next search.
+    /// The long unreachable incarnations that are kept, each with the time of the next check for persistent sessions.
+    /// Their routes for other sessions are out of the trie, unless their whole site is unreachable.
     replicas: BTreeMap<ReplicaId, Instant>,
-    /// The nodes whose buffers have messages for sessions that are nowhere else, as far as this node knows.
+    /// The unreachable nodes with sessions that no other node is known to have. Dropping their messages is a loss.
     pub names: BTreeSet<NodeName>,
     /// The members of the sites that cannot be reached. They may all be alive, so all their routes count.
     silent: BTreeSet<ReplicaId>,
-    /// Whether a member that may return is away, and when the last such one has returned.
+    /// Whether a member that may return is down or unreachable. `returned` is when the last such member came back.
     is_any_away: bool,
     returned: Option<Instant>,
-    /// Whether any member has ever been away for `forget_after`.
+    /// Whether any member has been down or unreachable for `forget_after` since this node started.
     has_had_overdue: bool,
 }
 
@@ -51,7 +52,8 @@ impl Replication {
         self.node.elements_of(ROUTES, replica).chain(self.node.elements_of(LOCAL_ROUTES, replica))
     }
 
-    /// Forgets the replicas that are overdue and not awaited.
+    /// Forgets the incarnations that have been unreachable for `forget_after`. One that owns a persistent session, or
+    /// whose whole site is unreachable, is kept for up to `forward_buffer_age`.
     fn forget_overdue(&mut self, context: &ClusterContext, now: Instant) {
         let overdue: Vec<_> = self.node.overdue(now).map(|(replica, time)| (replica.clone(), time)).collect();
         self.awaited.replicas.retain(|replica, _| self.node.is_member(replica));
@@ -84,7 +86,7 @@ impl Replication {
         }
     }
 
-    /// Returns whether a node that is away owns a session that outlives its connection, and has a route for one.
+    /// Returns whether a node is down or unreachable, owns a persistent session, and has a route for such a session.
     fn has_lasting_sessions(&self, name: &NodeName) -> bool {
         let starts = || self.node.replicas().filter(|replica| replica.name == *name);
         let lasts = |claim: Claim| claim.owner.name == *name && !claim.value.is_transient;
@@ -102,8 +104,9 @@ impl Replication {
         routes.filter_map(|route| Some(filter_of(route.key())?.filter)).collect()
     }
 
-    /// Announces that clients of this node have missed messages, because other nodes have dropped its routes. That counts as
-    /// one message: these nodes could not know that the clients were still connected.
+    /// Reports a possible loss: other nodes have forgotten this node and dropped its routes, so its clients may have
+    /// missed messages. It counts as one message, because those nodes could not know that the clients were still
+    /// connected.
     pub(super) fn note_missed(&self, context: &ClusterContext) {
         tracing::info!(node = %self.node.me(), "other nodes have forgotten this node, so it begins a new incarnation");
         if self.routes_of(self.node.me()).next().is_some() {
@@ -114,7 +117,7 @@ impl Replication {
         }
     }
 
-    /// Handles a replica that is live. If it was awaited, all its routes count again.
+    /// Handles a live incarnation. Restores the routes that were taken out of the trie while it was long unreachable.
     pub(super) fn handle_return(&mut self, replica: &ReplicaId, context: &ClusterContext) {
         self.awaited.names.remove(&replica.name);
         if self.awaited.replicas.remove(replica).is_some()
@@ -131,14 +134,16 @@ impl Sets {
         self.started
     }
 
-    /// Returns whether a member has been away for `forget_after` while this node ran, now or until a short time ago.
+    /// Returns whether a member has been unreachable for `forget_after` while this node ran, and any member is still
+    /// unreachable or has only just returned.
     pub(in crate::cluster) fn has_missed_for_long(&self, now: Instant) -> bool {
         let awaited = &self.replication.lock().awaited;
         awaited.has_had_overdue
             && (awaited.is_any_away || awaited.returned.is_some_and(|at| now < at + CAUGHT_UP_WITHIN))
     }
 
-    /// Forgets or awaits the members that have been away for long. Called periodically.
+    /// Forgets the members that have long been unreachable, unless messages must wait for their sessions. Keeps
+    /// tombstones while any member may return. Called periodically.
     pub(in crate::cluster) fn review_awaited_members(&self, now: Instant) {
         let (unheard, is_any_missing) = (self.unheard_members(), !self.missing_members().is_empty());
         let is_in_time = now < self.started + self.context.config.forward.age;
@@ -161,7 +166,7 @@ impl Sets {
             let is_any_away = is_any_missing || is_any_down || !awaited.is_empty();
             let was_any_away = std::mem::replace(&mut replication.awaited.is_any_away, is_any_away);
             if is_any_away {
-                // The process may stand still until long after this call.
+                // Hold the tombstones far ahead, because the process may be suspended for long before the next call.
                 replication.node.hold_tombstones(now + self.context.config.forward.age.max(CAUGHT_UP_WITHIN));
             } else if was_any_away {
                 replication.awaited.returned = Some(now);
@@ -169,12 +174,12 @@ impl Sets {
             }
             awaited
         });
-        // They count as members after a restart of this node, too.
+        // Record the members that are still waited for, so that they count as members after a restart of this node.
         awaited.iter().for_each(|name| self.transport.note_awaited(name, now));
     }
 
-    /// Removes the nodes that have left from the peers, and from the members that the next start waits for. One may have
-    /// left before this start, or a last link may have brought it back. Called periodically.
+    /// Removes the nodes that have left from the peers, and from the members that the next incarnation waits for. Such
+    /// a node may have left before this node started, or a late link may have added it again. Called periodically.
     pub(in crate::cluster) fn remove_left_peers(&self, now: Instant) {
         for name in self
             .transport
@@ -196,8 +201,8 @@ impl Sets {
         }
     }
 
-    /// Ends the stream to a node that has left or is forgotten. That is a loss if the node was awaited. Otherwise its sessions
-    /// may be elsewhere, and read on.
+    /// Ends the stream to a node that has left or is forgotten. Reports a possible loss if the node was forgotten with
+    /// sessions that no other node has. Otherwise its sessions may have moved, and can still fetch the messages.
     pub(super) fn abandon_buffer(&self, peer: &Arc<Peer>, has_left: bool, now: Instant) {
         let is_lost = self.replication.lock().awaited.names.remove(peer.name()) && !has_left;
         let dropped = self.streams.abandon_buffer(&self.context.me(), peer, (has_left, !is_lost), now);

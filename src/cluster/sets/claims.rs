@@ -17,14 +17,14 @@ pub struct ClaimValue {
     /// Sessions with older claims than this have ended. There has been a clean start since, or the session has
     /// continued elsewhere and has ended.
     pub discard_below: Stamp,
-    /// Whether the client has not connected, and the node takes its session from one that leaves. In a tombstone, the session
-    /// may go on there.
+    /// Whether the node has claimed the session without a CONNECT, for example from a node that leaves. In a tombstone,
+    /// it means that the session may continue on its former node.
     pub adopts: bool,
     /// The wills of sessions with older claims than this must not be published. The client has been connected since, so
     /// they are no longer true. Later claims keep this limit, because the node that has such a session may only see the
     /// last of them.
     pub cancel_wills_below: Stamp,
-    /// If the claim adopts, the claim with which the client has last connected.
+    /// If `adopts` is set, the stamp of the claim that was made for the client's last CONNECT.
     pub connected: Stamp,
     /// Whether the session ends with its connection.
     pub is_transient: bool,
@@ -77,13 +77,13 @@ impl ClaimValue {
 /// The result of a claim of this node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Claimed {
-    /// Its stamp.
+    /// The timestamp of the new claim.
     pub stamp: Stamp,
     /// Whether another node had the session and has not handed it over.
     pub expects_stale_session: bool,
 }
 
-/// A claim that counts.
+/// A node's claim to own a session.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Claim {
     /// The node that has made the claim.
@@ -100,7 +100,7 @@ impl Claim {
         Claim { owner: winner.replica.clone(), stamp: winner.entry.stamp(), value }
     }
 
-    /// Returns the claim with which the client has last connected, as far as this claim tells.
+    /// Returns the stamp of the claim that was made for the client's last CONNECT, as far as this claim tells.
     pub(in crate::cluster) fn connected(&self) -> Stamp {
         if self.value.adopts { self.value.connected } else { self.stamp }
     }
@@ -111,21 +111,21 @@ impl Claim {
         own > Stamp::default() && own < self.value.discard_below
     }
 
-    /// Returns whether the will of a session with the claim `own` is no longer true.
+    /// Returns whether this claim cancels the will of a session with the claim `own`: the client has connected since.
     pub(crate) fn cancels_will(&self, own: Stamp) -> bool {
         own > Stamp::default() && own < self.value.cancel_wills_below
     }
 }
 
 impl Sets {
-    /// Ends the session that was claimed with `claim`. Stale sessions on other nodes end, too, unless they have the claim
-    /// `spares` or a later one. Nothing happens if the session belongs to another claim by now.
+    /// Ends the session that was claimed with `claim`. Stale sessions on other nodes end, too, unless they have the
+    /// claim `spares` or a later one. Nothing happens if the session belongs to another claim by now.
     pub fn retire_session(&self, id: &str, claim: Stamp, spares: Option<Stamp>, now: Instant) {
         self.retire_claim(id, claim, spares.map_or(claim, |spares| spares.min(claim)), now);
     }
 
-    /// Takes back this node's own claim, if it still counts. Sessions with older claims than `discard_below` have
-    /// ended.
+    /// Takes back this node's claim on a session, if it is still the newest. The tombstone tells other nodes that the
+    /// client's sessions with claims older than `discard_below` have ended.
     pub(crate) fn retire_claim(&self, id: &str, claim: Stamp, discard_below: Stamp, now: Instant) {
         self.with_replication(now, |replication| {
             let (key, node) = (id.as_bytes(), &mut replication.node);
@@ -142,11 +142,11 @@ impl Sets {
         });
     }
 
-    /// Claims a session for a client that connects. With `discard`, stale sessions end, and `waits` tells whether the
-    /// client waits until the session has ended on the node that is known to have it.
+    /// Claims a session for a client that connects. With `discard`, the client's older sessions end, and `waits` tells
+    /// whether the client waits until the session has ended on the node that is known to have it.
     ///
-    /// The new claim is later than `own`, with which the session is here. The set may lack that claim if the session comes
-    /// from a copy, and it may be by a clock that was ahead.
+    /// The new claim is later than `own`, the claim of the session that this node already has. The set may lack `own`
+    /// if the session comes from a replica, and a clock that was ahead may have stamped it.
     pub(crate) fn write_claim(
         &self,
         id: &str,
@@ -197,8 +197,9 @@ impl Sets {
         })
     }
 
-    /// Claims a session that this node has, or has a copy of, with the claim `own`, and to which its client has last
-    /// connected with the claim `connected`. The new claim gives way to that of a node to which the client connects.
+    /// Claims a session again that is on this node or in a replica here. `own` is its previous claim, and `connected`
+    /// the claim of its client's last CONNECT. The new stamp is as low as possible, so a node to which the client
+    /// connects wins.
     pub(in crate::cluster) fn reclaim(&self, id: &str, own: Stamp, connected: Stamp, now: Instant) -> Stamp {
         self.with_replication(now, |replication| {
             let (key, node) = (id.as_bytes(), &mut replication.node);
@@ -248,8 +249,8 @@ impl Sets {
         self.latest_claim(id).map(|claim| claim.value.discard_below).unwrap_or_default()
     }
 
-    /// Returns whether the will of a session with the claim `own` is no longer true. Do not call this while a client is
-    /// locked.
+    /// Returns whether the will of a session with the claim `own` must not be published, because the client has
+    /// connected since. Do not call this while a client is locked.
     pub fn is_will_cancelled(&self, id: &str, own: Stamp) -> bool {
         self.latest_claim(id).is_some_and(|claim| claim.cancels_will(own))
     }
@@ -260,18 +261,18 @@ impl Sets {
         self.latest_claim(id).map(|claim| claim.stamp).unwrap_or_default()
     }
 
-    /// Returns the claim on a session that counts.
+    /// Returns the newest claim on a session, unless it was taken back.
     pub(in crate::cluster) fn session_owner(&self, id: &str) -> Option<Claim> {
         self.node().winner(SESSIONS, id.as_bytes()).map(|winner| Claim::of(&winner))
     }
 
-    /// Returns whether another node's claim on a session counts. Do not call this while a client is locked.
+    /// Returns whether another node owns a session. Do not call this while a client is locked.
     pub fn is_owned_elsewhere(&self, id: &str) -> bool {
         self.owner_elsewhere(id).is_some()
     }
 
-    /// Returns whether a CONNECT that is read now may have waited through a standstill, while its client has gone on at another
-    /// node. Do not call this while a client is locked.
+    /// Returns whether a CONNECT may be outdated: it may have waited in its socket while this process was suspended,
+    /// and the client has connected to another node meanwhile. Do not call this while a client is locked.
     pub fn may_be_given_up(&self, id: &str) -> bool {
         self.context.recent_standstill().is_some_and(|standstill| {
             self.owner_elsewhere(id).is_some_and(|claim| standstill.may_precede(claim.connected()))
@@ -285,8 +286,8 @@ impl Sets {
         claims.iter().map(|claim| String::from_utf8_lossy(claim.entry.key()).into_owned()).collect()
     }
 
-    /// Returns the first sessions with this beginning whose nodes are away, each with its node. It reads only the claims
-    /// of these nodes.
+    /// Returns up to `limit` client identifiers that begin with `prefix` and whose owners are down or unreachable, in
+    /// order, each with the owner's name. It reads only the claims of these nodes.
     pub fn sessions_of_absent_nodes(&self, prefix: &str, limit: usize) -> Vec<(String, String)> {
         let (live, node) = (self.live_names(), self.node());
         let absent = node.replicas().filter(|replica| !live.contains(&replica.name));
@@ -307,11 +308,11 @@ impl Sets {
             .collect()
     }
 
-    /// Returns the clients whose lasting sessions live nodes own. It takes the lock once for each.
+    /// Returns the clients whose persistent sessions live nodes own. It takes the lock once for each client.
     pub fn lasting_sessions_of_live_nodes(&self) -> Vec<String> {
         let live = self.live_names();
         let replicas: BTreeSet<_> = self.node().replicas().cloned().collect_set();
-        // A claim that is made meanwhile has a predecessor, which is pruned only later.
+        // A session that moves during this scan is not missed: its previous claim is pruned only later.
         let claims =
             replicas.into_iter().chain([self.context.me()]).flat_map(|it| self.lasting_sessions_of(&it));
         let clients: BTreeSet<String> = claims.map(|(id, _)| id).collect_set();
@@ -319,7 +320,7 @@ impl Sets {
         clients.into_iter().filter(|id| self.session_owner(id).is_some_and(lasts)).collect()
     }
 
-    /// Returns about the number of a replica's sessions. It reads all its claims.
+    /// Returns roughly how many sessions an incarnation owns. It reads all claims of that incarnation.
     pub fn claims_of(&self, replica: &ReplicaId) -> usize {
         self.node()
             .elements_of(SESSIONS, replica)
@@ -328,7 +329,8 @@ impl Sets {
             .count()
     }
 
-    /// Returns the clients whose lasting sessions a replica has claimed, with these claims, which need not count.
+    /// Returns the persistent sessions that an incarnation has claimed, with the stamps. Other nodes may have newer
+    /// claims.
     pub(in crate::cluster) fn lasting_sessions_of(&self, replica: &ReplicaId) -> Vec<(String, Stamp)> {
         let node = self.node();
         let claims = node.elements_of(SESSIONS, replica).filter_map(Entry::read);
@@ -337,14 +339,15 @@ impl Sets {
         lasting.map(|claim| (String::from_utf8_lossy(claim.key()).into_owned(), claim.stamp())).collect()
     }
 
-    /// Returns whether a session that is here has to be claimed again, because no claim counts. Other sites find a session
-    /// only by its claim, and a node that had adopted it may have let its own holding expire.
+    /// Returns whether a session on this node has no owner and has to be claimed again. That is needed with sites,
+    /// which find a session only by its claim, and after a node that had adopted the session has let its own version
+    /// expire.
     pub(crate) fn lacks_claim(&self, id: &str, has_sites: bool) -> bool {
         self.session_owner(id).is_none()
             && (has_sites || self.latest_claim(id).is_some_and(|it| it.value.adopts))
     }
 
-    /// Returns the node whose claim on a session counts. Do not call this while a client is locked.
+    /// Returns the name of the node that owns a session. Do not call this while a client is locked.
     pub fn session_node(&self, id: &str) -> Option<NodeName> {
         self.session_owner(id).map(|claim| claim.owner.name)
     }
@@ -356,7 +359,7 @@ impl Sets {
         Some(Claim::of(&latest)).filter(|end| latest.entry.value().is_none() && end.discards(own))
     }
 
-    /// Returns the claim that counts, if it is another node's.
+    /// Returns the newest claim on a session, if another node has made it.
     pub(crate) fn owner_elsewhere(&self, id: &str) -> Option<Claim> {
         let me = self.context.me();
         self.session_owner(id).filter(|claim| claim.owner != me)

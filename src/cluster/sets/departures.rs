@@ -1,7 +1,7 @@
-//! Tells former members from members that are away, also after all nodes have restarted.
+//! Tells members that have left from members that are down or unreachable, also after all nodes have restarted.
 //!
-//! An old data directory names members that have left since. So all nodes store the departures, and gossip spreads them. A name
-//! may also join again, so a departure counts only if no later start of that name is known.
+//! An old data directory names members that have left since. So all nodes store the departures, and gossip spreads
+//! them. A name may also join again, so a departure counts only if no later incarnation of that name is known.
 
 use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
@@ -12,8 +12,8 @@ use super::Sets;
 use crate::cluster::sites::MEMBERS_MAX;
 use crate::thin::ThinCollect;
 
-/// The last starts of the members that this process has not seen alive, or no longer waits for. The second table has
-/// those that were removed from the first.
+/// The last incarnation of each member that this process has not seen alive, or no longer waits for. The second table
+/// has the entries that were removed from the first.
 #[derive(Debug)]
 pub(super) struct UnseenStarts(BTreeMap<NodeName, Incarnation>, BTreeMap<NodeName, Incarnation>);
 
@@ -25,14 +25,14 @@ impl UnseenStarts {
         )
     }
 
-    /// Adds a member that stays one, although the replicated sets have dropped it.
+    /// Adds a node that is still a member, although the replicated sets have dropped its incarnation.
     pub fn insert(&mut self, start: &ReplicaId) {
         if self.0.len() < MEMBERS_MAX {
             self.0.insert(start.name.clone(), start.incarnation);
         }
     }
 
-    /// Removes a member that is alive, or whose last start has ended.
+    /// Removes a member that is alive, or whose last incarnation has ended.
     pub fn remove(&mut self, name: &NodeName) {
         self.1.extend(self.0.remove_entry(name));
         if self.1.len() > MEMBERS_MAX {
@@ -40,12 +40,12 @@ impl UnseenStarts {
         }
     }
 
-    /// Returns the last start of a member that was missed, even if the member is back.
+    /// Returns the incarnation with which a member was last missing, even if the member is back.
     pub fn last_missed(&self, name: &NodeName) -> Option<Incarnation> {
         self.0.get(name).or(self.1.get(name)).copied()
     }
 
-    /// Returns whether the node of this start has been started again.
+    /// Returns whether the table has a later incarnation of the node than `start`.
     pub fn has_later(&self, start: &ReplicaId) -> bool {
         self.0.get(&start.name) > Some(&start.incarnation)
     }
@@ -64,7 +64,8 @@ impl Sets {
             && replication.node.replicas().all(|replica| replica.name != *name)
     }
 
-    /// Returns the members that are not in the replicated sets: they have been unreachable for `forget_after`, or since this start.
+    /// Returns the members that are not in the replicated sets: they have been unreachable for `forget_after`, or since
+    /// this node started.
     pub fn missing_members(&self) -> Vec<NodeName> {
         let mut names = self.transport.lasting_members();
         self.node().replicas().for_each(|start| _ = names.remove(&start.name));
@@ -73,8 +74,8 @@ impl Sets {
         names.into_iter().collect()
     }
 
-    /// Returns whether the client of a session with this expiry interval may be connected to a member that this node does not reach,
-    /// or whose claims are still on their way. That doubt ends after `forward_buffer_age`.
+    /// Returns whether the client of a session with this expiry interval may be connected to a member that this node
+    /// does not reach, or whose claims are still on their way. That doubt ends after `forward_buffer_age`.
     pub fn may_be_connected_afar(&self, expiry: Duration, now: Instant) -> bool {
         let (age, stopped) = (self.context.config.forward.age, self.stopped_members());
         let is_unreached = |name: &NodeName| {
@@ -85,17 +86,17 @@ impl Sets {
                 || self.transport.members_met_within(age, now).iter().any(is_unreached))
     }
 
-    /// Returns the starts with which members have left, the latest departure first.
+    /// Returns the last incarnation of each member that has left, the latest departure first.
     pub(crate) fn departed(&self) -> Vec<ReplicaId> {
         self.node().left().collect()
     }
 
-    /// Returns the last known start of each member that this node has met.
+    /// Returns the last known incarnation of each member that this node has met.
     pub(crate) fn last_starts(&self) -> Vec<ReplicaId> {
         self.last_starts_of(self.transport.known_peers().iter().map(|member| &member.name))
     }
 
-    /// Returns the last start of each of these nodes, if any is known.
+    /// Returns the last incarnation of each of these nodes, if any is known.
     pub(crate) fn last_starts_of<'a>(&self, names: impl IntoIterator<Item = &'a NodeName>) -> Vec<ReplicaId> {
         let replication = self.replication.lock();
         let in_sets: BTreeMap<_, _> =
@@ -104,7 +105,7 @@ impl Sets {
         names.into_iter().filter_map(last).collect()
     }
 
-    /// Notes the last start that a peer knows of a member that is away.
+    /// Notes the last incarnation that a peer knows of a member that is down or unreachable.
     pub(crate) fn note_last_start(&self, start: &ReplicaId) {
         let mut replication = self.replication.lock();
         let (node, unseen) = (&replication.node, &replication.unseen);

@@ -1,6 +1,7 @@
-//! Knows how the starts of other nodes have ended, as far as the membership and the receipts of keepers tell.
+//! Knows how the incarnations of other nodes have ended, from the membership and from the receipts of keepers.
 //!
-//! A keeper drops a replica some time after it has taken it over. Its receipt in the replicated set still says that it had one.
+//! A keeper that takes over a replica writes a *receipt* to the replicated set. The receipt stays after the keeper has
+//! dropped the replica.
 
 use std::collections::BTreeMap;
 use std::time::Instant;
@@ -12,12 +13,13 @@ use super::{ACCESS, Sets};
 use crate::cluster::context::ClusterContext;
 use crate::custody::{CopyEnd, DiskEnd, StartEnd, StartEvidence};
 
-/// The beginning of the key with the receipts for a node's replicas.
+/// The prefix of the key under which keepers record that they have taken over a node's replicas. The node's name
+/// follows.
 pub const TAKEN: &str = "taken/";
-/// The most starts of one node with a receipt.
+/// The most incarnations of one node for which a keeper's takeover stays on record.
 const RECEIPTS_MAX: usize = 3;
 
-/// The last copy and the end of each start.
+/// For each incarnation that a keeper has taken over: the number and the fate of its last replica, and how it ended.
 type Receipts = BTreeMap<Incarnation, (Option<(u64, CopyEnd)>, StartEnd)>;
 
 impl Replication {
@@ -45,7 +47,8 @@ impl Replication {
         }
     }
 
-    /// Reports the last start of a node without a data directory, which is forgotten without an operator.
+    /// Reports the loss of a node without a data directory whose last incarnation is forgotten by timeout. Only the
+    /// live member with the lowest name reports it.
     pub(super) fn report_if_diskless(&self, start: &ReplicaId, context: &ClusterContext, now: Instant) {
         let me = self.node.me();
         if context.members.published_by(start).is_diskless == Some(true)
@@ -58,7 +61,8 @@ impl Replication {
 }
 
 impl Sets {
-    /// Returns what is known here of the starts of a node, with these further ones. Those that have left are accounted for.
+    /// Returns, for each incarnation of a node, how it ended and which replica it had. Covers the known incarnations
+    /// and `further`, except those that have left the cluster.
     pub(in crate::cluster) fn evidence_about(
         &self,
         name: &NodeName,
@@ -74,19 +78,19 @@ impl Sets {
         starts.map(|start| (start.clone(), replication.evidence(&start, &self.context, now))).collect()
     }
 
-    /// Returns whether the last known start of a member has stopped or crashed while it was in contact with the running nodes.
+    /// Returns whether a member's last known incarnation was seen to stop or crash, and has not just fallen silent.
     pub fn has_seen_end_of(&self, name: &NodeName, now: Instant) -> bool {
         let replication = self.replication.lock();
         let last = replication.node.replicas().filter(|it| it.name == *name).max();
         last.is_some_and(|start| replication.evidence(start, &self.context, now).end >= StartEnd::Crashed)
     }
 
-    /// Returns the last start of a node whose replica a keeper has taken over.
+    /// Returns the last incarnation of a node whose replica a keeper has taken over.
     pub(in crate::cluster) fn last_taken(&self, name: &NodeName) -> Option<Incarnation> {
         self.replication.lock().receipts(name).into_keys().max()
     }
 
-    /// Tells all nodes that this one has taken over the replica of a start.
+    /// Tells all nodes that this node has taken over the replica of the incarnation `of`.
     pub(in crate::cluster) fn write_receipt(&self, of: &ReplicaId, evidence: &StartEvidence, now: Instant) {
         let mut receipts = self.replication.lock().receipts(&of.name);
         receipts.insert(of.incarnation, (evidence.copy, evidence.end));

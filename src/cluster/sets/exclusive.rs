@@ -21,7 +21,7 @@ impl Sets {
             let holder = holder.filter(|holder| node.is_visible(&holder.replica));
             match holder {
                 Some(holder) if holder.entry.value() != Some(client_id.as_bytes()) => return false,
-                // The client's session was on this node before.
+                // This node already has the claim for this client, so there is nothing to write.
                 Some(holder) if holder.replica == *node.me() => {}
                 _ => drop(node.write(EXCLUSIVE, key, client_id.as_bytes(), clock::cluster_ms(), now)),
             }

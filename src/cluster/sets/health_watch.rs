@@ -1,4 +1,4 @@
-//! Watches the cluster, and reports changes: ways to members, convergence, repairs.
+//! Watches the cluster, and reports changes: paths to members, convergence, repairs.
 
 use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
@@ -8,10 +8,10 @@ use rumormq_gossip::{Counters, LinkState, MemberStatus, NodeName};
 use super::status::ClusterStatus;
 use crate::cluster::observe::{EventSubject, News};
 
-/// A node that is behind for a shorter time is simply working, which is not reported.
+/// A node that lacks changes of other nodes is reported only after this time. A shorter lag is normal.
 const LAG_REPORTED_AFTER: Duration = Duration::from_secs(1);
 
-/// The last observed state.
+/// Remembers the cluster's last status, to report changes of paths, repairs and convergence as events.
 #[derive(Debug, Default)]
 pub struct HealthWatch {
     ways: BTreeMap<NodeName, LinkState>,
@@ -35,7 +35,7 @@ impl HealthWatch {
         news
     }
 
-    /// Reports changed ways. If a node has several incarnations, the one that can be reached counts.
+    /// Reports changed paths to members. If a node has several incarnations, the one that can be reached counts.
     fn report_ways(&mut self, snapshot: &ClusterStatus, news: &mut Vec<News>) {
         let mut ways: BTreeMap<NodeName, LinkState> = BTreeMap::new();
         let others = snapshot.members.iter().filter(|member| member.replica.name != snapshot.me.name);

@@ -28,8 +28,8 @@ pub const RETAINED: SetId = SetId(2);
 /// claims are dropped. The set also has the [connections of users](super::user_connections) with a limit.
 pub const EXCLUSIVE: SetId = SetId(3);
 
-/// Decisions of operators about clients while the nodes run. Keys and values belong to the broker. They stay when
-/// the node that wrote them is gone.
+/// The replicated set of users, bans and other changes by operators. Only the broker interprets its keys and values.
+/// They stay when the node that wrote them is gone.
 pub const ACCESS: SetId = SetId(4);
 
 /// Each node's entry for other sites; see [`sites`](crate::cluster::sites).
@@ -38,7 +38,7 @@ pub const SITES: SetId = SetId(5);
 pub const LOCAL_ROUTES: SetId = SetId(6);
 /// Like [`RETAINED`], for topics that stay within their site.
 pub const LOCAL_RETAINED: SetId = SetId(7);
-/// Marks a sequence number that stands for a change of one of these two.
+/// The bit that marks a sequence number as one of a site-local set: `LOCAL_ROUTES` or `LOCAL_RETAINED`.
 pub const LOCAL: u64 = 1 << 63;
 
 /// Each node's links within its site; see [`mesh`](crate::cluster::mesh).
@@ -57,19 +57,20 @@ pub const SETS: [SetSpec; 9] = [
     SetSpec::plain("links"),
 ];
 
-/// Returns whether operators see a lane with this head. The sets of sites are shown only if they are used.
+/// Returns whether the status shows a set in which a node has made `seq` changes. The sets from `SITES` on are shown
+/// only if they are used.
 pub fn is_shown(set: SetId, seq: u64) -> bool {
     set.0 < SITES.0 || seq > 0
 }
 
-/// Returns whether other sites get a set.
+/// Returns whether a set is replicated to other sites.
 pub fn crosses_lines(set: SetId) -> bool {
     set.0 <= SITES.0
 }
 
 /// The value of a route that is not for a shared subscription: one member.
 const ONE_MEMBER: &[u8] = &[1];
-/// That value, if all subscribers since the route was added have sessions that end with their connection.
+/// The value of an unshared route that has had no subscriber with a persistent session since it was added.
 const TRANSIENT: &[u8] = &[1, 0];
 
 /// Counts the local subscribers of each filter. It is under the same lock as the replicated sets, so that subscribers
@@ -132,6 +133,7 @@ impl Interest {
         let Ok(mut entry) = self.subscribers.find_entry(hash, |other| other.filter == *filter) else {
             return;
         };
+        debug_assert!(entry.get().count > 0, "a filter without subscribers is still in the table");
         entry.get_mut().count -= 1;
         if entry.get().count == 0 {
             entry.remove();

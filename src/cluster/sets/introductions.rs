@@ -1,5 +1,6 @@
-//! Introduces nodes of release 0.1.2 to each other where a firewall allows connections but no datagrams. Their membership does not
-//! use links. A node with links to two nodes tells each the address of the other. The file can go with that release.
+//! Introduces nodes of release 0.1.2 to each other where a firewall allows connections but no datagrams. Their
+//! membership does not use links. A node with links to two nodes tells each the address of the other. The file can go
+//! with that release.
 
 use std::collections::HashMap;
 use std::sync::Arc;
@@ -17,7 +18,8 @@ use crate::cluster::wire::kind;
 
 /// Most members in a message. A cluster has fewer.
 const INTRODUCED_MAX: usize = 1000;
-/// The pauses until an introduction is repeated. The peer ignores introductions of members that it has not heard of yet.
+/// The pauses until an introduction is repeated. The peer ignores introductions of members that it has not heard of
+/// yet.
 const RESTS: Backoff = Backoff::from_millis(500, 30_000);
 
 /// A member to which the sender has a link.

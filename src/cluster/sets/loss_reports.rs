@@ -1,7 +1,7 @@
 //! Keeps the reports of losses in the replicated set, so that they outlive the nodes that have made them.
 //!
-//! Each report is *shown* by one node: by its own while that is alive, and otherwise by the live node with the first name. So
-//! the numbers of all nodes add up.
+//! Each report is *shown* by one node: by its own while that is alive, and otherwise by the live node with the first
+//! name. So the numbers of all nodes add up.
 
 use std::collections::BTreeMap;
 use std::time::Instant;
@@ -12,11 +12,11 @@ use super::{ACCESS, Sets};
 use crate::backlog::LossReport;
 use crate::machine::clock;
 
-/// The most reports of one node. Further starts add to the last one.
+/// The most loss reports of one node, which has one for each incarnation. Further incarnations add to the last report.
 const REPORTS_MAX: usize = 16;
 
 impl Sets {
-    /// Adds this node's new losses to its report.
+    /// Adds this node's new message losses to its report in the replicated set, so that all nodes have them.
     pub fn share_losses(&self, now: Instant) {
         let (losses, me) = (&self.context.blocks().losses, self.context.me());
         if losses.unshared().unseen.messages == 0 {
@@ -38,7 +38,8 @@ impl Sets {
         });
     }
 
-    /// Returns the sum of the reports that this node shows.
+    /// Returns the sum of this node's loss reports. The live node with the lowest name adds those of nodes that are
+    /// down.
     pub fn shown_losses(&self) -> LossReport {
         let node = self.node();
         let mut sum = self.context.blocks().losses.unshared();
@@ -46,7 +47,8 @@ impl Sets {
         sum
     }
 
-    /// Clears those reports on all nodes, and returns the number of their messages. A report that has grown meanwhile stays.
+    /// Clears, on all nodes, the loss reports that `shown_losses` adds up, and returns the number of their messages. A
+    /// report that has grown meanwhile stays.
     pub fn clear_losses(&self, now: Instant) -> u64 {
         self.with_replication(now, |replication| {
             let mut sum = self.context.blocks().losses.take_unshared();

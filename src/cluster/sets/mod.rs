@@ -2,6 +2,9 @@
 //!
 //! The broker sees a change under the same lock with which the set applies it, so the trie never differs from the set.
 //! `rumormq_gossip` spreads the changes; this folder knows no sockets.
+//!
+//! For example, client `display` subscribes to `room/+` on node B, which adds the filter to the set of routes. When the
+//! change reaches node A, it becomes a route to B in A's trie.
 
 mod access;
 mod awaited_members;
@@ -57,7 +60,8 @@ pub use retained::{RetainAt, SILENT};
 pub use status::ClusterStatus;
 use unknown_members::Unknown;
 
-/// How long a node waits for the routes that it is asked about. After that it does not answer.
+/// How long a node waits for the routes of a session's new owner. After that, it leaves the request that needs them
+/// unanswered.
 const ROUTES_PATIENCE: Duration = Duration::from_secs(2);
 
 /// The replicated sets.
@@ -75,11 +79,12 @@ pub struct Sets {
     changed: Condition,
     /// Whether routes are known to be missing.
     lacks_routes: AtomicBool,
-    /// Notified when the sets have begun a new incarnation, which the membership has to take over.
+    /// Notified when this node has begun a new incarnation, so that the membership protocol restarts with it.
     restarted: Notify,
-    /// No other lock is taken while this one is held.
+    /// The ended origins whose messages other nodes may still deliver. No other lock is taken while this one is held.
     ended: Mutex<EndedOrigins>,
-    /// Only the locks of the peers and of the broker's routes are taken under this one.
+    /// The nodes whose routes are not known. Only the locks of the peers and of the broker's routes are taken under
+    /// this one.
     unknown: Mutex<Unknown>,
     started: Instant,
 }
@@ -134,21 +139,21 @@ impl Sets {
         let _ = tokio::time::timeout_at(due.into(), self.due_earlier.notified()).await;
     }
 
-    /// Returns the next urgent message for a line, or the next other one. A line that is replaced gets none: the sets send
-    /// each message once, and count on the later line to carry it.
+    /// Returns the next gossip message for a WAN link, of the urgent or of the other sets. A replaced link gets none:
+    /// each message is sent only once, so the new link must carry it.
     pub(super) fn poll_line(
         &self,
         line: &Arc<Line>,
         is_urgent: bool,
         now: Instant,
     ) -> Option<rumormq_gossip::Message> {
-        // Lines are replaced under this lock.
+        // WAN links are replaced under this lock, so the link cannot change between the check and the poll.
         let (mut replication, to) = (self.replication.lock(), &line.link.replica);
         self.context.sites.line_to(to).filter(|present| Arc::ptr_eq(present, line))?;
         replication.node.poll_line(to, is_urgent, now)
     }
 
-    /// Waits until the sets have begun a new incarnation.
+    /// Waits until this node has begun a new incarnation while it runs.
     pub(super) async fn restarted(&self) {
         self.restarted.notified().await;
     }
@@ -165,8 +170,8 @@ impl Sets {
     }
 }
 
-/// Hears of changes that cannot wait for the next round. Claims are reported under the lock of the sets, so that a holder
-/// offers its session before it acknowledges the claim.
+/// Is told at once of changed claims and of a new incarnation. Claims are reported under the lock of the sets, so that
+/// a node which has the session offers it to the new owner before it acknowledges the claim.
 pub(crate) trait SetWatcher: Send + Sync {
     /// Handles a claim of another node that is the newest one for its session.
     fn handle_claim(&self, winner: &Winner);

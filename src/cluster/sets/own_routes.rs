@@ -8,8 +8,8 @@ use super::replication::WhenSettled;
 use crate::topic::SubscriptionFilter;
 
 impl Sets {
-    /// Adds the routes for a subscriber of this node with the filters `granted`. Those in `new` it did not have before.
-    /// `lasts` says whether its session outlives its connection. Returns the sequence number for [`Sets::when_routed`].
+    /// Adds a local subscriber to the routes of the filters in `new`. `lasts` says whether its session is persistent.
+    /// Returns the sequence number with which [`Sets::when_routed`] waits for the routes of all filters in `granted`.
     pub fn add_interest(
         &self,
         new: &[SubscriptionFilter],

@@ -1,5 +1,5 @@
-//! Tells origins that have gone for good from those that are only away, that have heirs, or that this node has not met
-//! yet.
+//! Tracks from which origins publishes may still come. An origin may be gone for good, unreachable, or not met yet. It
+//! may also have *heirs*: nodes that send its undelivered messages in its place.
 
 use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
 use std::time::{Duration, Instant};
@@ -18,23 +18,24 @@ const CHANGES_WITHIN: Duration = Duration::from_secs(5);
 
 /// The other origins of which publishes may still come.
 pub(crate) struct Presence {
-    /// The origins by their numbers in the names of publishes.
+    /// The origins, by the number that identifies each in its publishes.
     pub replicas: HashMap<u64, ReplicaId>,
-    /// The nodes that have inherited streams, by the number of their origin. This node may be among them.
+    /// For each origin, the nodes that send its undelivered messages in its place. This node may be among them.
     pub heirs: BTreeMap<u64, Vec<ReplicaId>>,
-    /// The origins that have ended, and of which all heirs are known.
+    /// The origins that have ended, and for which all nodes that hold their undelivered messages are known.
     pub ended: HashSet<u64>,
     /// The origins that are in the replicated sets.
     members: HashSet<u64>,
-    /// Whether all nodes that may return are among them. After a restart or a split, that takes a while.
+    /// Whether `members` has all nodes that may return. After a restart or a partition, that takes a while.
     is_complete: bool,
 }
 
-/// The origins whose heirs this node has to ask for, each with its node if that is known.
+/// The ended origins for which this node has to ask the members who holds their undelivered messages. Each has its
+/// node's name if that is known.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Doubts {
     pub origins: BTreeMap<u64, Option<NodeName>>,
-    /// Answers count only while this stays the same.
+    /// A counter of membership changes. Answers are ignored if it has changed since the question.
     pub epoch: u64,
 }
 
@@ -42,17 +43,17 @@ pub(crate) struct Doubts {
 pub(super) struct EndedOrigins {
     /// When this node has started, or has last met a member whose announcements it may lack.
     met: Instant,
-    /// When the last origin has ended.
+    /// When an incarnation last ceased to be a member.
     last: Option<Instant>,
-    /// The origins of which a further heir may turn up.
+    /// The ended origins for which a further heir (a node that holds their undelivered messages) may turn up.
     uncertain: BTreeSet<ReplicaId>,
-    /// Further such origins, which only sessions or pins name.
+    /// Like `uncertain`, for origins that are known only by number, because a moved session still waits for them.
     named: BTreeSet<u64>,
-    /// The origins for which the members have said in this epoch that all heirs are known.
+    /// The origins whose heirs (nodes that hold their undelivered messages) are all known, by answers in this `epoch`.
     certain: HashSet<u64>,
-    /// It grows whenever a member is met or ends, because either can bring an heir.
+    /// Grows whenever a member is met or ends, because either can change who holds an origin's undelivered messages.
     epoch: u64,
-    /// Each origin with one of its heirs.
+    /// Pairs of an origin and a node that sends the origin's undelivered messages in its place.
     heirs: Vec<(ReplicaId, ReplicaId)>,
 }
 
@@ -82,15 +83,16 @@ impl EndedOrigins {
 }
 
 impl Presence {
-    /// Returns whether nothing more comes of the origin with this number: its node has restarted or left, or was away
-    /// for so long that the cluster has forgotten it, and it has no heir.
+    /// Returns whether no more publishes can come from this origin: its node has restarted, has left or was forgotten,
+    /// and no other node holds its undelivered messages.
     pub fn is_gone(&self, origin: u64) -> bool {
         self.ended.contains(&origin) && !self.replicas.contains_key(&origin)
     }
 }
 
 impl Sets {
-    /// Returns the other origins of which publishes may still come, by their numbers in the names of publishes.
+    /// Returns the other origins from which publishes may still come, by the number that identifies each in its
+    /// publishes.
     pub(crate) fn present_replicas(&self) -> HashMap<u64, ReplicaId> {
         let numbered = |replica: &ReplicaId| (origin_of(replica), replica.clone());
         let mut present: HashMap<u64, ReplicaId> = {
@@ -104,24 +106,27 @@ impl Sets {
         present
     }
 
-    /// Notes origins of which the disk or an heir has told. They are present until all members have answered, because gossip may
-    /// bring their heirs later, and a session that moves meanwhile reads only origins that are present.
+    /// Notes origins that are known only from the disk, or from a node that delivers in their place. Publishes from
+    /// them are expected until all members have answered: gossip may reveal such nodes late, and a session that moves
+    /// meanwhile fetches only from expected origins.
     pub(crate) fn note_uncertain(&self, origins: impl IntoIterator<Item = ReplicaId>) {
         self.ended.lock().uncertain.extend(origins);
     }
 
-    /// Returns the origins of which an heir is known.
+    /// Returns the origins for which some node is known to send their undelivered messages in their place.
     pub(crate) fn origins_with_heirs(&self) -> BTreeSet<u64> {
         self.ended.lock().heirs.iter().map(|(origin, _)| origin_of(origin)).collect_set()
     }
 
-    /// Notes origins that a session or a pin waits for. The members are asked for the heirs of those that have ended.
+    /// Notes origins whose messages a moved session waits for. For those that are no members, this node will ask who
+    /// holds their undelivered messages.
     pub(crate) fn want_heirs(&self, presence: &Presence, origins: impl Iterator<Item = u64>) {
         let doubted = origins.filter(|it| !presence.members.contains(it) && !presence.ended.contains(it));
         self.ended.lock().named.extend(doubted);
     }
 
-    /// Notes that the members know of no further heir of these origins, if they were asked in this epoch.
+    /// Notes that all nodes which hold undelivered messages of these origins are known. Does nothing if the membership
+    /// has changed since the members were asked, in `epoch`.
     pub(crate) fn note_heirs_known(&self, origins: &BTreeSet<u64>, epoch: u64) {
         let mut ended = self.ended.lock();
         if ended.epoch == epoch {
@@ -131,18 +136,18 @@ impl Sets {
         }
     }
 
-    /// Returns whether a replica is in the replicated sets.
+    /// Returns whether an incarnation is in the replicated sets.
     pub(crate) fn is_member(&self, replica: &ReplicaId) -> bool {
         self.node().is_member(replica)
     }
 
-    /// Returns whether a replica is a member, and its routes are here up to this change.
+    /// Returns whether an incarnation is a member, and this node has its routes up to the sequence number `routes`.
     pub(crate) fn has_routes_of(&self, replica: &ReplicaId, routes: u64) -> bool {
         let replication = self.replication.lock();
         replication.node.is_member(replica) && replication.knows_routes(replica, routes)
     }
 
-    /// Returns the latest start of each other member as an origin.
+    /// Returns the origin number of the latest incarnation of each other member.
     pub(crate) fn member_origins(&self) -> Vec<u64> {
         let node = self.node();
         let others = node.replicas().filter(|replica| replica.name != node.me().name);
@@ -165,25 +170,26 @@ impl Sets {
         now < met + CHANGES_WITHIN || self.node().members_in(|state| state == MemberState::Dead).any(is_back)
     }
 
-    /// Returns whether any replica has ceased to be a member since this time.
+    /// Returns whether any incarnation has ceased to be a member since this time.
     pub(crate) fn has_any_ended(&self, since: Instant) -> bool {
         self.ended.lock().last >= Some(since)
     }
 
-    /// Returns whether the sets have two starts of one node. Its sessions may then be on its disk or in a copy.
+    /// Returns whether the sets have two incarnations of one node. That node has just restarted, and its sessions may
+    /// still be only on its disk or in a replica.
     pub(crate) fn has_returning(&self) -> bool {
         let node = self.node();
         node.replicas().zip(node.replicas().skip(1)).any(|(one, next)| one.name == next.name)
     }
 
-    /// Returns whether a replica will not deliver its messages any more: it counts as dead, stopped or left, or the
-    /// node was restarted.
+    /// Returns whether an incarnation will not deliver its messages any more: it counts as dead, stopped or left, or
+    /// its node was restarted.
     pub(crate) fn is_gone(&self, holder: &ReplicaId) -> bool {
         self.context.peers.link_to(&holder.name).is_some_and(|link| link.replica != *holder)
             || !self.node().member_state(holder).is_some_and(MemberState::is_live)
     }
 
-    /// Returns the members whose last start is known to run the release before.
+    /// Returns the members whose last incarnation is known to run the previous release.
     pub fn members_of_release_before(&self) -> BTreeSet<NodeName> {
         let starts: Vec<ReplicaId> = self.node().replicas().cloned().collect();
         let last = starts.chunk_by(|one, next| one.name == next.name).filter_map(<[ReplicaId]>::last);
@@ -193,8 +199,8 @@ impl Sets {
             .collect_set()
     }
 
-    /// Returns the origins of which a session's former owner had not heard: the starts of another node after the last one that
-    /// it has named, and those with an heir that it has not named.
+    /// Returns the origins that a session's former owner did not know, given the ones that it has `named`: later
+    /// incarnations of other nodes, and unnamed origins whose messages another node delivers in their place.
     pub fn later_origins(&self, named: &BTreeSet<u64>) -> Vec<u64> {
         let mut starts: BTreeSet<_> =
             self.streams.inbound().all().into_iter().map(|(start, _)| start).collect_set();
@@ -210,14 +216,14 @@ impl Sets {
         unheard.into_iter().collect()
     }
 
-    /// Returns the positions of a node's sessions in the streams of all origins, including this one. `positions` has
-    /// those that the node had named. For other origins, the position is zero.
+    /// Returns how far the sessions of the node `of` have received the stream of each origin, including this node.
+    /// `positions` has the positions that `of` had recorded. For other origins, the position is zero.
     pub fn origins_after(
         &self,
         positions: &BTreeMap<ReplicaId, StreamPosition>,
         of: &ReplicaId,
     ) -> BTreeMap<u64, StreamPosition> {
-        // A node that has just started may not know yet which of the named origins have heirs.
+        // Include all origins in `positions`: just after its start, this node may not know whose messages still exist.
         let named = positions.keys().map(|replica| (origin_of(replica), replica.clone()));
         let others = self.present_replicas().into_iter().chain(named).filter(|(_, replica)| replica != of);
         let all = others.chain([(self.streams.number(), self.context.me())]);
@@ -225,7 +231,7 @@ impl Sets {
             .collect_map()
     }
 
-    /// Returns the starts of a node that are in the replicated sets, in order.
+    /// Returns the incarnations of a node that are in the replicated sets, the oldest first.
     pub(crate) fn starts_of(&self, name: &NodeName) -> Vec<ReplicaId> {
         self.node().replicas().filter(|start| start.name == *name).cloned().collect()
     }
@@ -254,7 +260,7 @@ impl Sets {
         members
     }
 
-    /// Returns the origins that are present.
+    /// Returns the origins from which publishes may still come, and the nodes that deliver in place of ended ones.
     pub(crate) fn presence(&self, now: Instant) -> Presence {
         let replicas = self.present_replicas();
         let members: HashSet<ReplicaId> = self.node().replicas().cloned().collect();
@@ -273,12 +279,13 @@ impl Sets {
         Presence { replicas, heirs, ended, members, is_complete }
     }
 
-    /// Returns whether a member that this node has just met may be the heir of origins that are not present yet.
+    /// Returns whether the gossip of a newly met member is still missing. That member may hold undelivered messages of
+    /// origins that this node does not know yet.
     pub(crate) fn awaits_announcements(&self, now: Instant) -> bool {
         self.has_met_lately(now) && self.context.lacks_announcements()
     }
 
-    /// Returns the origins whose heirs this node has to ask for.
+    /// Returns the ended origins for which this node has to ask the members who holds their undelivered messages.
     pub(crate) fn doubts(&self) -> Doubts {
         let members: HashSet<u64> = self.node().replicas().map(origin_of).collect();
         let mut ended = self.ended.lock();
@@ -297,7 +304,7 @@ impl Sets {
         doubts
     }
 
-    /// Notes that a replica is no member any more.
+    /// Notes that an incarnation is no member any more.
     pub(super) fn note_ended(&self, replica: ReplicaId, now: Instant) {
         let mut ended = self.ended.lock();
         ended.uncertain.insert(replica);
@@ -308,7 +315,7 @@ impl Sets {
         self.streams.inbound().forget_ended(|origin| present.contains_key(&origin_of(origin)));
     }
 
-    /// Notes which nodes have inherited streams. Called periodically.
+    /// Updates the list of heirs: nodes that send an origin's undelivered messages in its place. Called periodically.
     pub(crate) fn review_heirs(&self) {
         let mut heirs = self.context.members.heirs();
         if !heirs.is_empty() {
@@ -317,7 +324,7 @@ impl Sets {
         }
         heirs.extend(self.streams.inherited_origins().into_iter().map(|origin| (origin, self.context.me())));
         let mut ended = self.ended.lock();
-        // An heir that ends has heirs itself.
+        // If a node that delivered for an origin has ended, too, a third node may hold the origin's messages now.
         for (origin, heir) in std::mem::replace(&mut ended.heirs, heirs) {
             if ended.uncertain.contains(&heir) {
                 ended.uncertain.insert(origin);

@@ -1,7 +1,8 @@
 //! Tells a node that a keeper has published the wills of its clients.
 //!
-//! The keeper's own notice ends with its replica, which may be dropped before the two meet. So the fact is also a tombstone in the
-//! set of claims, which every node passes on. Its key is no client identifier, because it begins with U+0000.
+//! The keeper's own notice ends with its replica, which may be dropped before the two meet. So the fact is also a
+//! tombstone in the set of claims, which every node passes on. Its key is no client identifier, because it begins with
+//! U+0000.
 
 use std::time::{Duration, Instant};
 
@@ -11,7 +12,8 @@ use super::{SESSIONS, Sets};
 use crate::machine::clock;
 
 impl Sets {
-    /// Notes that the wills without a session are published, for the connections of a node up to this claim, and up to this delay.
+    /// Records for all nodes that a keeper has published the wills of the node `of` that have no persistent session.
+    /// This covers connections with claims up to `claim`, and will delays up to `delay`.
     pub fn note_wills_published(&self, of: &ReplicaId, claim: Stamp, delay: Duration, now: Instant) {
         let claim = self.wills_published(of).map_or(claim, |(former, _)| former.max(claim));
         let remark = postcard::to_stdvec(&(claim, delay)).expect("numbers can be encoded");
@@ -20,7 +22,7 @@ impl Sets {
         });
     }
 
-    /// Returns the last such claim and delay.
+    /// Returns up to which claim and which will delay a keeper has published the wills of the node `of`.
     pub(crate) fn wills_published(&self, of: &ReplicaId) -> Option<(Stamp, Duration)> {
         postcard::from_bytes(self.node().latest(SESSIONS, key(of).as_bytes())?.entry.remark()).ok()
     }

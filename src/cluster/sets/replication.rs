@@ -49,13 +49,13 @@ pub struct Replication {
     pub(super) retained_waiters: [RetainedWaiters; 2],
     /// Whether the set of retained messages that stay within the site has ever been used.
     pub(super) has_local_retained: bool,
-    /// The replicas whose entries in the set of sites have changed since these were read.
+    /// The incarnations whose entries in the set of sites have changed since the last review of the sites.
     pub changed_entries: BTreeSet<ReplicaId>,
     /// The members whose links have changed.
     pub changed_links: BTreeSet<ReplicaId>,
     /// The callbacks that wait until other nodes have this node's changes.
     waiting: BTreeMap<(SetId, u64), Vec<WhenSettled>>,
-    /// Peers with routes that are known to be missing here. A peer tells how far it has them when a link opens.
+    /// The members whose latest routes this node lacks. It learns of them from a peer's HELLO when a link opens.
     missing_routes: BTreeMap<ReplicaId, MissingRoutes>,
     /// When the task for periodic work will run next.
     planned: Option<Instant>,
@@ -67,7 +67,7 @@ pub struct Replication {
 
 /// The missing routes of a peer.
 struct MissingRoutes {
-    /// The last changes of [`ROUTES`] and [`LOCAL_ROUTES`].
+    /// The sequence numbers up to which the peer's [`ROUTES`] and [`LOCAL_ROUTES`] have to arrive.
     written: [u64; 2],
     /// Until when publishes wait for the routes.
     patience: Instant,
@@ -77,8 +77,8 @@ struct MissingRoutes {
 /// even if its link opens again.
 const NO_PATIENCE: Duration = Duration::from_secs(10);
 
-/// The routes and claims of a node's earlier start count for at most this time and `forget_after` after its next start
-/// is known. They go sooner if that says that it needs them no longer.
+/// The routes and claims of a node's earlier incarnation stay for at most this time plus `forget_after` after the next
+/// incarnation is known. They go sooner if the new incarnation says that it no longer needs them.
 const HOLD_MAX: Duration = Duration::from_secs(120);
 
 /// Work to do after the lock is released.
@@ -110,7 +110,8 @@ impl Replication {
         node.leave_forgetting_to_caller();
         node.work_in_turns();
         node.set_link_set(LINKS);
-        // A member counts as alive or ended only behind its routes and claims.
+        // `SITES` comes last, so that another site has a member's routes and claims before it learns the member's
+        // state.
         node.set_line_sets(rumormq_gossip::LineSets {
             urgent: vec![ROUTES, SESSIONS, EXCLUSIVE, SITES],
             bulk: vec![ACCESS, RETAINED],
@@ -150,7 +151,8 @@ impl Replication {
         self.interest.set_members(&mut self.node, share, host.own_members(share), now);
     }
 
-    /// Calls `then` when other nodes have the change `sequence` of a set, and with [`LOCAL`] all routes within the site.
+    /// Calls `then` when other nodes have the change `sequence` of a set. If `sequence` has the [`LOCAL`] bit, they
+    /// must also have all of this node's site-local routes.
     pub fn when_settled(&mut self, set: SetId, sequence: u64, now: Instant, mut then: WhenSettled) {
         if sequence & LOCAL != 0 {
             let last = self.node.applied(LOCAL_ROUTES, self.node.me()).map_or(0, |head| head.seq);
@@ -176,7 +178,8 @@ impl Replication {
         if !open(&mut self.node, link.replica.clone(), hello, now) {
             return false;
         }
-        // A session may have moved from the peer to a third node. Its route must be here before the peer's is gone.
+        // Wait for the routes of all members that the peer knows. A session may have moved from the peer to a third
+        // node, whose route must arrive before the peer's is removed.
         for (replica, written) in
             written.into_iter().filter(|(it, _)| self.node.is_member(it) && it != self.node.me())
         {
@@ -186,8 +189,8 @@ impl Replication {
         true
     }
 
-    /// Lets publishes wait until a link tells of the routes of the members that seem dead. One of them may have taken
-    /// the sessions of a member that has left while this node was cut off.
+    /// Makes publishes wait, at most until `patience`, for news of the routes of this site's members that seem dead.
+    /// One of them may have taken the sessions of a member that left while this node was partitioned.
     fn await_greeting(&mut self, patience: Instant) {
         let is_dead = |replica: &&ReplicaId| {
             self.node.member_state(replica) == Some(MemberState::Dead) && !self.node.is_far(replica)
@@ -199,7 +202,8 @@ impl Replication {
         }
     }
 
-    /// Returns whether the routes of `owner` are here up to `sequence`, with those for this site that a link has told of.
+    /// Returns whether this node has the routes of `owner` up to `sequence`, and its site-local routes as far as a
+    /// HELLO has named them. Also returns `true` if `owner` is no member.
     pub(super) fn knows_routes(&self, owner: &ReplicaId, sequence: u64) -> bool {
         let applied = |set| self.node.applied(set, owner).map_or(0, |head| head.seq);
         let local = self.missing_routes.get(owner).map_or(0, |routes| routes.written[1]);
@@ -277,7 +281,7 @@ impl Replication {
                 .filter_map(|to| context.sites.line_to(to))
                 .for_each(|line| line.link.wake.notify_one());
         }
-        // The routes of these replicas have been removed from the trie. Until then, their index must not be reused.
+        // Only now, with their routes out of the trie, may the indexes of the ended incarnations be released for reuse.
         for replica in &effects.gone {
             self.missing_routes.remove(replica);
             effects.abandoned.extend(self.handle_gone(replica, peers, &mut effects.confirmed, now));
@@ -510,7 +514,7 @@ impl Effects {
             sets.ended.lock().note_met(now);
         }
         for peer in self.abandoned {
-            // A later start of the node may have left while this one was cut off.
+            // A later incarnation of the peer may have left during a partition.
             let has_left = self.left.contains(peer.name()) || sets.has_left(peer.name());
             sets.abandon_buffer(&peer, has_left, now);
         }
@@ -539,8 +543,8 @@ impl Effects {
 }
 
 impl Replication {
-    /// Handles a replica that will not come back. Its index is released. If no other incarnation of its node is known,
-    /// the node is removed and returned. Its buffer has to be dropped without a lock.
+    /// Handles an incarnation that will not come back, and releases its trie index. If no other incarnation of its node
+    /// is known, the peer is removed and returned. The caller must drop the peer's buffer while it holds no lock.
     fn handle_gone(
         &self,
         replica: &ReplicaId,
@@ -554,12 +558,12 @@ impl Replication {
                 && other.replica != *replica
                 && other.state != Some(MemberState::Left)
         };
-        // A node may keep its publishes for its own earlier starts, whether it knows them or not.
+        // This node's own entry among the peers stays: it may hold publishes for the sessions of earlier incarnations.
         let is_kept = replica.name == self.node.me().name;
         let has_rejoined = self.node.has_left(replica) && self.unseen.has_later(replica);
         let others: Vec<_> = self.node.members(now).into_iter().filter(with_name).collect();
         if is_kept || has_rejoined || !others.is_empty() {
-            // A way through a third node may still lead to this incarnation. Publishers would wait for it.
+            // End a relayed path that still leads to the ended incarnation, or publishers would wait for it.
             if let Some(peer) =
                 peers.find(&replica.name).filter(|it| it.has_way_to(replica) && it.link().is_none())
             {
@@ -576,7 +580,7 @@ impl Replication {
         let peer = peers.remove(&replica.name)?;
         peer.end_route();
         peer.handle_liveness(false, now, confirmed);
-        // If the node is still there, it is told in the next greeting that it was forgotten.
+        // Close the link. If the node still runs, the next HELLO tells it that it was forgotten.
         if let Some(link) = peer.link() {
             link.closed.notify_one();
         }

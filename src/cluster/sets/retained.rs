@@ -14,25 +14,25 @@ use super::replication::Replication;
 use crate::cluster::host::{Host, HybridTime, Receipt, Retained, RetainedSource, confirm_all};
 use crate::machine::clock;
 
-/// The remark of a tombstone of which subscribers are not told.
+/// Marks the tombstone of a retained message that was removed without telling subscribers.
 pub const SILENT: &[u8] = b"s";
 
-/// The place of a retained message among the others of its topic.
+/// How a new retained message is ordered against other writes to its topic. The latest write wins.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum RetainAt {
-    /// It is the latest.
+    /// The message gets the current time, and replaces all earlier ones.
     Now,
-    /// It follows the last one that is known here, and has at least this stamp. A message that a node which cannot be
-    /// reached has retained meanwhile is later.
+    /// The message comes just after both the last known one and this stamp. So it loses against a message that an
+    /// unreachable node has retained meanwhile.
     Next(Stamp),
-    /// It comes just before this stamp, so a later message stays.
+    /// The message comes just before this stamp, so a later message stays.
     Before(Stamp),
-    /// It is the latest, and is an operator's removal, of which subscribers are not told.
+    /// Like `Now`, for an operator's removal, of which subscribers are not told.
     Silently,
 }
 
 impl Sets {
-    /// Returns the set to which this node writes a topic's retained message, and the mark of its sequence numbers.
+    /// Returns the set for a topic's retained message, and the bit to add to its sequence numbers: `LOCAL` or 0.
     fn retained_set(&self, topic: &[u8]) -> (SetId, u64) {
         let site = self.context.site();
         let is_local =
@@ -60,13 +60,13 @@ impl Sets {
                 Some(value) => node.write(set, key, value, at.ms(), now),
                 None => node.clear_saying(set, key, remark, at.ms(), now),
             };
-            // The shown message shares its bytes with the set.
+            // Pass the broker the set's own entry, so that both share the message's bytes.
             replication.show_retained(key, RetainedSource::Published, &*self.context.host, now);
             Retained { sequence: written.seq | mark, stamp: written.stamp }
         })
     }
 
-    /// Like [`Sets::retain`], for a message with this place. Returns `None` if a later one is known.
+    /// Like [`Sets::retain`], but `at` chooses the message's stamp. Returns `None` if a later message is known.
     pub fn retain_at(
         &self,
         topic: &str,
@@ -95,8 +95,8 @@ impl Sets {
         })
     }
 
-    /// Restores the retained messages and tombstones that the node had before it was restarted, and shows them. If a peer has a later
-    /// message for a topic, that one wins. Call this before the node talks to any other.
+    /// Restores the retained messages and tombstones that the node had before it was restarted, and shows them. If a
+    /// peer has a later message for a topic, that one wins. Call this before the node talks to any other.
     pub fn restore_retained<'a>(
         &self,
         messages: impl Iterator<Item = (&'a [u8], Option<&'a [u8]>, Stamp)>,
@@ -135,7 +135,7 @@ impl Sets {
         });
     }
 
-    /// Shows the messages of these topics again as they are in the set, whatever arrived by other ways.
+    /// Resets the broker's retained messages for these topics to those in the replicated set.
     pub fn show_retained_anew(&self, keys: &[Box<[u8]>], now: Instant) {
         self.with_replication(now, |replication| {
             for key in keys {
@@ -167,7 +167,7 @@ impl Sets {
         replication.latest_retained(topic).is_none().then(then);
     }
 
-    /// Returns for how long a node may be away without bringing cleared messages back.
+    /// Returns how long a node may be down or unreachable without bringing cleared retained messages back.
     pub fn longest_absence(&self) -> Duration {
         self.context.config.gossip.tombstone_ttl.max(self.context.config.forward.age)
     }
@@ -198,7 +198,8 @@ impl Replication {
         HybridTime { now, stamp_ms: wall_ms + self.node.stamps_ahead_ms(wall_ms) }
     }
 
-    /// Returns a topic's latest entry. Both sets have one if the topic has not always stayed within its site.
+    /// Returns a topic's latest retained message or tombstone, from the cluster-wide or the site-local set. Both have
+    /// an entry if the topic has not always been site-local.
     pub(super) fn latest_retained(&self, topic: &[u8]) -> Option<Winner> {
         let local = self.has_local_retained.then(|| self.node.latest(LOCAL_RETAINED, topic)).flatten();
         self.node.latest(RETAINED, topic).into_iter().chain(local).max_by_key(|it| it.entry.stamp())

@@ -1,4 +1,4 @@
-//! Turns a merged change of a peer's lane into routes in the trie.
+//! Applies a change in a peer's part of the set of routes to the trie.
 
 use std::collections::HashSet;
 

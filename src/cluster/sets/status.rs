@@ -19,7 +19,7 @@ use crate::thin::ThinCollect;
 pub struct ClusterStatus {
     /// This incarnation of this node.
     pub me: ReplicaId,
-    /// The heads of this node's own lanes.
+    /// For each replicated set, the sequence number and the hash of this node's own changes.
     pub heads: Vec<(SetId, Head)>,
     /// The other members, by name and incarnation.
     pub members: Vec<MemberStatus>,
@@ -27,7 +27,7 @@ pub struct ClusterStatus {
     pub name_conflicts: usize,
     /// Whether this node has applied all writes that it knows of.
     pub converged: bool,
-    /// For how long that has been so, to a tenth of a second.
+    /// For how long `converged` has been true, to a tenth of a second.
     pub converged_for: Duration,
     /// How many milliseconds the stamps of writes are ahead of this node's clock, because other clocks run ahead.
     pub stamps_ahead_ms: u64,
@@ -120,8 +120,8 @@ impl Sets {
         self.node().is_full_mesh()
     }
 
-    /// Calls `visit` with every route of a live node, including this one, or with `away`, of the nodes that are away.
-    /// The order is not defined. If the route is for a shared subscription, its number of members is passed, too.
+    /// Calls `visit` with every route of the live nodes, including this one, or with `away`, of the nodes that are down
+    /// or unreachable. The order is not defined. For a shared subscription, its number of members is passed, too.
     /// Replication waits for `visit`, so it should filter before it copies.
     pub fn for_each_route(&self, away: bool, mut visit: impl FnMut(&str, &NodeName, Option<u32>)) {
         let node = self.node();
@@ -135,7 +135,8 @@ impl Sets {
         }
     }
 
-    /// Returns the replicas that indices in matches stand for: the live ones, and those that are away.
+    /// Returns the incarnations that these trie indexes stand for: the live ones, and those that are down or
+    /// unreachable.
     pub fn replicas_by_presence(
         &self,
         indices: impl IntoIterator<Item = PeerIndex>,
@@ -174,7 +175,7 @@ impl Sets {
         })
     }
 
-    /// Returns the other members of which a start has announced its stop.
+    /// Returns the other members of which an incarnation has announced its stop.
     pub(crate) fn stopped_members(&self) -> Vec<NodeName> {
         let node = self.node();
         let stopped = node.members_in(|state| state == MemberState::Stopped).map(|start| &start.name);

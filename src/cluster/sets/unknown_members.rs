@@ -1,6 +1,6 @@
-//! Nodes whose routes no node can tell this one. Such a node may have a subscriber for any topic, so it gets a route for
-//! all of them, and publishes wait in its buffer. These are members from before this node's start, and its own earlier
-//! starts while their sessions may be in a copy.
+//! Nodes whose routes this node cannot learn from any peer. Such a node may have a subscriber for any topic, so it gets
+//! a route for all topics, and publishes wait in its buffer. These are members from before this node's start, and this
+//! node's own earlier incarnations while their sessions may be in a replica.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Instant;
@@ -30,12 +30,13 @@ pub(super) struct Unknown {
 }
 
 impl Sets {
-    /// Returns whether the routes of any start of a node are here.
+    /// Returns whether this node has the routes of any incarnation of the named node.
     pub(in crate::cluster) fn knows_routes_of(&self, name: &NodeName, now: Instant) -> bool {
         self.starts_with_routes(name, now).next().is_some()
     }
 
-    /// Like [`Sets::knows_routes_of`], for a start that has its sessions. Until then, they may be only in a copy.
+    /// Like [`Sets::knows_routes_of`], but only an incarnation that has restored its sessions counts. Until then, the
+    /// sessions may be only in a replica, without routes.
     fn knows_all_routes_of(&self, name: &NodeName, now: Instant) -> bool {
         self.starts_with_routes(name, now).any(|start| {
             let has_sessions = self.context.members.published_by(&start).has_sessions;
@@ -61,8 +62,9 @@ impl Sets {
         members.into_iter().map(|member| member.replica.name).collect_set()
     }
 
-    /// Returns the lanes of routes and claims that arrive in pieces, each with a number that falls with each piece. A node that
-    /// remembers its cluster keeps the messages for other sites, and does not wait for their lanes.
+    /// Returns the members' routes and claims whose first transfer is under way, each with a number that falls as
+    /// pieces arrive. A node that remembers its cluster leaves out other sites: it keeps their messages instead of
+    /// waiting.
     pub(crate) fn arriving_lanes(&self) -> Vec<((SetId, ReplicaId), u64)> {
         let node = self.node();
         let awaited = node.replicas().filter(|it| self.context.config.known.is_empty() || !node.is_far(it));
@@ -71,7 +73,7 @@ impl Sets {
         first.filter_map(|(set, it)| Some(((set, it.clone()), u64::MAX - node.staged(set, it)?))).collect()
     }
 
-    /// Returns whether a node has a route for all topics in place of its own.
+    /// Returns whether a node's routes are not known, so that all publishes are kept for it.
     pub(crate) fn is_unknown(&self, name: &NodeName) -> bool {
         self.unknown.lock().nodes.contains_key(name)
     }
@@ -103,7 +105,8 @@ impl Sets {
         self.note_former_groups(groups.iter().cloned());
     }
 
-    /// Notes that these shared subscriptions had members on other nodes. Their messages wait for the unknown ones.
+    /// Notes that these groups had members on other nodes. Nodes whose routes are not known count as having an offline
+    /// member in each, so that the groups' messages wait for them.
     pub fn note_former_groups(&self, groups: impl IntoIterator<Item = SubscriptionFilter>) {
         let Unknown { nodes, groups: known } = &mut *self.unknown.lock();
         for group in groups {
@@ -120,7 +123,8 @@ impl Sets {
             .set_peer_members(group, PeerMembers { peer, identity: identity_of(name.as_str()), members });
     }
 
-    /// Gives a node a route for all topics, and a member in all former groups. Returns whether it had none.
+    /// Gives a node a route for all topics, and an offline member in each group from before this node's start. Returns
+    /// whether the route was added.
     fn route_all_to(&self, name: &NodeName) -> bool {
         let Unknown { nodes, groups } = &mut *self.unknown.lock();
         let index =
@@ -131,7 +135,8 @@ impl Sets {
         nodes.insert(name.clone(), index).is_none()
     }
 
-    /// Takes that back. Returns whether the node had such a route.
+    /// Removes the route for all topics and the group members that `route_all_to` gave a node. Returns whether it had
+    /// them.
     fn unroute_all_to(&self, name: &NodeName) -> bool {
         let Unknown { nodes, groups } = &mut *self.unknown.lock();
         let Some((all, index)) = TopicFilter::parse("#").ok().zip(nodes.remove(name)) else { return false };
@@ -141,7 +146,7 @@ impl Sets {
         true
     }
 
-    /// Serves the members that have come while this node was down. Called periodically.
+    /// Gives the kept publishes to the members that joined while this node was down. Called periodically.
     pub(crate) fn review_newcomers(&self, now: Instant) {
         self.streams.review_newcomers(|name| self.is_unknown(name) || self.knows_routes_of(name, now), now);
     }
@@ -203,7 +208,8 @@ impl Sets {
         }
     }
 
-    /// Keeps this node's publishes for the sessions of its earlier starts. They read them when they turn up.
+    /// Begins to keep all of this node's publishes for the sessions of its earlier incarnations, which fetch them once
+    /// they are restored.
     pub(crate) fn route_to_earlier_starts(&self) {
         let own = self.streams.open_own_stream();
         if self.lacks_routes_of_site(clock::now()) {
@@ -212,14 +218,14 @@ impl Sets {
         self.route_all_to(self.context.name_of_node());
     }
 
-    /// Keeps no further publishes for the sessions of this node's earlier starts.
+    /// Stops keeping publishes for the sessions of this node's earlier incarnations.
     pub(crate) fn unroute_earlier_starts(&self) {
         self.review_newcomers(clock::now());
         self.context.peers.newcomers.end();
         self.unroute_all_to(self.context.name_of_node());
     }
 
-    /// Returns when to review the members that are unknown, new or away, unless the topology changes before.
+    /// Returns when to review the members that are unknown, new or unreachable, unless the topology changes before.
     pub(crate) fn poll_members_timeout(&self, now: Instant) -> Option<Instant> {
         let (peers, unknown) = (&self.context.peers, self.unknown.lock().nodes.clone());
         let expects_routes = peers.newcomers.has_any()
@@ -239,7 +245,8 @@ impl Sets {
         ])
     }
 
-    /// Removes the routes for members that are known by now, have left or are forgotten. Called periodically.
+    /// Removes the route for all topics of each member whose real routes have arrived, or that has left or is
+    /// forgotten. Called periodically.
     pub(crate) fn review_unknown_members(&self, now: Instant) {
         let unknown = self.unknown.lock().nodes.clone();
         let has_run = now.saturating_duration_since(self.started) >= self.context.config.gossip.forget_after;
@@ -264,7 +271,7 @@ impl Sets {
     }
 }
 
-/// Returns the replica that has a node's route for all topics.
+/// Returns the placeholder incarnation under which a node with unknown routes has its route for all topics.
 fn stand_in(name: &NodeName) -> ReplicaId {
     ReplicaId { name: name.clone(), incarnation: Incarnation(1) }
 }

@@ -1,5 +1,5 @@
-//! Claims on the connections of users that have a limit. They are in the set of exclusive claims, which ends the claims of a
-//! node that is gone. A key is NUL, the user, NUL and the client identifier, so it is no topic filter.
+//! Claims on the connections of users that have a limit. They are in the set of exclusive claims, which ends the claims
+//! of a node that is gone. A key is NUL, the user, NUL and the client identifier, so it is no topic filter.
 
 use std::collections::HashMap;
 use std::time::Instant;
@@ -38,7 +38,7 @@ impl Sets {
             return true;
         };
         let is_live = |node: &ReplicaId| replication.node.is_visible(node);
-        // A lower limit ends no connection, and must not keep its clients from reconnecting.
+        // A client that is already connected may always reconnect, even if the limit has been lowered since.
         clients.get(id).is_some_and(is_live)
             || clients.values().filter(|node| is_live(node)).nth(limit.max(1) - 1).is_none()
     }

@@ -9,17 +9,18 @@ const ORIGINS_LEN_MAX: usize = 1000;
 pub const KEEPER: &str = "keeper";
 /// The key with the name of a keeper that has only the node's wills.
 pub const WILLS_KEEPER: &str = "wills_keeper";
-/// The key with the name of the last keeper that the node has given up. It has its copy until another one is complete.
+/// The key with the name of the node's previous keeper, which holds the node's replica until a new one is complete.
 pub const FORMER_KEEPER: &str = "former_keeper";
-/// The key with the number of the last copy that a keeper has got completely. Older copies are not needed.
+/// The key with the number of the node's last replica that a keeper has received completely. Older ones are not needed.
 pub const COPIED: &str = "copied";
-/// The key with the last earlier start that a node has found again, if no member that it reached knew of any; 1 if it has found none. It is
-/// 0 if all are lost, for the members that were away when the node said so.
+/// The key with the last earlier incarnation whose state a restarted node has found, if no reachable member knew of
+/// any. It is 1 if the node has found none. It is 0 if all are lost, for the members that were unreachable when the
+/// node reported that.
 pub const LAST_FOUND: &str = "last_found";
 /// The key of a node that has run for `forget_after`, and so knows all members. The time of its start cannot tell that,
 /// because a clock may be wrong.
 pub const KNOWS_ALL: &str = "knows_all";
-/// The keys with the thousands of sessions that the node has still to copy, and to take over.
+/// The keys with the thousands of sessions that the node has still to replicate, and to take over.
 pub const WORK_LEFT: [&str; 2] = ["uncopied", "untaken"];
 /// The key of a value that stays the same while the process runs, even if the node has to take another
 /// incarnation.
@@ -28,15 +29,19 @@ pub const PROCESS: &str = "process";
 pub const FULL: &str = "full";
 /// The key with the highest link protocol that the node speaks.
 pub const PROTOCOL: &str = "protocol";
-/// The key that has a value while the node needs the routes and claims of its earlier starts.
+/// The key whose value is not empty while a restarted node needs the routes and claims of its earlier incarnations.
 pub const RETURNING: &str = "returning";
-/// Its value once the node has its disk, and all keepers that it reaches have compared their copies with that.
+/// The value of `RETURNING` once the node has loaded its disk, and all reachable keepers have compared their replicas
+/// with the disk's state.
 pub const RESUMED: &str = "resumed";
-/// The key with the names of keepers that are away and may have the only copy of an earlier start, separated by blanks.
+/// The key with the names of unreachable keepers that may have the only replica of an earlier incarnation of the node,
+/// separated by blanks.
 pub const AWAITED: &str = "awaited";
-/// The key with the names of the nodes for whose copies this one has declined blocks, separated by blanks.
+/// The key with the names of the nodes for whose replicas this keeper has declined blocks of message bodies, separated
+/// by blanks.
 pub const DECLINED: &str = "declined";
-/// The key with the origins whose streams the node has inherited, each as `INCARNATION/NAME`, separated by blanks.
+/// The key with the origins whose undelivered messages the node sends in their place, each as `INCARNATION/NAME`,
+/// separated by blanks.
 pub const HEIR_OF: &str = "heir_of";
 /// The key with the time at which the node's cluster was founded, in milliseconds since 1970.
 pub const FOUNDED: &str = "founded";
@@ -46,7 +51,7 @@ pub const INVENTORY: &str = "inventory";
 pub const EMPTY: &str = "empty";
 /// The key with the node's zone.
 pub const ZONE: &str = "zone";
-/// The addresses of a node that listens on all, for other nodes.
+/// The key with the node's current addresses for links, if it listens on all interfaces.
 pub const LISTENS_AT: &str = "listens_at";
 /// The outer addresses of the members that the node finds behind NAT, each as `NAME=ADDRESS`, separated by blanks.
 pub const REACHED_AT: &str = "reached_at";
@@ -58,12 +63,12 @@ pub const STATUS: &str = "status";
 /// running, which it is.
 pub const DRAINING: &str = "draining";
 
-/// Returns the key under which a set's head is published.
+/// Returns the key under which a node announces its latest change of a replicated set.
 pub fn head_key(set: &str) -> String {
     format!("head.{set}")
 }
 
-/// Returns the value under [`HEIR_OF`]. It has the first origins that fit.
+/// Encodes a list of origins as the value of the gossip key [`HEIR_OF`]. Origins beyond the length limit are left out.
 pub fn write_origins<'a>(origins: impl Iterator<Item = &'a ReplicaId>) -> String {
     let mut text = String::new();
     for origin in origins.map(|origin| format!("{}/{} ", origin.incarnation.0, origin.name)) {
@@ -74,7 +79,7 @@ pub fn write_origins<'a>(origins: impl Iterator<Item = &'a ReplicaId>) -> String
     text
 }
 
-/// Reads the value under [`HEIR_OF`].
+/// Decodes the list of origins in the gossip key [`HEIR_OF`]. Malformed entries are skipped.
 pub fn read_origins(text: &str) -> Vec<ReplicaId> {
     let read = |origin: &str| {
         let (incarnation, name) = origin.split_once('/')?;

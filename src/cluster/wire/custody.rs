@@ -1,7 +1,7 @@
 //! The messages between a node and its keeper. They travel in the frames of handovers, and their first byte tells them
 //! from those.
 
-// Peers write what is read here, and none of them may end the node.
+// This module handles input from other nodes, which must never cause a panic.
 #![cfg_attr(not(test), warn(clippy::expect_used, clippy::indexing_slicing, clippy::unwrap_used))]
 
 use std::collections::BTreeMap;
@@ -19,20 +19,20 @@ const PIECE: u8 = 15;
 const ACK: u8 = 16;
 pub(crate) const CUSTODY: u8 = 18;
 
-/// A message about the copy of a node's sessions.
+/// A message that carries a node's replica to its keeper, or acknowledges a piece of it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum CopyMessage<'a> {
     /// A piece of the sender's sessions for its keeper.
     Piece(Piece<'a>),
-    /// The answer to each piece: its series, how many pieces of the series have arrived, and whether the keeper has still
-    /// to fetch a block of the copy.
+    /// The keeper's answer to each piece: the replica's number, how many of its pieces have arrived, and whether the
+    /// keeper has still to fetch a block of message bodies.
     Ack(u64, u64, bool),
 }
 
-/// A piece of a batch of changes.
+/// A piece of a batch of changes that a node sends to its keeper.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Piece<'a> {
-    /// The number of the copy. It grows each time that the sender starts a new copy.
+    /// The number of the replica. It grows each time that the sender begins a new replica.
     pub series: u64,
     /// The number of the piece in the series, starting with 0.
     pub number: u64,
@@ -43,98 +43,108 @@ pub struct Piece<'a> {
     pub is_last: bool,
 }
 
-/// A message about who holds what of a node's state.
+/// A message about which nodes hold a node's sessions and waiting messages.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum CustodyMessage {
-    /// The keeper takes no further piece of the copy with this number.
+    /// The keeper takes no further piece of the replica with this number.
     Refused(u64),
-    /// A keeper has all of the sender's copy with this number. It is the receipt for the copies with lower numbers.
+    /// A keeper has all of the sender's replica with this number, so replicas with lower numbers may be deleted.
     Complete(u64),
-    /// The sender has a copy of an earlier start of the receiver, and asks for [`CustodyQuestion::Returned`].
+    /// The sender has a replica of an earlier incarnation of the receiver, and asks for [`CustodyQuestion::Returned`].
     AskReturned,
     /// A question with its number.
     Ask(u64, CustodyQuestion),
     /// The answer to the question with this number.
     Held(u64, Held),
-    /// The sender needs the routes and claims of its earlier starts no longer.
+    /// The sender no longer needs the routes and claims of its earlier incarnations.
     Settled,
-    /// The sender has taken something from its copy of the receiver, or of an earlier start of it.
+    /// The sender, a keeper, has published wills from a replica of the receiver, or has taken the replica over. The
+    /// replica may be that of an earlier incarnation.
     Taken(TakenNotice),
-    /// Confirms the notice about this copy, with the numbers of its wills and whether it was the last one.
+    /// Confirms `Taken` for this replica, with the numbers of the wills in the notice and whether it was the last
+    /// notice.
     TakenAck(CopyId, Vec<u64>, bool),
     /// The sender has published a will of this client after the client had connected to the receiver with this claim.
     WillPublished(Box<str>, Stamp),
-    /// A message about inherited streams.
+    /// A message about publishes that a node delivers in place of their origin.
     Heir(HeirMessage),
-    /// Asks for the block with this name.
+    /// Asks for the block of message bodies with this name.
     WantBlock(u64),
-    /// The answer. It has no bytes if the sender does not have the block.
+    /// The answer to `WantBlock`. It has no bytes if the sender does not have the block.
     Block(u64, #[serde(with = "serde_bytes")] Option<Vec<u8>>),
-    /// A message about a read.
+    /// A message by which a moved session's owner fetches the publishes that the session has missed.
     Reading(ReadMessage),
     /// Asks for [`CustodyMessage::Routes`].
     AskRoutes,
-    /// The sender's last change in the set of routes, if it has all the sessions of its earlier starts.
+    /// The sequence number of the sender's last route change. `None` until it has all sessions of its earlier
+    /// incarnations.
     Routes(Option<u64>),
     /// Never sent. It keeps the numbers of the following variants.
     Reserved,
-    /// These clients had sessions with these claims on a start that is lost. The receiver owns their present sessions.
+    /// These clients had sessions with these claims on an incarnation that is lost. The receiver owns their current
+    /// sessions.
     LostClaims(Vec<(String, Stamp)>),
-    /// Comes before an answer about this node, if the sender knows of a copy of it.
+    /// What the sender knows of a replica of the named node. It is sent before the answer to a question about that
+    /// node.
     Evidence(NodeName, CopyEvidence),
-    /// No disk and no copy has the sessions of this node. The receiver announces what it has kept for them.
+    /// No disk and no replica has the named node's sessions. The receiver reports the messages it kept for them as
+    /// lost.
     SessionsLost(NodeName),
-    /// The sender is about to settle, with this state on its disk. The receiver announces the lost sessions of its earlier starts.
+    /// The sender is about to finish its recovery after a restart, with this state on its disk. The receiver reports
+    /// the lost sessions of the sender's earlier incarnations.
     Accounted(Accounted, FoundState),
-    /// Comes before an answer that names members whose routes are not known, with their last starts.
+    /// The last incarnations of members whose routes are not known. It is sent before an answer that names these
+    /// members.
     LastStarts(Vec<ReplicaId>),
-    /// The sender has this block, and is forwarding its messages to the receiver first. Protocol 7 does not have this.
+    /// Defers `WantBlock`: the sender has the block, but first forwards its messages to the receiver. Not in protocol
+    /// 7.
     BlockLater(u64),
-    /// The keeper can hold only these bytes of the receiver's records. Protocol 7 does not have this.
+    /// The keeper has room for only this many bytes of records in the receiver's replica. Not in protocol 7.
     RoomForRecords(u64),
-    /// Takes the place of `Evidence` after protocol 7. It comes for each start of the node that the sender knows.
+    /// How an incarnation has ended, and which replica it had. It is sent for each known incarnation of the node in
+    /// question, and replaces `Evidence` after protocol 7.
     StartEnded(ReplicaId, crate::custody::StartEvidence),
 }
 
 /// The reason why a node asks all others what they hold.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum CustodyQuestion {
-    /// The sender has started. Copies of its earlier starts are dropped as far as its disk has them, and taken over
-    /// otherwise.
+    /// The sender has restarted with this state on its disk. Keepers drop the replicas of its earlier incarnations as
+    /// far as the disk covers them, and take them over otherwise.
     Returned(FoundState),
     /// The sender stops.
     Stops,
-    /// This node will not come back. Its copies are taken over now.
+    /// The named node will not come back. Its keepers take over its replicas now.
     TakeOver(NodeName),
-    /// This node is no member any more.
+    /// The named node is no member any more.
     Forget(NodeName),
-    /// The sender is about to delete these blocks.
+    /// The sender is about to delete these blocks of message bodies, and asks which are still needed.
     Blocks(Vec<u64>),
-    /// The sender keeps streams to this node, which has left.
+    /// The sender keeps messages for the named node, which has left, and asks whether any session still needs them.
     Needs(NodeName),
-    /// The sender has to know all heirs of an origin that has ended.
+    /// The sender asks for which ended origins the receiver holds undelivered messages.
     Heirs,
     /// The sender leaves, and the receiver shows these losses in its place. Only protocol 7 sends this.
     Losses(UnseenLosses),
-    /// The sender has stood still, and has to know all claims on sessions.
+    /// The sender's process was suspended, and has to catch up on all claims on sessions.
     Claims,
 }
 
-/// The body of [`CustodyMessage::Taken`].
+/// A keeper's notice of what it has taken over from a node's replica; the body of [`CustodyMessage::Taken`].
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct TakenNotice {
-    /// The sender's number for the copy.
+    /// The keeper's number for the replica.
     pub copy: CopyId,
-    /// The incarnation whose copy it is.
+    /// The incarnation whose state the replica has.
     pub of: ReplicaId,
     /// Wills that the sender has published.
     pub wills: Vec<PublishedWill>,
-    /// If the whole copy is taken over: the number of the last delayed message in it, and how much it outdates of
-    /// the receiver's disk.
+    /// If the whole replica is taken over: the number of its last delayed message, and how much of the receiver's disk
+    /// is outdated by the takeover.
     pub whole: Option<(u64, Outdated)>,
-    /// How far the copy's sessions were in the streams of other nodes.
+    /// How far the replica's sessions had received the stream of each origin.
     pub positions: BTreeMap<ReplicaId, StreamPosition>,
-    /// The places of the messages for shared subscriptions that the sender delivers now, in order.
+    /// The numbers of the replica's messages for shared subscriptions that the keeper delivers now, as ordered ranges.
     pub shares: Vec<std::ops::RangeInclusive<u64>>,
 }
 
@@ -146,7 +156,7 @@ impl CustodyMessage {
 }
 
 impl<'a> CopyMessage<'a> {
-    /// Reads the body of a frame. Returns `None` if it is not a valid message about a copy.
+    /// Reads the body of a frame. Returns `None` if it is not a valid message about a replica.
     pub fn read(body: &'a [u8]) -> Option<CopyMessage<'a>> {
         match body.split_first()? {
             (&PIECE, rest) => postcard::from_bytes(rest).map(Self::Piece).ok(),
@@ -168,32 +178,34 @@ impl Serialize for CopyMessage<'_> {
     }
 }
 
-/// A message between an heir and another node.
+/// A message between an heir, which sends an origin's undelivered publishes in its place, and their destination.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum HeirMessage {
     /// The next forwards of an origin's stream to the receiver. No earlier ones will come.
     Forwards(ReplicaId, Vec<HeirForward>),
-    /// The receiver has accepted, and has released, the forwards of this origin up to these.
+    /// The destination has accepted this origin's stream up to the first position, and no longer needs it up to the
+    /// second.
     Ack(ReplicaId, u64, u64),
 }
 
 /// A forward with its position in its stream.
 pub type HeirForward = (u64, Publication, PortableMessage);
 
-/// A message between the owner of sessions and a node that has an origin's streams. The number names the read.
+/// A message by which the owner of moved sessions fetches their missed publishes from a node that has an origin's
+/// streams. The first number identifies the request.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum ReadMessage {
-    /// Asks for the next entries.
+    /// Asks for the next publishes that the sessions have missed.
     Read(u64, Read),
-    /// The answer. A last one also has the origins of its site that the sender reaches.
+    /// The answer to `Read`. The final answer also lists the origins of its site that the sender reaches.
     Reply(u64, Reply<PortableMessage>, Vec<u64>),
-    /// Asks whether the receiver still works on a read.
+    /// Asks whether the receiver still works on the `Read` with this number.
     Probe(u64),
-    /// Says that it does not.
+    /// The answer to `Probe` if the sender is not working on that `Read`.
     Lost(u64),
 }
 
-/// A will that a keeper has published: its number in the copy, its client, and the claim of its connection.
+/// A will that a keeper has published: its number in the replica, its client, and the claim of its connection.
 pub type PublishedWill = (u64, Box<str>, Stamp);
 
 #[cfg(test)]

@@ -1,6 +1,6 @@
-//! The frames that carry forwards and their acknowledgements.
+//! The frames that carry forwards, the publishes that one node sends to another, and their acknowledgements.
 
-// Peers write what is read here, and none of them may end the node.
+// This module handles input from other nodes, which must never cause a panic.
 #![cfg_attr(not(test), warn(clippy::expect_used, clippy::indexing_slicing, clippy::unwrap_used))]
 
 use std::sync::Arc;
@@ -44,14 +44,14 @@ pub struct ForwardedShare<'a> {
     pub filter: &'a str,
     /// See [`Choice::key`](crate::router::Choice::key).
     pub key: u64,
-    /// The origin's number for its copy of the message. It is 0 if the origin keeps no copy.
+    /// The number under which the origin keeps the message until a member acknowledges it, or 0 if it does not keep it.
     pub copy: u64,
 }
 
-/// The receivers of a forward other than plain subscribers.
+/// The shared subscriptions that a forwarded publish is for.
 #[derive(Clone, Debug, Default)]
 pub struct Shares {
-    /// Whether the forward is only for these receivers.
+    /// Whether the publish is only for these shared subscriptions, and not for ordinary subscribers.
     pub only: bool,
     /// The shared subscriptions.
     pub list: SmallVec<[Share; 1]>,
@@ -64,16 +64,16 @@ pub struct Share {
     pub share: Arc<SubscriptionFilter>,
     /// See [`ForwardedShare::key`].
     pub key: u64,
-    /// See [`ForwardedShare::copy`].
+    /// The number under which the origin keeps the message, or 0; see [`ForwardedShare::copy`].
     pub copy: u64,
 }
 
 /// The receivers of a forward on the destination.
 #[derive(Clone, Copy, Debug)]
 pub struct Addressees<'a> {
-    /// Whether plain subscribers get it.
+    /// Whether subscribers outside shared subscriptions get the publish.
     pub plain: bool,
-    /// The groups of which one member each gets it.
+    /// The groups in each of which one member gets the publish.
     pub shares: &'a [ForwardedShare<'a>],
     /// The position of the forward in its stream.
     pub sequence: u64,
@@ -86,7 +86,7 @@ pub struct ForwardAck {
     pub sequence: u64,
     /// The origin may forget all forwards up to this one. It is sent only if it differs from `sequence`.
     pub released: u64,
-    /// Whether a session will read the forwards later, so that the origin has to store them.
+    /// Whether a session that has moved will fetch these publishes later, so that the origin has to store them.
     pub is_pinned: bool,
 }
 
@@ -117,7 +117,7 @@ impl ForwardAck {
 pub struct ForwardSkip {
     /// The last forward that will not come.
     pub to: u64,
-    /// The last one that was sent or skipped before.
+    /// The last stream position that was sent or skipped before this gap.
     pub after: u64,
 }
 
@@ -126,7 +126,7 @@ pub struct ForwardSkip {
 #[error("the peer sent a malformed forward")]
 pub struct MalformedForward;
 
-/// A publish in the cluster.
+/// The number that an origin gives a publish, and the stamp if the publish is retained.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Publication {
     /// The number of the publish among those of its origin. Together with the origin, it identifies the publish.
@@ -152,7 +152,7 @@ impl Shares {
 }
 
 impl Addressees<'_> {
-    /// Returns the plain subscribers alone, for the forward at this position.
+    /// Returns addressees without any shared subscription, for the publish at this stream position.
     pub const fn plain(sequence: u64) -> Addressees<'static> {
         Addressees { plain: true, shares: &[], sequence }
     }
@@ -165,7 +165,7 @@ impl Share {
     }
 }
 
-/// Appends a forward.
+/// Appends the frame that forwards a publish to another node.
 pub fn append(
     out: &mut Vec<u8>,
     place: StreamPosition,

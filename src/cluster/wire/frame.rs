@@ -4,7 +4,7 @@
 //! length of the body 4, little endian | type 1 | flags 1 | body
 //! ```
 
-// Peers write what is read here, and none of them may end the node.
+// This module handles input from other nodes, which must never cause a panic.
 #![cfg_attr(not(test), warn(clippy::expect_used, clippy::indexing_slicing, clippy::unwrap_used))]
 
 use super::kind;
@@ -16,7 +16,7 @@ pub const MAX_BODY_LEN: usize = 16 * 1024 * 1024;
 /// Length of the head, which comes before the body.
 pub const HEAD_LEN: usize = 6;
 
-/// The additional length of a letter: its own head and the head of the frame that it contains.
+/// The bytes by which a `LETTER` frame may exceed the size limit. It wraps a whole frame, and so has two headers.
 const LETTER_ROOM: usize = 1024;
 
 /// Marks frames that a peer may skip if it does not know their type. Without this flag, a frame of unknown type ends

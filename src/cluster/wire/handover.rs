@@ -1,6 +1,6 @@
 //! The messages between nodes while a session moves.
 
-// Peers write what is read here, and none of them may end the node.
+// This module handles input from other nodes, which must never cause a panic.
 #![cfg_attr(not(test), warn(clippy::expect_used, clippy::indexing_slicing, clippy::unwrap_used))]
 
 use rumormq_gossip::{ReplicaId, Stamp};
@@ -8,8 +8,8 @@ use serde::{Deserialize, Serialize};
 
 use crate::custody::PinId;
 
-/// A message about one session, or about the streams between two nodes. The numbers 15 to 18, which would follow, belong
-/// to [copies](super::custody::CopyMessage).
+/// A message about one session, or about the streams between two nodes. The variant numbers 15 to 18, which would
+/// follow, belong to [replicas](super::custody::CopyMessage).
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum HandoverMessage {
     /// The sender has the session that the receiver has claimed, and keeps it for the receiver. This is sent before the
@@ -70,7 +70,7 @@ pub enum HandoverMessage {
         token: u64,
         /// The node that sessions have moved to.
         owner: ReplicaId,
-        /// Its sequence numbers in the set of routes by which the sessions are routed there. The highest counts.
+        /// The sequence numbers of the changes with which `owner` added the sessions' routes. The highest counts.
         routes: Vec<u64>,
     },
     /// The answer to [`HandoverMessage::FenceAfter`].
@@ -91,19 +91,19 @@ pub enum HandoverMessage {
     Unused3,
     /// See [`HandoverMessage::Unused1`].
     Unused4,
-    /// A former owner of sessions asks the current owner whether these publishes are still needed.
+    /// A former owner of sessions asks the current owner whether origins must still keep publishes for the sessions.
     AskNeeded {
-        /// The pins, at most [`PINS_MAX`].
+        /// The pins in question, at most [`PINS_MAX`]. Each names a session, and an origin that keeps publishes for it.
         pins: Vec<PinId>,
     },
-    /// Tells a former owner that these publishes are not needed any more.
+    /// Tells a former owner of sessions that origins need no longer keep publishes for them.
     NotNeeded {
-        /// The pins, as in [`HandoverMessage::AskNeeded`].
+        /// The pins to release. Each names a session, and an origin that keeps publishes for it.
         pins: Vec<PinId>,
     },
 }
 
-/// The maximum number of pins in one question.
+/// The most pins (pairs of a moved session and an origin that keeps publishes for it) in one `AskNeeded`.
 pub const PINS_MAX: usize = 1000;
 
 /// A message about one offer of a session.
@@ -139,9 +139,9 @@ pub enum OfferMessage {
     ShipAfter {
         /// The last forward in the new owner's own stream to the holder.
         sequence: u64,
-        /// The new owner's sequence number in the set of routes by which the session is routed there.
+        /// The sequence number of the change with which the new owner added the session's routes.
         routes: u64,
-        /// The new owner's first publish that may have been matched with these routes.
+        /// The number of the new owner's first publish that may have been matched with the session's new routes.
         next_from: u64,
     },
 }

@@ -1,5 +1,5 @@
-//! The one form in which the answers to all [questions of custody](super::custody::CustodyQuestion) travel. The asker knows
-//! which kind it is.
+//! The one form in which the answers to all [questions of custody](super::custody::CustodyQuestion) travel. The asker
+//! knows which kind it is.
 
 use std::collections::BTreeSet;
 
@@ -13,7 +13,7 @@ use crate::custody::{
 use crate::store::KnownPeer;
 use crate::topic::SubscriptionFilter;
 
-/// An answer on a link. Only an [`Answer`] gives its fields a meaning.
+/// The common wire format of the answers to all `CustodyQuestion`s. Each [`Answer`] gives the fields its own meaning.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Held {
     is_busy: bool,
@@ -26,12 +26,12 @@ pub struct Held {
     groups: Vec<SubscriptionFilter>,
 }
 
-/// The answer to one kind of question.
+/// The typed answer to one kind of `CustodyQuestion`, which converts to and from the common wire format.
 pub trait Answer {
-    /// Returns the form that travels.
+    /// Converts the answer to the common wire format.
     fn write(self) -> Held;
 
-    /// Returns the answer that has arrived in this form.
+    /// Converts the common wire format to this kind of answer.
     fn read(held: Held) -> Self;
 }
 

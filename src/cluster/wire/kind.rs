@@ -12,7 +12,7 @@ pub const GOSSIP: u8 = 4;
 pub const FORWARD: u8 = 5;
 /// Acknowledges forwards.
 pub const FORWARD_ACK: u8 = 6;
-/// Forwards that will not come.
+/// Names positions in the stream of forwarded publishes that the sender skips.
 pub const FORWARD_SKIP: u8 = 7;
 /// The peer stops, or leaves for good.
 pub const GOODBYE: u8 = 8;
@@ -30,9 +30,9 @@ pub const POSITION: u8 = 21;
 pub const FAR_GOSSIP: u8 = 23;
 /// A numbered frame, which its sender repeats until [`LETTER_ACK`] confirms it.
 pub const LETTER: u8 = 24;
-/// Confirms the letters before a number.
+/// Confirms all `LETTER` frames below a number.
 pub const LETTER_ACK: u8 = 25;
-/// [Records](crate::cluster::hop) with the frames of any two nodes. Without a body, both ends forget the earlier ones.
+/// Routed frames, packed as [records](crate::cluster::hop). An empty body resets the decoder.
 pub const RECORDS: u8 = 32;
 /// Addresses of members that gossip does not tell. May be skipped.
 pub const INTRODUCTIONS: u8 = 26;
@@ -46,8 +46,8 @@ pub const ANSWER: u8 = 31;
 pub const REBALANCE: u8 = 33;
 /// A message of the membership protocol. Protocol 7 does not have it.
 pub const MEMBERSHIP: u8 = 34;
-/// A part of the [streams](crate::cluster::hop) of a slow link. Without a body, both ends forget the earlier ones. Protocol 7 does not
-/// have it.
+/// A piece of the chunked [streams](crate::cluster::hop) of a slow link. An empty body resets the decoder. Protocol 7
+/// does not have it.
 pub const CHUNKS: u8 = 35;
 /// Asks the end that has dialled to dial again with QUIC. Protocol 7 does not have it.
 pub const WANT_QUIC: u8 = 36;

@@ -1,7 +1,7 @@
-//! Letters: frames that arrive once and in order, also if the way between two nodes changes or loses them.
+//! Letters: numbered frames that arrive once and in order, even if the path between two nodes changes or loses them.
 //!
-//! Forwards and copies repeat what is lost by themselves. The steps of a moving session only have
-//! timeouts, and a client would get an empty session because a link broke at the wrong moment.
+//! Forwarded publishes and replicas have their own retransmission. The steps of a moving session only have timeouts, so
+//! without letters a client would get an empty session if a link broke at the wrong moment.
 
 use std::collections::VecDeque;
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -14,10 +14,11 @@ use super::{kind, relay};
 
 /// The most bytes that are kept for one node. Beyond that, the oldest letters are not repeated.
 const BYTES_MAX: usize = 32 << 20;
-/// The time after which no task waits for a letter any more.
+/// An unconfirmed frame is dropped after this time, because no task waits for its effect any more.
 const AGE_MAX: Duration = Duration::from_secs(15);
 
-/// The head of a [`LETTER`](kind::LETTER), which one whole frame follows.
+/// The header of a [`LETTER`](kind::LETTER), a numbered frame that is repeated until confirmed. The wrapped frame
+/// follows.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct LetterHead {
     number: u64,
@@ -25,7 +26,7 @@ pub struct LetterHead {
     earlier: u64,
 }
 
-/// The letters that one node has not confirmed.
+/// The letters for one peer: numbered frames that are kept and repeated until the peer confirms them.
 #[derive(Debug)]
 pub struct LettersOut {
     to: Option<ReplicaId>,
@@ -33,11 +34,11 @@ pub struct LettersOut {
     bytes: usize,
     /// The number of the first letter in the log.
     first: u64,
-    /// How many letters of the log were sent on the present way.
+    /// How many frames at the front of `log` were sent on the current path.
     sent: usize,
 }
 
-/// The position in the letters from one node.
+/// Tracks the next expected number of one peer's letters (reliably sent frames), to accept each once and in order.
 #[derive(Debug, Default)]
 pub struct LettersIn {
     from: Option<ReplicaId>,
@@ -46,7 +47,7 @@ pub struct LettersIn {
 
 impl Default for LettersOut {
     fn default() -> LettersOut {
-        // A node that this one has forgotten may return, and remember the numbers of its earlier letters.
+        // Each instance numbers from a higher base: a forgotten peer may return, and remember the earlier numbers.
         static SERIES: AtomicU64 = AtomicU64::new(0);
         let first = SERIES.fetch_add(1, Ordering::Relaxed) << 40;
         LettersOut { to: None, log: VecDeque::new(), bytes: 0, first, sent: 0 }
@@ -54,7 +55,7 @@ impl Default for LettersOut {
 }
 
 impl LettersOut {
-    /// Adds a whole frame for an incarnation. The letters for any other one are dropped.
+    /// Queues a whole frame for the incarnation `to`. Frames queued for another incarnation are dropped.
     pub fn push(&mut self, to: &ReplicaId, frame: Vec<u8>, now: Instant) {
         if self.to.as_ref() != Some(to) {
             self.forget_while(|_| true);
@@ -65,32 +66,32 @@ impl LettersOut {
         self.log.push_back((now, frame));
     }
 
-    /// Returns whether letters wait to be sent on the present way.
+    /// Returns whether any unconfirmed frame has not been sent on the current path yet.
     #[inline]
     pub fn has_unsent(&self) -> bool {
         self.sent < self.log.len()
     }
 
-    /// Appends the letters that were not sent on the present way, while `queue` has less than `limit` bytes. That way leads to
-    /// `to`.
+    /// Appends the frames that were not sent on the current path yet, while `queue` has less than `limit` bytes. Does
+    /// nothing unless they are for `to`, the incarnation at the end of the path.
     pub fn send(&mut self, to: &ReplicaId, queue: &mut Vec<u8>, limit: usize) {
         while self.to.as_ref() == Some(to)
             && queue.len() < limit
             && let Some((_, frame)) = self.log.get(self.sent)
         {
             let head = LetterHead { number: self.first + self.sent as u64, earlier: self.sent as u64 };
-            // The limit of letters has room for the head.
+            // This cannot fail: the size limit of `LETTER` frames leaves room for the extra header.
             let _ = relay::append(queue, kind::LETTER, &head, frame);
             self.sent += 1;
         }
     }
 
-    /// Sends all letters again, because they may not have arrived.
+    /// Marks all unconfirmed frames as unsent, because they may not have arrived.
     pub fn rewind(&mut self) {
         self.sent = 0;
     }
 
-    /// Handles the confirmation of the letters before `next`. Returns whether it is news.
+    /// Drops the frames with numbers below `next`, which the peer has confirmed. Returns whether there were any.
     pub fn handle_ack(&mut self, from: &ReplicaId, next: u64) -> bool {
         let first = self.first;
         if self.to.as_ref() == Some(from) {
@@ -104,7 +105,7 @@ impl LettersOut {
         self.forget_while(|letters| letters.waiting_since().is_some_and(|since| now >= since + AGE_MAX));
     }
 
-    /// Returns when the oldest letter was added.
+    /// Returns when the oldest unconfirmed frame was queued.
     pub fn waiting_since(&self) -> Option<Instant> {
         self.log.front().map(|(since, _)| *since)
     }
@@ -116,6 +117,8 @@ impl LettersOut {
             (self.bytes, self.first) = (self.bytes - frame.len(), self.first + 1);
             self.sent = self.sent.saturating_sub(1);
         }
+        debug_assert!(self.sent <= self.log.len(), "more letters count as sent than are kept");
+        debug_assert!(!self.log.is_empty() || self.bytes == 0, "an empty log of letters counts bytes");
         if self.log.is_empty() {
             self.log.shrink_to(16);
         }
@@ -123,7 +126,7 @@ impl LettersOut {
 }
 
 impl LettersIn {
-    /// Returns whether a letter is the next one. Any other is dropped.
+    /// Returns whether a numbered frame is the next in order, and counts it if so. The caller drops any other.
     pub fn admit(&mut self, from: &ReplicaId, head: LetterHead) -> bool {
         if self.from.as_ref() != Some(from) {
             *self = LettersIn { from: Some(from.clone()), next: 0 };
@@ -134,7 +137,7 @@ impl LettersIn {
         is_next
     }
 
-    /// Returns the number with which to confirm the letters so far.
+    /// Returns the next expected number. Sent as an acknowledgement, it confirms all lower numbers.
     pub fn next(&self) -> u64 {
         self.next
     }

@@ -1,4 +1,7 @@
 //! The frames and messages between nodes, and the keys that a node announces. The folder does no I/O.
+//!
+//! For example, client `sensor` publishes to `room/temp` with QoS 1 on node A, and node B has a subscriber. A sends a
+//! `FORWARD` frame with stream position 42, and B answers with a `FORWARD_ACK` for 42.
 
 mod announced;
 pub mod custody;
@@ -26,13 +29,13 @@ pub use purpose::{BytesByPurpose, Purpose};
 pub use rebalance::{MemberLoad, Rebalance};
 pub use share_reports::{ShareReport, ShareReportAck, ShareReports};
 
-/// Returns the number of a replica in the names of publishes. It is the same on all nodes (FNV-1a).
+/// Returns the number that identifies an incarnation as the origin of publishes. It is the same on all nodes (FNV-1a).
 pub fn origin_of(replica: &ReplicaId) -> u64 {
     let bytes = replica.name.as_str().bytes().chain(replica.incarnation.0.to_le_bytes());
     bytes.fold(0xcbf2_9ce4_8422_2325, |hash, byte| (hash ^ u64::from(byte)).wrapping_mul(0x100_0000_01b3))
 }
 
-/// Returns the number that stands for a node's name in [`Choice`]s.
+/// Returns the hash of a node's name, which identifies the node in the [`Choice`] of a group's member.
 pub fn identity_of(name: &str) -> u64 {
     Choice::key_of(name)
 }

@@ -27,7 +27,7 @@ impl Purpose {
     pub const ALL: [Purpose; 5] =
         [Purpose::Membership, Purpose::Repair, Purpose::Replicas, Purpose::Messages, Purpose::Queries];
 
-    /// Returns the purpose of a frame. A letter has that of the frame in it.
+    /// Returns the purpose of a frame. A `LETTER` has the purpose of the frame that it wraps.
     pub fn of(frame: Frame<'_>) -> Purpose {
         let enclosed = || Some(Frame::parse(relay::read::<LetterHead>(frame.body)?.1).ok()??.0.kind);
         let kind = if frame.kind == kind::LETTER { enclosed().unwrap_or(kind::LETTER) } else { frame.kind };

@@ -18,11 +18,12 @@ pub struct Rebalance {
 /// The state of the members that a group has on one node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum MemberLoad {
-    /// Messages wait for them. A node with an idle member answers.
+    /// Messages wait for the sender's group members. A node with an idle member answers.
     Busy,
-    /// Messages wait for them, and they acknowledge none. A node whose members make progress answers.
+    /// Messages wait for the sender's group members, which acknowledge none. A node whose members make progress
+    /// answers.
     Stalled,
-    /// The answer: they would take those messages sooner.
+    /// The answer to `Busy` or `Stalled`: the sender's members would take the waiting messages sooner.
     Available,
 }
 

@@ -1,6 +1,6 @@
-//! The heads and questions of routed frames, which no node in between reads.
+//! The header of routed frames, and the messages by which the two ends of a relayed path agree on a stream's position.
 
-// Peers write what is read here, and none of them may end the node.
+// This module handles input from other nodes, which must never cause a panic.
 #![cfg_attr(not(test), warn(clippy::expect_used, clippy::indexing_slicing, clippy::unwrap_used))]
 
 use rumormq_gossip::ReplicaId;
@@ -15,8 +15,7 @@ pub struct AskPosition {
     pub token: u64,
 }
 
-/// The answer to [`AskPosition`]. Everything that was sent in the stream on this way before the question has arrived,
-/// or is lost.
+/// The answer to [`AskPosition`]. Every publish that was sent on this path before the question has arrived, or is lost.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Position {
     /// The token of the question.
@@ -41,7 +40,7 @@ pub fn read<H: serde::de::DeserializeOwned>(body: &[u8]) -> Option<(H, &[u8])> {
     postcard::take_from_bytes(body).ok()
 }
 
-/// The most hops of a frame. It ends frames that go round while nodes disagree on the topology.
+/// The most hops of a frame. The limit ends routing loops while nodes disagree on the topology.
 const HOPS_MAX: u8 = 128;
 
 /// The two ends of routed frames.
@@ -58,12 +57,12 @@ impl RoutedHead {
         RoutedHead { from, to, hops: HOPS_MAX }
     }
 
-    /// Returns the head of the frames that one end of a link has for the other end, `to`.
+    /// Returns the header for frames that go only to `to`, the other end of a link. Both its ends are set to `to`.
     pub fn direct(to: ReplicaId) -> RoutedHead {
         RoutedHead::new(to.clone(), to)
     }
 
-    /// Returns whether this is [such a head](RoutedHead::direct).
+    /// Returns whether the frames are [only for the other end of the link](RoutedHead::direct), and not routed.
     pub fn is_direct(&self) -> bool {
         self.from == self.to
     }

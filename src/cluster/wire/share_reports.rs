@@ -14,12 +14,12 @@ const MAX: usize = 1 << 20;
 /// The maximum number of reports in one frame.
 const FRAME_MAX: usize = 4096;
 
-/// Tells what has happened to messages.
+/// Tells an origin the outcomes of its messages for shared subscriptions, such as acknowledged or returned.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ShareReport {
     /// The number of the first report.
     pub first: u64,
-    /// The origin's numbers of its copies, and what has happened to the messages.
+    /// For each message, the number under which the origin keeps it, and its outcome.
     pub outcomes: Vec<(u64, ShareOutcome)>,
 }
 
@@ -37,7 +37,7 @@ impl ShareReport {
     }
 }
 
-/// The reports for one origin.
+/// The outcomes of one origin's messages for shared subscriptions, kept until the origin confirms them.
 #[derive(Debug, Default)]
 pub struct ShareReports {
     origin: Option<ReplicaId>,
@@ -54,11 +54,12 @@ impl ShareReports {
         self.log.is_empty()
     }
 
-    /// Adds the outcome for a copy of `origin`. Returns how many reports are forgotten because there is no room.
+    /// Queues the outcome of the message that `origin` keeps as number `copy`. Returns how many older reports were
+    /// dropped for lack of room.
     pub fn push(&mut self, origin: &ReplicaId, copy: u64, outcome: ShareOutcome) -> u64 {
         match &self.origin {
             Some(current) if current == origin => {}
-            // The copies of an earlier incarnation are gone with it.
+            // An earlier incarnation needs no report: the messages that it kept are gone with it.
             Some(current) if current.incarnation > origin.incarnation => return 0,
             _ => *self = ShareReports { origin: Some(origin.clone()), ..ShareReports::default() },
         }
@@ -73,7 +74,7 @@ impl ShareReports {
     /// Notes that a link to this incarnation is up. Everything that it has not confirmed is sent again.
     pub fn handle_link_up(&mut self, replica: &ReplicaId) {
         if self.origin.as_ref() != Some(replica) {
-            // Each incarnation counts its copies anew, so it must get no later report on those of an earlier one.
+            // Each incarnation numbers its messages anew, so it must get no report that was meant for an earlier one.
             *self = ShareReports { origin: Some(replica.clone()), ..ShareReports::default() };
         }
         self.sent = 0;
@@ -89,9 +90,10 @@ impl ShareReports {
         self.sent > 0
     }
 
-    /// Returns the next frame for the current way. If frames may be lost on this way, only one is sent at a time,
-    /// because the confirmation of a later frame would also confirm all frames before it.
+    /// Returns the next frame of reports. If the path may lose frames, only one is sent at a time, because the
+    /// confirmation of a later frame would also confirm all frames before it.
     pub fn poll_send(&mut self, is_lossy: bool) -> Option<ShareReport> {
+        debug_assert!(self.sent <= self.log.len(), "more reports count as sent than are kept");
         if self.sent == self.log.len() || (is_lossy && self.sent > 0) {
             return None;
         }
@@ -109,6 +111,7 @@ impl ShareReports {
     }
 
     fn forget_first(&mut self) {
+        debug_assert!(!self.log.is_empty(), "there is no report to forget");
         self.log.pop_front();
         self.heard += 1;
         self.sent = self.sent.saturating_sub(1);

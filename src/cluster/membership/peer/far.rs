@@ -5,7 +5,7 @@ use std::time::Instant;
 
 use super::{Peer, PeerState};
 
-/// A stream with more forwards to send has a backlog, and keeps in step with the others to its site.
+/// A stream with more unsent messages than this has a backlog, and is sent in step with the other streams to its site.
 const BACKLOG_FROM: u64 = 16;
 
 impl Peer {
@@ -37,7 +37,8 @@ impl Peer {
 }
 
 impl PeerState {
-    /// Tells the convoy where the stream is. Returns the highest number of a publish that it may send now.
+    /// Keeps a stream with a backlog in step with the other streams to the peer's site, so that a message for several
+    /// nodes crosses the WAN link once. Returns the highest publish number that the stream may send now.
     pub(super) fn keep_in_step(&mut self, now: Instant) -> u64 {
         let patience = self.patience();
         let Some(routed) = &mut self.routed else { return u64::MAX };

@@ -1,4 +1,5 @@
-//! The [letters](crate::cluster::wire::LettersOut) to and from a peer.
+//! The [letters](crate::cluster::wire::LettersOut) to and from a peer: numbered frames that are repeated until
+//! confirmed.
 
 use std::time::Instant;
 
@@ -8,7 +9,7 @@ use super::{Peer, PeerState, QUEUE_MAX};
 use crate::cluster::wire::LetterHead;
 
 impl Peer {
-    /// Like [`Peer::send`], but the frame is sent again if the way loses it.
+    /// Like [`Peer::send`], but the frame is kept until the peer confirms it, and is sent again if the path loses it.
     pub fn send_letter(&self, replica: &ReplicaId, frame: Vec<u8>, now: Instant) {
         let mut state = self.state.lock();
         if state.destination() == Some(replica) {
@@ -18,7 +19,7 @@ impl Peer {
         }
     }
 
-    /// Handles the confirmation of the letters before `next`.
+    /// Handles the peer's confirmation of all letters (reliably sent frames) with numbers below `next`.
     pub fn handle_letter_ack(&self, from: &ReplicaId, next: u64, now: Instant) {
         let mut state = self.state.lock();
         if state.letters.handle_ack(from, next) {
@@ -26,12 +27,13 @@ impl Peer {
         }
     }
 
-    /// Returns when the oldest letter was sent that the peer has not confirmed.
+    /// Returns when the oldest unconfirmed letter (reliably sent frame) for the peer was queued.
     pub fn oldest_letter(&self) -> Option<Instant> {
         self.state.lock().letters.waiting_since()
     }
 
-    /// Returns whether a letter of the peer is the next one, and the number with which to confirm its letters.
+    /// Returns whether a letter (reliably sent frame) from the peer is the next in order, and the number to
+    /// acknowledge.
     pub fn admit_letter(&self, from: &ReplicaId, head: LetterHead) -> (bool, u64) {
         let letters = &mut self.state.lock().letters_in;
         (letters.admit(from, head), letters.next())
@@ -39,7 +41,7 @@ impl Peer {
 }
 
 impl PeerState {
-    /// Moves the letters that the present way has not had into its queue.
+    /// Queues the letters (reliably sent frames) that have not been sent on the current path yet.
     pub(super) fn send_letters(&mut self) {
         let (to, queue) = match (&mut self.routed, &self.link) {
             (Some(routed), _) => (&routed.route.head.to, &mut routed.queue),

@@ -18,9 +18,10 @@ use crate::cluster::wire::relay::RoutedHead;
 use crate::machine::socket::PacketCount;
 use crate::pki::revocation::CertificateId;
 
-/// A link counts as full for this long after a sign of it, and if its answers are this late.
+/// A link counts as congested if pings queue for longer than this, and for this long after a read ends within a frame.
 const FULL_FOR: Duration = Duration::from_millis(600);
-/// With this many unconfirmed messages or bytes, a link gains more from QUIC than the handshake costs on a slow network.
+/// With this many unconfirmed messages or bytes, a link gains more from QUIC than the handshake costs on a slow
+/// network.
 const BUSY_FROM: (usize, usize) = (12, 32 << 10);
 
 /// A link that is up.
@@ -32,7 +33,7 @@ pub struct Link {
     pub replica: ReplicaId,
     /// The address of the other end.
     pub remote: SocketAddr,
-    /// The number that stands for that incarnation in the names of publishes.
+    /// The number that identifies the incarnation at the other end as the origin of publishes.
     pub origin: u64,
     /// The protocol version of the link.
     pub protocol: u16,
@@ -54,21 +55,21 @@ pub struct Link {
     pub started: Instant,
     /// The time that its handshake has taken.
     pub handshake: Duration,
-    /// The last answer to a ping.
+    /// When the last answered ping was sent, and when its answer came.
     pub proof: Mutex<LinkProof>,
     /// The shortest round trip so far, in microseconds. `u64::MAX` if there was none.
     pub shortest_round_trip: AtomicU64,
     /// When something last arrived, in microseconds since the link came up.
     pub heard_micros: AtomicU64,
-    /// When a read last ended within a frame, in the same unit.
+    /// When a read last ended in the middle of a frame, in microseconds since the link came up.
     pub partial_micros: AtomicU64,
-    /// Whether the writer is within a long frame.
+    /// Whether the writer is in the middle of a long frame, which it sends in pieces.
     pub has_long_frame: AtomicBool,
-    /// No other lock is taken while this is held.
+    /// Decides when to ping, and whether the link is silent. No other lock is taken while this is held.
     pub pings: Mutex<Pings>,
     /// Wakes the task that runs the timers of `pings`.
     pub wake_watch: Notify,
-    /// Other peers that are reached through this one.
+    /// The peers whose relayed path begins with this link.
     pub carried: Carried,
     /// The routed frames that wait for the writer. No other lock is taken while this is held.
     pub(in crate::cluster) passing: Mutex<HopQueue>,
@@ -87,7 +88,7 @@ pub struct Carried {
 }
 
 impl Link {
-    /// Sends whole frames of one node to another. Returns the number of those for which there is no room.
+    /// Queues whole frames from node `head.from` to node `head.to`. Returns how many were dropped for lack of room.
     pub fn pass(&self, head: &RoutedHead, frames: &[u8], now: Instant) -> u64 {
         let dropped = self.passing.lock().push(head, frames, now);
         self.wake.notify_one();
@@ -152,16 +153,17 @@ impl Link {
         is_late || !partial.is_zero() && now < self.started + partial + FULL_FOR
     }
 
-    /// Returns whether many messages wait for the link. `end` is the peer at its other end, unless that one is carried.
+    /// Returns whether many messages wait for the link. `end` is the peer at its other end, or `None` for a WAN link,
+    /// whose peers are all in `carried`.
     pub fn is_busy(&self, end: Option<&Peer>, is_thin: bool, now: Instant) -> bool {
         let (passing, carried) = (self.passing.lock().routed_bytes(), self.carried.peers());
         let mut backlogs = carried.iter().map(|it| &**it).chain(end).map(|it| it.backlog(now));
-        // On a thin network, small messages wait because they are gathered.
+        // On a recently congested network, small messages are held back to share packets, so only bytes count.
         passing >= BUSY_FROM.1
             || backlogs.any(|it| !is_thin && it.messages >= BUSY_FROM.0 || it.bytes >= BUSY_FROM.1)
     }
 
-    /// Changes the pings, and wakes the writer if one is due.
+    /// Applies `change` to the ping state, and wakes the writer if a ping is due.
     pub fn with_pings<R>(&self, change: impl FnOnce(&mut Pings) -> R) -> R {
         let mut pings = self.pings.lock();
         let result = change(&mut pings);
@@ -171,7 +173,7 @@ impl Link {
         result
     }
 
-    /// Finds out whether the link works.
+    /// Requests a ping, to find out whether the link works.
     pub fn test(&self, now: Instant) {
         self.with_pings(|pings| pings.test(now));
         self.wake_watch.notify_one();
@@ -209,7 +211,8 @@ impl Carried {
         self.any.store(true, Ordering::Release);
     }
 
-    /// Takes this node's frames that wait to be routed over this link. Peers that have another way by now are removed.
+    /// Takes this node's waiting frames for the peers that are reached through `link`. Peers that have another path by
+    /// now are removed from the list.
     pub fn take(&self, link: u64, now: Instant) -> Vec<(Arc<RoutedHead>, Vec<u8>)> {
         let mut taken = Vec::new();
         if self.any.load(Ordering::Acquire) {

@@ -11,9 +11,9 @@ const ADVANCES_WITHIN: Duration = Duration::from_secs(30);
 /// The reason why forwards to a live peer do not advance.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Stall {
-    /// The first link is busy with one long message.
+    /// The first link of the path is busy with one long message.
     LongMessage,
-    /// The first link was replaced meanwhile, and carries nothing since.
+    /// The first link of the path was replaced during the wait, and the new link gets no answers either.
     Blocked,
     /// Any other reason.
     Unconfirmed,
@@ -46,14 +46,15 @@ impl Peer {
             link.started > waiting.max(state.acknowledged),
         );
         Some(match () {
-            // A link that has just opened may be the end of an outage.
+            // A new link counts as blocked only after some time without an answer: it may just have ended an outage.
             () if is_new && (link.answered()..now).contains(&(link.started + patience / 4)) => Stall::Blocked,
             () if works && link.has_long_frame.load(Ordering::Relaxed) => Stall::LongMessage,
             () => Stall::Unconfirmed,
         })
     }
 
-    /// Returns the blocks of the stream, the oldest first, if that advances on a slow link to the peer.
+    /// Returns the names of the blocks of message bodies in the stream to the peer, the oldest first. The list is empty
+    /// unless a backlog is being sent, with progress, over a link that may have little bandwidth.
     pub(in crate::cluster) fn forwarded_blocks(&self, now: Instant) -> Vec<u64> {
         let mut state = self.state.lock();
         let link = state.link.as_ref().filter(|link| link.is_quiet());

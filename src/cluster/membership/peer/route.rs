@@ -1,9 +1,9 @@
 //! Peers that are reached through other nodes, in this site or in another.
 //!
-//! Frames for such a peer wait in a queue of their own, from which the writer of the first link takes them. Any hop may drop
-//! them. So before a forward is sent on a route, the peer is asked for its position in the stream, and again whenever no
-//! acknowledgements arrive. The question travels behind the forwards. Its answer therefore tells which of them were lost,
-//! and nothing is sent again into a queue that is only long.
+//! Frames for such a peer wait in a queue of their own, from which the writer of the first link takes them. Any hop may
+//! drop them. So before a forward is sent on a route, the peer is asked for its position in the stream, and again
+//! whenever no acknowledgements arrive. The question travels behind the forwards. Its answer therefore tells which of
+//! them were lost, and nothing is sent again into a queue that is only long.
 
 use std::ops::RangeInclusive;
 use std::sync::Arc;
@@ -21,50 +21,51 @@ use crate::cluster::wire::frame::Frame;
 use crate::cluster::wire::kind;
 use crate::cluster::wire::relay::{AskPosition, Position, RoutedHead};
 
-/// The peer is asked again for its position if nothing comes back for this time, besides the measured delays. The time doubles with
-/// each further question, [`RETRIES_MAX`] times.
+/// The peer is asked again for its position if nothing comes back for this time, besides the measured delays. The time
+/// doubles with each further question, [`RETRIES_MAX`] times.
 const WAIT_MAX: Duration = Duration::from_millis(500);
-/// The wait for the first question on a route, with two round trips. Its hops may not all know the route yet.
+/// How long to wait, besides two round trips, for the peer's first answer on a new path before asking again. The relays
+/// may not all know the path yet.
 const FIRST_WAIT_MAX: Duration = Duration::from_millis(300);
 const RETRIES_MAX: u32 = 3;
 
-/// A way through other nodes.
+/// A path to a peer through other nodes.
 #[derive(Debug)]
 pub struct Route {
-    /// The first link or line.
+    /// The first link or WAN link of the path.
     pub via: Arc<Link>,
     /// The incarnations at both ends.
     pub head: Arc<RoutedHead>,
-    /// A number that changes with any link or line on the way.
+    /// Identifies the path. It changes when any link or WAN link of the path is replaced.
     pub path: u64,
     /// The nodes in between, as far as they are known.
     pub through: Arc<[NodeName]>,
-    /// Whether all its links answer.
+    /// Whether all links of the path answer pings.
     pub is_sound: bool,
-    /// The streams to the peer's site, if that is another one.
+    /// For a peer in another site: keeps the streams to the nodes of that site in step.
     pub convoy: Option<Arc<Convoy>>,
 }
 
-/// The state of a route that is in use.
+/// A relayed path that is in use, with its waiting frames.
 #[derive(Debug)]
 pub(super) struct Routed {
     pub route: Route,
     /// Frames that wait for the writer of the first link.
     pub queue: Vec<u8>,
-    /// QoS 0 messages that wait for it.
+    /// QoS 0 messages that wait for the writer of the first link.
     pub at_most_once: Vec<u8>,
-    /// The time that the first answer has taken. Forwards are sent only after it.
+    /// How long the peer took to first tell its stream position on this path. QoS 1 and 2 messages wait until it has.
     pub answered_in: Option<Duration>,
     pub is_in_convoy: bool,
-    /// When the peer was last asked for its position, and how often in vain.
+    /// When the peer was last asked for its stream position, and how often it has not answered.
     asked: Option<(Instant, u32)>,
-    /// The questions on this route.
+    /// The numbers of the requests for the peer's stream position that were sent on this path.
     tokens: RangeInclusive<u64>,
 }
 
 impl Peer {
-    /// Sets the route to the peer, and whether the peer counts as alive. Without a route, the link is the way if there is
-    /// one. Returns whether the way now leads through other nodes than before.
+    /// Sets the relayed path to the peer, and whether the peer counts as alive. With `None`, the direct link is used if
+    /// there is one. Returns whether the relays have changed.
     pub fn review_route(
         self: &Arc<Peer>,
         route: Option<Route>,
@@ -102,7 +103,7 @@ impl Peer {
         is_moved
     }
 
-    /// Ends the route at once, because it cannot work any more.
+    /// Stops using the relayed path at once, because it cannot work any more.
     pub fn end_route(&self) {
         let mut state = self.state.lock();
         if state.routed.is_some() {
@@ -111,31 +112,31 @@ impl Peer {
         }
     }
 
-    /// Returns the incarnation of the peer to which there is a route, and the first hop.
+    /// If the peer has a relayed path, returns the incarnation at its end and the node at the end of its first link.
     pub fn first_hop(&self) -> Option<(ReplicaId, ReplicaId)> {
         let state = self.state.lock();
         state.routed.as_ref().map(|Routed { route, .. }| (route.head.to.clone(), route.via.replica.clone()))
     }
 
-    /// Returns numbers that change with the way to the peer, if there is one.
+    /// Returns the ids of the first link and of the path to the peer. Callers compare them to notice a change of path.
     pub fn way(&self) -> Option<(u64, u64)> {
         let state = self.state.lock();
         let routed = state.routed.as_ref().map(|Routed { route, .. }| (route.via.id, route.path));
         routed.or(state.link.as_ref().map(|link| (link.id, 0)))
     }
 
-    /// Returns the link or line on which frames for this incarnation of the peer set out.
+    /// Returns the first link or WAN link of the path to this incarnation of the peer.
     pub fn first_link_to(&self, replica: &ReplicaId) -> Option<Arc<Link>> {
         let state = self.state.lock();
         state.first_link().filter(|_| state.destination() == Some(replica)).cloned()
     }
 
-    /// Returns the time that a question and its answer take.
+    /// Returns the round trip of the path to the peer, with its further delays.
     pub fn delay(&self) -> Delay {
         self.state.lock().stream.delay()
     }
 
-    /// Returns the way to this incarnation of the peer, if it works.
+    /// Returns the relays and the round trip of the path to this incarnation of the peer, if the path works.
     pub fn path_to(&self, replica: &ReplicaId) -> Option<PathStatus> {
         let state = self.state.lock();
         state.destination().filter(|destination| *destination == replica)?;
@@ -144,9 +145,9 @@ impl Peer {
             return (!gauge.is_silent())
                 .then(|| PathStatus { through: Vec::new(), round_trip: gauge.round_trip() });
         };
-        // The peer may know no way back.
+        // A path whose links all work may still get no answers, if the peer knows no path back.
         let is_unanswered = routed.answered_in.is_none() && routed.asked.is_some_and(|(_, times)| times > 1);
-        // The published round trip of a short link is zero. Each is taken to be like the first one.
+        // Fast links publish a round trip of zero. In that case, assume that each hop takes as long as the first.
         let like_first = routed.route.via.round_trip() * (routed.route.through.len() as u32 + 1);
         let round_trip =
             Some(state.stream.delay().round_trip).filter(|it| !it.is_zero()).unwrap_or(like_first);
@@ -154,7 +155,7 @@ impl Peer {
             .then(|| PathStatus { through: routed.route.through.to_vec(), round_trip })
     }
 
-    /// Handles the position of the other end, which it has sent on a route.
+    /// Handles the peer's answer, on a relayed path, about how much of the stream it has. Sending resumes from there.
     pub fn handle_position(&self, from: &ReplicaId, position: Position, now: Instant) {
         let (mut state, mut done) = (self.state.lock(), Vec::new());
         let Some(routed) = &mut state.routed else { return };
@@ -175,7 +176,8 @@ impl Peer {
         confirm_all(done, now);
     }
 
-    /// Takes the waiting frames for the writer of `link`. Returns `false` if the peer is not reached on this link any more.
+    /// Takes the waiting frames for the writer of `link`. Returns `false` if the peer is not reached on this link any
+    /// more.
     pub(super) fn take_routed(
         &self,
         link: u64,
@@ -197,7 +199,7 @@ impl Peer {
 }
 
 impl PeerState {
-    /// Returns the link or line on which frames for the peer set out.
+    /// Returns the first link or WAN link of the path to the peer.
     pub(super) fn first_link(&self) -> Option<&Arc<Link>> {
         self.routed.as_ref().map(|routed| &routed.route.via).or(self.link.as_ref())
     }
@@ -221,7 +223,7 @@ impl PeerState {
         self.progress = now;
     }
 
-    /// Makes the link the way, if there is one. Everything that was not acknowledged is sent again.
+    /// Switches from the relayed path to the direct link, if there is one. Everything unacknowledged is sent again.
     pub(super) fn leave_route(&mut self, now: Instant) {
         if let Some(routed) = self.routed.take()
             && self.link.as_ref().is_some_and(|link| link.replica == routed.route.head.to)
@@ -235,7 +237,8 @@ impl PeerState {
         self.progress = now;
     }
 
-    /// Asks for the first time. A peer in another site is asked once there is anything to send: most pairs never have.
+    /// Asks the peer for its stream position, if that has not been done on this path. A peer in another site is asked
+    /// only once there is anything to send, which for most pairs of nodes is never.
     pub(super) fn ask_if_needed(&mut self, now: Instant) {
         if let Some(Routed { asked: None, route, .. }) = &self.routed
             && (route.convoy.is_none() || self.stream.last() > 0 || !self.share_reports.is_empty())
@@ -267,7 +270,7 @@ impl PeerState {
     /// Returns the time after which a missing acknowledgement suggests that a hop has dropped frames.
     pub(super) fn patience(&self) -> Duration {
         let delay = self.stream.delay();
-        // On a fast way, a late answer was held up by a fault, and says nothing about the next one.
+        // The cap matters on a fast path, where a late answer came from a fault and says nothing about the next one.
         WAIT_MAX + 4 * delay.total() + (4 * self.stream.slowest_answer()).min(64 * delay.round_trip)
     }
 
@@ -288,7 +291,7 @@ impl PeerState {
     }
 }
 
-/// Appends the frames of a queue that would not be sent again.
+/// Copies the handover and goodbye frames from the queue of a former path to `to`, because nothing else repeats them.
 fn carry_over(mut queue: &[u8], to: &mut Vec<u8>) {
     while let Ok(Some((frame, length))) = Frame::parse(queue) {
         let (frames, rest) = queue.split_at(length);
