@@ -1,11 +1,12 @@
-//! References to blocks. The last one that goes says so, and no search for unused blocks is needed.
+//! Counted references to blocks of message bodies. Dropping the last reference lists the block as released, so no
+//! search for unused blocks is needed.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
 
 use parking_lot::Mutex;
 
-/// A reference to a block. The node keeps the block, or fetches it, as long as there is one.
+/// A counted reference to a block of message bodies. While one exists, the node keeps the block, or fetches it.
 #[derive(Debug)]
 pub struct BlockRef(Arc<Block>);
 
@@ -18,7 +19,8 @@ pub(super) struct Block {
     released: Released,
 }
 
-/// The names of blocks that have lost their last reference. They may have new ones. No other lock is taken under this one.
+/// The names of blocks whose last reference was dropped. A listed block may have new references by now. No other lock
+/// is taken while this one is held.
 pub(super) type Released = Arc<Mutex<Vec<u64>>>;
 
 impl Block {
@@ -41,7 +43,6 @@ impl Block {
 }
 
 impl BlockRef {
-    /// Returns the block's name.
     pub fn name(&self) -> u64 {
         self.0.name
     }

@@ -1,4 +1,4 @@
-//! All blocks of a node: where each is, and which are still to be written, fetched or deleted.
+//! The table of a node's blocks of message bodies: where each is, and which have to be written, fetched or deleted.
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
@@ -13,18 +13,18 @@ use super::{Budget, Losses, Usage};
 use crate::message::BLOCK_NAME_BITS;
 use crate::store::{Changes, StateFile};
 
-/// A block to which nothing refers here.
+/// A block of message bodies that no backlog on this node refers to.
 #[derive(Clone, Copy, Debug)]
 pub struct UnusedBlock {
-    /// Its name.
     pub name: u64,
-    /// Whether runs on other nodes may refer to it.
+    /// Whether backlogs on other nodes may refer to the block.
     pub is_shared: bool,
-    /// Whether such a run may be one whose messages are not delivered yet.
+    /// Whether another node may need the block for messages that are not delivered yet.
     pub is_lent: bool,
 }
 
-/// All blocks of a node, and its budgets. No other lock is taken under its own.
+/// All blocks of message bodies on a node, and the memory and disk budgets of its backlogs. No other lock is taken
+/// while the table's lock is held.
 #[derive(Debug, Default)]
 pub struct Blocks {
     table: Mutex<Table>,
@@ -38,7 +38,7 @@ pub struct Blocks {
     /// Whether a budget was used up at the last check.
     is_full: AtomicBool,
     pub(super) reads: super::reading::ReadPermits,
-    /// The clients that fetch runs.
+    /// Counts the clients that are loading their backlogs from the disk.
     pub fetchers: super::Fetchers,
     /// Wakes the readers when a missing block has arrived or is given up.
     pub(super) settled: Notify,
@@ -46,7 +46,7 @@ pub struct Blocks {
     pub wanted: Notify,
     /// The acknowledged messages that were lost.
     pub losses: Losses,
-    /// The clock by which runs have their times.
+    /// Detects jumps of the wall clock, which must not make stored messages older.
     pub clock: super::ClockWatch,
 }
 
@@ -64,10 +64,10 @@ struct Table {
     unwritten: usize,
     /// The parts of `total` and of `in_memory` that were unused at the last check.
     unused: (usize, usize),
-    /// The names of these blocks.
+    /// The names of the blocks that were unused at the last check.
     unused_names: BTreeSet<u64>,
     released: Released,
-    /// The blocks that were given up. Some may have arrived since, or be unused.
+    /// The blocks that no other node could supply. Some may have arrived since, or be unused.
     lost: BTreeSet<u64>,
 }
 
@@ -76,7 +76,8 @@ struct Slot {
     block: Arc<Block>,
     place: Place,
     bytes: Option<Bytes>,
-    /// Whether the bytes stay in memory until they go to the keeper with the first run that refers to them.
+    /// Whether the block's bytes stay in memory until they are sent to the keeper, with the first messages that use
+    /// them.
     awaits_keeper: bool,
     is_shared: bool,
     is_lent: bool,
@@ -85,13 +86,14 @@ struct Slot {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Place {
     Missing,
-    /// No node has it.
+    /// No node has the block.
     Lost,
-    /// It is in memory, and the node has no disk.
+    /// The block is in memory, and the node has no disk.
     Memory,
     Unwritten,
     Disk,
-    /// It is on the disk, and the last read has failed. It is read again, and fetched meanwhile if another node has it.
+    /// The block is on the disk, but the last read failed. The read is retried, and other nodes are asked for the
+    /// block.
     Unreadable,
 }
 
@@ -110,12 +112,12 @@ impl Slot {
         !matches!(self.place, Place::Missing | Place::Lost)
     }
 
-    /// Returns whether another node is asked for it.
+    /// Returns whether the block has to be fetched from another node.
     fn is_sought(&self) -> bool {
         matches!(self.place, Place::Missing | Place::Unreadable)
     }
 
-    /// Returns what it adds to the three sums of the table.
+    /// Returns the bytes that the block adds to the table's sums `total`, `in_memory` and `unwritten`.
     fn sizes(&self) -> [usize; 3] {
         let counts = [self.is_here(), self.bytes.is_some(), self.place == Place::Unwritten];
         counts.map(|counts| if counts { self.block.size() } else { 0 })
@@ -123,7 +125,7 @@ impl Slot {
 }
 
 impl Table {
-    /// Changes a slot, and keeps the sums right.
+    /// Applies `change` to a block's entry, and updates the table's byte counts.
     fn change<T>(&mut self, name: u64, change: impl FnOnce(&mut Slot) -> T) -> Option<T> {
         let slot = self.slots.get_mut(&name)?;
         let (before, result) = (slot.sizes(), change(slot));
@@ -137,7 +139,7 @@ impl Table {
         Some(result)
     }
 
-    /// Returns the reference to a block, which is missing if it is new.
+    /// Returns a reference to a block. An unknown block is entered as missing.
     fn refer(&mut self, name: u64, size: usize) -> BlockRef {
         let new = || Slot {
             block: Block::new(name, size, self.released.clone()),
@@ -179,7 +181,7 @@ impl Blocks {
         Budget { disk: budget.disk.map(|disk| disk.max(self.raised_disk.load(Ordering::Relaxed))), ..budget }
     }
 
-    /// Raises the budget for the disk to these bytes, if that is clearly more.
+    /// Raises the disk budget to `bytes`, if the current budget is below seven eighths of that.
     pub fn raise_disk_budget(&self, bytes: usize) {
         if self.budget().disk.is_some_and(|disk| bytes - bytes / 8 > disk) {
             self.raised_disk.store(bytes, Ordering::Relaxed);
@@ -196,19 +198,20 @@ impl Blocks {
         }
     }
 
-    /// Notes that all runs are restored. The blocks that are left over may have been lent before the start.
+    /// Notes that all backlogs are restored from disk. Blocks that none of them uses are marked as possibly needed by
+    /// other nodes, which may have taken over their messages before the restart.
     pub fn finish_restore(&self) {
         self.table.lock().slots.values_mut().for_each(|slot| slot.is_lent = !slot.is_used());
     }
 
-    /// Returns the bytes that backlogs take. Blocks count until [`Blocks::unused`] finds them.
+    /// Returns the bytes that backlogs take. An unreferenced block still counts until [`Blocks::unused`] has found it.
     pub fn usage(&self) -> Usage {
         let (table, loose) = (self.table.lock(), self.loose.load(Ordering::Relaxed));
         let disk = if self.has_disk() { table.total.saturating_sub(table.unused.0) } else { 0 };
         Usage { loose, memory: loose + table.in_memory.saturating_sub(table.unused.1), disk }
     }
 
-    /// Returns the bytes of loose entries.
+    /// Returns the bytes of the messages that all backlogs hold individually in memory, outside of blocks.
     pub fn loose_bytes(&self) -> usize {
         self.loose.load(Ordering::Relaxed)
     }
@@ -248,7 +251,7 @@ impl Blocks {
     /// Adds a new block. With `is_shared`, it belongs to a backlog that other nodes may get.
     pub(super) fn create(&self, bytes: Bytes, is_shared: bool) -> BlockRef {
         let mut table = self.table.lock();
-        // Names follow each other from a random one, so that no two starts of any nodes give the same.
+        // Block names count up from a random number, so that no two incarnations of any nodes use the same name.
         if table.last_name == 0 {
             table.last_name = getrandom::u64().unwrap_or_default() >> (65 - BLOCK_NAME_BITS);
         }
@@ -258,21 +261,23 @@ impl Blocks {
         table.fill(name, bytes, self.has_disk());
         table.change(name, |slot| (slot.is_shared, slot.awaits_keeper) = (is_shared, is_shared));
         drop(table);
-        // A burst may be over before the next periodic check.
+        // Check the budget now, because a burst of publishes may be over before the next periodic check.
         if self.budget().refuses(self.usage()) {
             self.note_full(true);
         }
         block
     }
 
-    /// Returns a block that another backlog has sealed, if a run with this value of `is_shared` may refer to it.
+    /// Returns an existing block for reuse by another backlog, if it is present and in use. A backlog that other nodes
+    /// may get (`is_shared`) can only reuse a block that is marked as shared.
     pub(super) fn find(&self, name: u64, is_shared: bool) -> Option<BlockRef> {
         let table = self.table.lock();
         let slot = table.slots.get(&name)?;
         (slot.is_here() && slot.is_used() && slot.is_shared >= is_shared).then(|| slot.block.refer())
     }
 
-    /// Returns the reference to a block of a run from a disk or another node. If the block is not here, it is fetched.
+    /// Returns a reference to a block for a backlog that came from disk or from another node. A missing block is
+    /// fetched.
     pub(super) fn link(&self, name: u64, size: usize) -> BlockRef {
         let mut table = self.table.lock();
         let was_wanted = table.is_missing(name);
@@ -295,14 +300,14 @@ impl Blocks {
 
     // The disk and the keeper.
 
-    /// Adds the removals of deleted blocks to `changes`. Call this before the runs of the batch are collected.
+    /// Adds the removals of deleted blocks to `changes`. Call this before the backlogs' changes are added to the batch.
     pub fn take_removed(&self, changes: &mut Changes) {
         std::mem::take(&mut self.table.lock().removed)
             .into_iter()
             .for_each(|name| changes.remove_block(name));
     }
 
-    /// Adds the new blocks to `changes`. Call this after the runs of the batch are collected.
+    /// Adds the new blocks to `changes`. Call this after the backlogs' changes are added to the batch.
     pub fn take_unsaved(&self, changes: &mut Changes) {
         let table = &mut *self.table.lock();
         for name in std::mem::take(&mut table.unsaved) {
@@ -322,7 +327,8 @@ impl Blocks {
         }
     }
 
-    /// Returns the bytes of a new block once, for the batch with which the keeper gets its first run.
+    /// Returns the bytes of a new block, to be sent to the keeper with the first messages that use it. Later calls
+    /// return `None`.
     pub fn take_for_keeper(&self, block: &BlockRef) -> Option<Bytes> {
         let take = |slot: &mut Slot| slot.bytes.clone().filter(|_| std::mem::take(&mut slot.awaits_keeper));
         self.table.lock().change(block.name(), take)?
@@ -339,7 +345,7 @@ impl Blocks {
         block
     }
 
-    /// Notes the place in which a read from the disk has found a block. Returns whether that is news. A block that is
+    /// Notes the result of reading a block from disk. Returns whether the block's state has changed. A block that is
     /// damaged or unreadable is fetched from another node.
     pub(super) fn handle_read(&self, name: u64, found: Place) -> bool {
         let note =
@@ -376,7 +382,7 @@ impl Blocks {
         self.table.lock().missing.push_back(name);
     }
 
-    /// Notes that no other node has a block. Its messages are lost, unless this one has it.
+    /// Notes that no other node has a block. The block's messages are lost, unless it is on this node.
     pub fn give_up(&self, name: u64) {
         let mut table = self.table.lock();
         table.lost.insert(name);
@@ -388,7 +394,7 @@ impl Blocks {
         self.settled.notify_waiters();
     }
 
-    /// Returns the blocks that no node has although runs here refer to them, in order.
+    /// Returns the sorted names of the blocks that backlogs here refer to, but that no node has.
     pub fn lost(&self) -> Vec<u64> {
         let Table { lost, slots, .. } = &mut *self.table.lock();
         lost.retain(|name| slots.get(name).is_some_and(|slot| slot.place == Place::Lost));
@@ -400,12 +406,12 @@ impl Blocks {
         self.table.lock().slots.get(&name).map_or(0, |slot| slot.block.size())
     }
 
-    /// Returns whether a run here refers to a block that has still to come.
+    /// Returns whether a backlog here refers to this block, and the block still has to be fetched.
     pub fn is_missing(&self, name: u64) -> bool {
         self.table.lock().is_missing(name)
     }
 
-    /// Returns whether a run here refers to a block that a crash would take, or that has still to come.
+    /// Returns whether a backlog here refers to this block, and the block still has to be fetched or written to disk.
     pub fn is_unsafe(&self, name: u64) -> bool {
         let is_unsafe = |slot: &Slot| slot.is_used() && (slot.is_sought() || slot.place == Place::Unwritten);
         self.table.lock().slots.get(&name).is_some_and(is_unsafe)

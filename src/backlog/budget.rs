@@ -3,24 +3,25 @@
 use super::{Backlog, Entry};
 use crate::machine::clock::Clocks;
 pub use crate::unit::UNLIMITED;
-/// The bytes of entries after which a run ends, unless the budget is small.
+/// The size in bytes of a run: a group of backlog messages that leaves memory together. A small budget lowers it.
 const RUN_BYTES: usize = 256 << 10;
-/// The most bytes of loose entries. A start reads all of them, and they take more memory than blocks.
+/// The most bytes of messages that backlogs hold individually, outside of blocks. A starting node reads all of them,
+/// and they take more memory than blocks.
 const LOOSE_MAX: usize = 48 << 20;
-/// The most bytes of blocks that wait for the disk before publishers do.
+/// When more bytes of blocks than this wait to be written to disk, publishers have to wait.
 const UNWRITTEN_MAX: usize = 16 << 20;
 
-/// The hundredths of a budget at which publishes are refused, if that is the policy.
+/// The percentage of a budget at which publishes are refused, if that is the overflow policy.
 const REFUSE_AT: usize = 95;
 /// The bytes that other nodes may acknowledge until they learn that this one refuses publishes.
 const UNDER_WAY: usize = 256 << 20;
 
-/// The budgets of a node, in bytes.
+/// The memory and disk space that all backlogs of a node may take, in bytes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Budget {
-    /// Loose entries, and blocks that are in memory.
+    /// The limit for backlog messages in memory, held individually or in blocks.
     pub memory: usize,
-    /// Blocks in the data directory. `None` without one.
+    /// The limit for blocks of message bodies in the data directory. `None` if the node has no data directory.
     pub disk: Option<usize>,
     /// The policy for a budget that is used up.
     pub overflow: Overflow,
@@ -40,9 +41,9 @@ pub enum Overflow {
 /// The bytes that the backlogs of a node take.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Usage {
-    /// Loose entries. A message counts for each backlog that has it.
+    /// The bytes of messages held individually in memory. A message counts once for each backlog that has it.
     pub loose: usize,
-    /// Loose entries and blocks in memory.
+    /// The bytes in memory: individually held messages, and blocks of message bodies.
     pub memory: usize,
     /// Blocks that are in the data directory or on their way there.
     pub disk: usize,
@@ -53,14 +54,13 @@ pub struct Usage {
 pub struct BacklogSize {
     /// The number of messages.
     pub messages: usize,
-    /// The memory that they would take, in bytes.
+    /// The memory that the messages would take if all were loaded, in bytes.
     pub bytes: usize,
-    /// How long the oldest has waited.
+    /// How long the oldest message has waited.
     pub oldest: std::time::Duration,
 }
 
 impl<T: Entry> Backlog<T> {
-    /// Returns the size of the backlog.
     pub fn size(&self, clocks: Clocks) -> BacklogSize {
         let of_run = || Some(clocks.to_past_instant(self.runs().next()?.times().oldest_ms));
         let since = self.loaded_from(0).next().and_then(|oldest| oldest.describe().2).or_else(of_run);
@@ -80,7 +80,7 @@ impl Default for Budget {
 }
 
 impl Budget {
-    /// Returns the bytes of entries after which a run ends.
+    /// Returns the size in bytes of a run: a group of backlog messages that leaves memory together.
     pub fn run_bytes(&self) -> usize {
         (self.memory.min(self.disk.unwrap_or(usize::MAX)) / 256).clamp(512, RUN_BYTES)
     }
@@ -90,12 +90,13 @@ impl Budget {
         2 * self.run_bytes()
     }
 
-    /// Returns the bytes of loose entries beyond which short backlogs are sealed, too.
+    /// Returns the bytes of individually held messages beyond which even short backlogs are moved into blocks.
     pub fn loose_max(&self) -> usize {
         (self.memory / 4).min(LOOSE_MAX)
     }
 
-    /// Returns the part of [`Budget::loose_max`] that sleeping sessions may have.
+    /// Returns the share of [`Budget::loose_max`] for the in-memory messages of offline sessions that are kept in
+    /// compact form.
     pub fn sleeping_max(&self) -> usize {
         self.loose_max() / 16
     }
@@ -133,7 +134,7 @@ impl Budget {
         }
     }
 
-    /// Returns by how many bytes `usage` exceeds this many hundredths of a budget.
+    /// Returns by how many bytes `usage` exceeds `percent` percent of the memory or the disk budget, whichever is more.
     pub fn excess(&self, usage: Usage, percent: usize) -> usize {
         let beyond = |used: usize, budget: usize| used.saturating_sub((budget / 100).saturating_mul(percent));
         beyond(usage.memory, self.memory).max(self.disk.map_or(0, |disk| beyond(usage.disk, disk)))

@@ -1,5 +1,6 @@
-//! The steps of the cluster's time. Runs and records go by that time, and do not change when it is set. A box without a
-//! battery sets it some time after each start, and no waiting message has become older by that.
+//! Tracks jumps (*steps*) of the cluster's wall clock. Stored messages and history records keep their timestamps when
+//! the clock is set. A device without a clock battery sets it some time after each boot, which must not age waiting
+//! messages.
 
 use parking_lot::Mutex;
 use serde::{Deserialize, Serialize};
@@ -7,16 +8,16 @@ use serde::{Deserialize, Serialize};
 use super::Run;
 use crate::machine::clock::Clocks;
 
-/// A smaller step does not count.
+/// A jump of the wall clock by less than this is ignored.
 const STEP_MIN_MS: u64 = 30_000;
-/// The most steps that are remembered.
+/// The most clock jumps that are remembered.
 const STEPS_MAX: usize = 16;
 
-/// The steps forward, oldest first: the time after each, and its size, in milliseconds.
+/// The forward jumps of the wall clock, oldest first: the time after each jump, and its size, in milliseconds.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ClockSteps(Vec<(u64, u64)>);
 
-/// Notices the steps of a node's clock. No other lock is taken under its own.
+/// Detects jumps of a node's wall clock. No other lock is taken while its lock is held.
 #[derive(Debug, Default)]
 pub struct ClockWatch(Mutex<Watched>);
 
@@ -28,12 +29,13 @@ struct Watched {
 }
 
 impl ClockSteps {
-    /// Returns the milliseconds that the clock has skipped since a run began.
+    /// Returns the milliseconds that the clock has jumped forward since the oldest message of `run` was queued.
     pub fn skipped(&self, run: &Run) -> u64 {
         self.skipped_since(run.times().oldest_ms)
     }
 
-    /// Returns the milliseconds that the clock has skipped since this time. A time within a step is that of another node.
+    /// Returns the milliseconds that the clock has jumped forward since `wall_ms`. A time inside a skipped interval
+    /// comes from another node's clock, so that jump does not count.
     fn skipped_since(&self, wall_ms: u64) -> u64 {
         self.0
             .iter()
@@ -68,7 +70,8 @@ impl ClockSteps {
 }
 
 impl ClockWatch {
-    /// Returns the steps up to now. Read the clocks before this.
+    /// Checks for a new jump of the wall clock, and returns all jumps so far. Read the time to be corrected before this
+    /// call.
     pub fn steps(&self) -> ClockSteps {
         let Watched { steps, last, is_unsaved } = &mut *self.0.lock();
         let clocks = Clocks::read();
@@ -80,17 +83,17 @@ impl ClockWatch {
         steps.clone()
     }
 
-    /// Notes the clocks by which the state was restored.
+    /// Sets the baseline for detecting clock jumps to the clock readings with which the node restored its state.
     pub fn begin_at(&self, clocks: Clocks) {
         self.0.lock().last = Some(clocks);
     }
 
-    /// Restores the steps of earlier starts.
+    /// Restores the clock jumps that earlier incarnations have saved.
     pub fn restore(&self, steps: ClockSteps) {
         self.0.lock().steps = steps;
     }
 
-    /// Returns the steps if they have changed since the last call.
+    /// Returns the clock jumps for saving, if they have changed since the last call.
     pub fn take_unsaved(&self) -> Option<ClockSteps> {
         let steps = self.steps();
         std::mem::take(&mut self.0.lock().is_unsaved).then_some(steps)

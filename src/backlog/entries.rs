@@ -1,4 +1,5 @@
-//! One backlog: its loose entries and its runs, in the order of their numbers.
+//! One backlog, in the order of its message numbers. *Loose* entries are in memory. A *run* lists a group of messages
+//! whose bodies are in blocks, and is *loaded* when a receiver needs them.
 
 use std::collections::{VecDeque, vec_deque};
 use std::iter::Peekable;
@@ -15,46 +16,49 @@ pub trait Entry: Sized {
     /// An empty backlog with room for more entries than this releases its memory.
     const IDLE_CAPACITY: usize;
 
-    /// Returns its number. Entries at the end of a backlog may have none yet, which is `u64::MAX`.
+    /// Returns the entry's sequence number in the backlog. The newest entries may have none yet, and return `u64::MAX`.
     fn number(&self) -> u64;
 
-    /// Returns the memory that it takes, in bytes.
+    /// Returns the memory that the entry takes, in bytes.
     fn size(&self) -> usize;
 
-    /// Returns whether it was loaded from a run.
+    /// Returns whether the entry was loaded back into memory from a block.
     fn is_loaded(&self) -> bool;
 
-    /// Returns the message, unless the entry has to stay in memory.
+    /// Returns the message if it may be moved into a block, or `None` if the entry has to stay in memory.
     fn sealable(&self) -> Option<&Arc<Message>>;
 
-    /// Returns all of the entry but its number and its message: the name of the publish, how the backlog has it, and
-    /// since when it waits.
+    /// Returns the entry's metadata: the identifier of the publish, the encoded delivery options, and when it was
+    /// queued.
     fn describe(&self) -> (Option<PublishId>, How, Option<Instant>);
 
-    /// Returns the entry for a message of a run. Returns `None` if the stub is malformed.
+    /// Rebuilds an entry from its metadata (`stub`) and the message read from a block. Returns `None` if the stub is
+    /// malformed.
     fn load(stub: &Stub, message: Message, clocks: Clocks) -> Option<Self>;
 }
 
 /// A message of a backlog, in memory or not.
 #[derive(Debug)]
 pub enum Item<T> {
-    /// A message that is in no run.
+    /// A message that is held in memory.
     Loose(T),
-    /// A message of a run.
+    /// The metadata of a message whose body is in a block.
     Stub(Stub),
 }
 
-/// Numbered messages that wait. A run that is loaded stays until all its entries are gone.
+/// A queue of numbered messages. Some are in memory, and the rest are in runs: groups whose bodies are in blocks. A run
+/// that was loaded into memory stays listed until all its messages are removed.
 #[derive(Debug)]
 pub struct Backlog<T> {
     pub(super) loose: VecDeque<T>,
     pub(super) loose_bytes: usize,
-    /// The bytes that were appended since entries were last sealed.
+    /// The bytes that were appended since entries were last moved into blocks.
     pub(super) fresh_bytes: usize,
     slots: VecDeque<Slot>,
-    /// The number and the bytes of the messages in runs that are not loaded.
+    /// The count and the bytes of the messages that are only in blocks, and not loaded into memory.
     unloaded: (usize, usize),
-    /// Messages of loaded runs with lower numbers are gone.
+    /// Messages with lower numbers were already removed, even if a loaded run (a stored group of messages) still lists
+    /// them.
     floor: u64,
     revision: u64,
     was_refunded: bool,
@@ -74,7 +78,7 @@ enum SlotState {
     Loaded,
 }
 
-/// The bytes of loose entries that the node's budget knows of.
+/// The bytes of one backlog's in-memory entries that count against the node's budget. Dropping it releases them.
 #[derive(Debug)]
 pub(super) struct Charge(Arc<Blocks>, usize);
 
@@ -90,7 +94,7 @@ impl Charge {
     #[inline]
     pub fn set(&mut self, bytes: usize) {
         if self.1 != bytes {
-            // The sum wraps around if the backlog has shrunk.
+            // If the backlog has shrunk, the wrapping addition subtracts the difference.
             self.0.loose.fetch_add(bytes.wrapping_sub(self.1), Ordering::Relaxed);
             self.1 = bytes;
         }
@@ -147,7 +151,7 @@ impl<T: Entry> Backlog<T> {
         self.loose_bytes + self.unloaded.1
     }
 
-    /// Returns the memory that the loose entries take, in bytes.
+    /// Returns the bytes of the entries that are in memory.
     pub fn loose_bytes(&self) -> usize {
         self.loose_bytes
     }
@@ -167,7 +171,7 @@ impl<T: Entry> Backlog<T> {
     /// Returns the index of the first entry in memory that has at least this number.
     #[inline]
     pub fn index_of(&self, number: u64) -> usize {
-        // Mostly the numbers have no gaps.
+        // Message numbers usually have no gaps, so try the offset from the first entry before a binary search.
         let guess = number.saturating_sub(self.loose.front().map_or(number, T::number)) as usize;
         match self
             .loose
@@ -179,7 +183,7 @@ impl<T: Entry> Backlog<T> {
         }
     }
 
-    /// Returns the entries in memory from this number on, up to the first run that is not loaded.
+    /// Returns the entries in memory from this number on, up to the first message that has to be loaded from a block.
     #[inline]
     pub fn loaded_from(&self, number: u64) -> impl Iterator<Item = &T> {
         let end = if self.has_runs() {
@@ -198,7 +202,8 @@ impl<T: Entry> Backlog<T> {
         loose.into_iter().chain(run.map(|run| run.first().max(number))).min()
     }
 
-    /// Returns the number and the bytes of the messages before this number. In a run around it, they are estimated.
+    /// Returns the count and the bytes of the messages before this number. Both are estimated if the number falls
+    /// within a stored group of messages that is not loaded.
     pub fn size_before(&self, number: u64) -> (usize, usize) {
         let loose = self.loose.range(..self.index_of(number)).map(|entry| (1, entry.size()));
         let runs = self.slots.iter().take_while(|slot| slot.run.first() < number);
@@ -221,28 +226,29 @@ impl<T: Entry> Backlog<T> {
             || self.unloaded_from(number).next().is_some_and(has_it)
     }
 
-    /// Returns the runs, loaded or not.
+    /// Returns all runs (groups of messages whose bodies are in blocks), whether loaded into memory or not.
     pub fn runs(&self) -> impl DoubleEndedIterator<Item = &Run> {
         self.slots.iter().map(|slot| &slot.run)
     }
 
-    /// Returns the runs that have messages with at least this number, and are not loaded.
+    /// Returns the runs (stored groups of messages) that are not loaded into memory, and reach at least this number.
     pub fn unloaded_from(&self, number: u64) -> impl Iterator<Item = &Run> {
         let slots = self.slots.range(self.slots.partition_point(|slot| slot.run.last() < number)..);
         slots.filter(|slot| slot.state != SlotState::Loaded).map(|slot| &slot.run)
     }
 
-    /// Returns the first run that has messages with at least this number.
+    /// Returns the first run (stored group of messages) that has a message with at least this number.
     pub fn run_from(&self, number: u64) -> Option<&Run> {
         self.slots.get(self.slots.partition_point(|slot| slot.run.last() < number)).map(|slot| &slot.run)
     }
 
-    /// Returns the first run that `is_reached` accepts. It has to accept all later ones.
+    /// Returns the first run (stored group of messages) for which `is_reached` is true. The search is binary, so the
+    /// predicate must be true for all later runs.
     pub fn first_run(&self, is_reached: impl Fn(&Run) -> bool) -> Option<&Run> {
         self.slots.get(self.slots.partition_point(|slot| !is_reached(&slot.run))).map(|slot| &slot.run)
     }
 
-    /// Returns whether there is any run.
+    /// Returns whether any of the backlog's messages are stored in blocks.
     #[inline]
     pub fn has_runs(&self) -> bool {
         !self.slots.is_empty()
@@ -253,8 +259,8 @@ impl<T: Entry> Backlog<T> {
         self.next_number(0)
     }
 
-    /// Returns about how much of the budgets is freed without the oldest entry, or the oldest run if that is not loaded.
-    /// A block or a message that others have, too, counts in part.
+    /// Estimates the bytes freed by dropping the oldest entry, or the oldest stored group of messages if that is not
+    /// loaded. A block or a message that other backlogs share counts proportionally.
     pub fn cost_of_oldest(&self) -> usize {
         match self.loaded_from(0).next() {
             Some(entry) => entry.size() / entry.sealable().map_or(1, Arc::strong_count),
@@ -262,7 +268,7 @@ impl<T: Entry> Backlog<T> {
         }
     }
 
-    /// Returns a number that changes with the runs.
+    /// Returns a counter that rises whenever a run (stored group of messages) is added or removed.
     pub(super) fn revision(&self) -> u64 {
         self.revision
     }
@@ -278,18 +284,19 @@ impl<T: Entry> Backlog<T> {
         self.loose.push_back(entry);
     }
 
-    /// Adds messages of runs. Their numbers rise, and no run has numbers between them.
+    /// Adds messages whose bodies are already in blocks. Their numbers must rise, and must not overlap an existing run.
     pub fn push_stubs(&mut self, stubs: impl IntoIterator<Item = Stub>) {
         Run::of(stubs).into_iter().for_each(|run| self.insert_run(run));
     }
 
-    /// Adds a run. No other one has numbers between its first and its last.
+    /// Adds a run (stored group of messages). Its range of numbers must not overlap that of another run.
     pub fn insert_run(&mut self, run: Run) {
         let at = self.slots.partition_point(|slot| slot.run.first() < run.first());
         self.insert_slot(at, Slot { run, state: SlotState::Unloaded });
     }
 
-    /// Adds the messages of a run that the backlog does not have. Those within its other runs are left out.
+    /// Adds those messages of a run (stored group of messages) that the backlog lacks. Messages whose numbers fall
+    /// within one of the backlog's own runs are left out.
     pub fn merge_run(&mut self, run: Run) {
         let is_free = |from: u64, to: u64| self.run_from(from).is_none_or(|other| other.first() > to);
         if is_free(run.first(), run.last())
@@ -362,8 +369,9 @@ impl<T: Entry> Backlog<T> {
         taken
     }
 
-    /// Removes the messages of runs that `stays` does not accept, loaded or not. It may change those that stay, but for
-    /// their numbers. Only the runs that `is_concerned` accepts are searched. Returns the number of removed messages.
+    /// Removes the messages stored in blocks for which `stays` is false, whether loaded or not. `stays` may change a
+    /// message's metadata, except its number. Only runs that `is_concerned` accepts are searched. Returns the count
+    /// removed.
     pub fn retain_stubs(
         &mut self,
         mut is_concerned: impl FnMut(&Run) -> bool,
@@ -397,7 +405,8 @@ impl<T: Entry> Backlog<T> {
         interleave(loose.into_iter().filter(|entry| !entry.is_loaded()), runs)
     }
 
-    /// Replaces the run at this index by what `stays` leaves of it. Returns the number of runs that it has become.
+    /// Rebuilds the run (stored group of messages) at this index with only the messages that `stays` accepts. Returns
+    /// how many runs replace it.
     fn sift(&mut self, at: usize, stays: &mut impl FnMut(&mut Stub) -> bool) -> usize {
         let Slot { run, state } = &self.slots[at];
         let (is_loaded, was_doubtful) = (*state == SlotState::Loaded, run.is_doubtful());
@@ -429,7 +438,8 @@ impl<T: Entry> Backlog<T> {
         self.refund();
     }
 
-    /// Gives the budget back what the loose entries no longer take. An idle backlog is not charged again.
+    /// Releases from the node's budget the memory of entries that were removed. This cannot wait for the next `charge`,
+    /// which is not called for an idle backlog.
     #[inline]
     pub(super) fn refund(&mut self) {
         debug_assert!(!self.loose.is_empty() || self.loose_bytes == 0, "an empty backlog counts bytes");
@@ -454,6 +464,7 @@ impl<T: Entry> Backlog<T> {
         }
         if self.slots.is_empty() {
             self.slots = VecDeque::new();
+            debug_assert_eq!(self.unloaded, (0, 0), "a backlog without runs counts unloaded messages");
         }
         self.revision += 1;
         Some(slot)
@@ -461,8 +472,8 @@ impl<T: Entry> Backlog<T> {
 
     // Memory.
 
-    /// Returns the index of the run that a receiver at this number needs next, if fewer than `window` bytes are in memory
-    /// before it and it is not requested yet.
+    /// Returns the index of the next run (stored group of messages) to load for a receiver at message `from`. Returns
+    /// `None` if the run is already requested, or about `window` bytes before it are still in memory.
     fn wanted(&self, from: u64, window: usize) -> Option<usize> {
         let first = self.slots.partition_point(|slot| slot.run.last() < from);
         let at = (first..self.slots.len()).find(|at| self.slots[*at].state != SlotState::Loaded)?;
@@ -472,20 +483,21 @@ impl<T: Entry> Backlog<T> {
             .then_some(at)
     }
 
-    /// Returns whether [`Backlog::poll_load`] would return a run.
+    /// Returns whether [`Backlog::poll_load`] would return stored messages to load.
     pub fn wants_load(&self, from: u64, window: usize) -> bool {
         self.wanted(from, window).is_some()
     }
 
-    /// Returns the run to load for a receiver that goes on at this number. Each is returned once.
+    /// Returns the next run (stored group of messages) to load for a receiver at message `from`, if fewer than `window`
+    /// bytes are in memory ahead of the receiver. Each run is returned once.
     pub fn poll_load(&mut self, from: u64, window: usize) -> Option<Run> {
         let at = self.wanted(from, window)?;
         self.slots[at].state = SlotState::Requested;
         Some(self.slots[at].run.clone())
     }
 
-    /// Takes the entries of a run that was requested. Its other messages are removed. Returns `false` if the run has been
-    /// replaced or removed meanwhile.
+    /// Inserts the `entries` that were read from blocks for `run`. Messages of the run that are not among them are
+    /// removed. Returns `false` if the run has been replaced or removed meanwhile.
     pub fn handle_loaded(&mut self, run: &Run, entries: Vec<T>) -> bool {
         let at = self.slots.partition_point(|slot| slot.run.first() < run.first());
         let Some(slot) = self.slots.get_mut(at).filter(|it| it.run.is(run) && it.state != SlotState::Loaded)
@@ -503,7 +515,7 @@ impl<T: Entry> Backlog<T> {
         true
     }
 
-    /// Adds entries between the others. Their numbers rise.
+    /// Merges entries into the in-memory entries by number. `entries` must be sorted by number.
     pub fn insert_loose(&mut self, entries: Vec<T>) {
         let Some(first) = entries.first().map(T::number) else { return };
         let bytes: usize = entries.iter().map(T::size).sum();
@@ -519,7 +531,7 @@ impl<T: Entry> Backlog<T> {
         self.loose.append(&mut later);
     }
 
-    /// Frees the memory of the loaded runs that `goes` accepts. They can be loaded again.
+    /// Frees the memory of the loaded runs (stored groups of messages) that `goes` selects. They can be loaded again.
     pub fn unload(&mut self, goes: impl Fn(&Run) -> bool) {
         let is_meant = |slot: &Slot| slot.state == SlotState::Loaded && goes(&slot.run);
         while let Some(at) = self.slots.iter().position(is_meant) {
@@ -534,19 +546,20 @@ impl<T: Entry> Backlog<T> {
         }
     }
 
-    /// Tells the node's budget how much memory the loose entries take.
+    /// Tells the node's budget how many bytes this backlog's in-memory entries take.
     #[inline]
     pub fn charge(&mut self, blocks: &Arc<Blocks>) {
         self.was_refunded = false;
         self.charge.get_or_insert_with(|| Charge::new(blocks)).set(self.loose_bytes);
     }
 
-    /// Returns whether no run is loaded or requested.
+    /// Returns whether none of the messages in blocks is loaded into memory, or requested for loading.
     pub(super) fn is_unloaded(&self) -> bool {
         self.slots.iter().all(|slot| slot.state == SlotState::Unloaded)
     }
 
-    /// Makes one run of the last two if these have less than `run_bytes`, and no message is in memory.
+    /// Merges the last two runs (stored groups of messages) if together they have less than `run_bytes`, and no message
+    /// is in memory.
     pub fn join_last_runs(&mut self, run_bytes: usize) {
         let Some(at) = self.slots.len().checked_sub(2) else { return };
         let last = || self.slots.range(at..).map(|slot| &slot.run);
@@ -562,7 +575,7 @@ impl<T: Entry> Backlog<T> {
         }
     }
 
-    /// Returns whether the backlog has messages, or has had any since it was last charged.
+    /// Returns whether the backlog has messages, or has had any since it last reported its size to the budget.
     #[inline]
     pub fn is_in_use(&self) -> bool {
         !self.is_empty() || self.was_refunded
@@ -570,7 +583,8 @@ impl<T: Entry> Backlog<T> {
 }
 
 impl Stub {
-    /// Returns this stub and those that follow it directly, as many as make a run.
+    /// Collects this stub (metadata of a stored message) and the stubs that directly follow it in `items`, at most
+    /// 1024.
     pub fn with_following<T>(self, items: &mut Peekable<impl Iterator<Item = Item<T>>>) -> Vec<Stub> {
         let following = std::iter::from_fn(|| match items.next_if(|item| matches!(item, Item::Stub(_)))? {
             Item::Stub(stub) => Some(stub),
@@ -580,7 +594,7 @@ impl Stub {
     }
 }
 
-/// Returns entries and the messages of runs in the order of their numbers.
+/// Merges in-memory entries with the stored messages of `runs`, in the order of their numbers.
 pub fn interleave<T: Entry, I: Iterator<Item = T>>(
     loose: I,
     runs: Vec<Run>,

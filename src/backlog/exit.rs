@@ -1,10 +1,10 @@
-//! The one function by which acknowledged messages leave a place, and the trace of their ways.
+//! The one function that is told of each removal of acknowledged messages. It reports losses, and traces all removals.
 //!
 //! The log has these events under the target `rumormq::custody`:
 //!
 //! | event | level | fields |
 //! |---|---|---|
-//! | a message gets a name | trace | `publish`, `topic`, and `crc32` of the payload |
+//! | a message gets its publish identifier | trace | `publish`, `topic`, and `crc32` of the payload |
 //! | messages leave a place | debug for a loss, else trace | `exit`, `reason`, `kind`, `receiver`, `messages`, `publishes`, and for a loss `certain` |
 //! | a state machine reaches a state | trace | `machine`, `state` |
 
@@ -18,31 +18,31 @@ use crate::topic::SubscriptionFilter;
 
 const TARGET: &str = "rumormq::custody";
 
-/// The reason why acknowledged messages leave a place.
+/// The reason why acknowledged messages are removed from a backlog or buffer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Exit {
-    /// The receiver or the next place has confirmed them.
+    /// The receiver, or the node that holds the messages next, has confirmed them.
     Receipt,
-    /// The receiver has chosen not to get them, or cannot have them.
+    /// The receiver no longer wants the messages, or cannot have them. This is not a loss.
     End(EndReason),
-    /// They will never arrive.
+    /// The messages will never arrive.
     Loss(LossReason),
-    /// They will not arrive from here. This node cannot know whether they were owed to anybody, or have come another way.
+    /// This node will not deliver the messages. It cannot know whether any receiver needed them, or got them elsewhere.
     PossibleLoss(LossReason),
 }
 
 /// The reason why messages are not owed to a receiver any more.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum EndReason {
-    /// Their expiry interval is over.
+    /// The Message Expiry Interval has passed.
     Expired,
     /// The session has ended: by a clean start, with its connection, or after its expiry interval.
     SessionEnded,
-    /// The client has no subscription for them any more, or may not read them.
+    /// The client no longer has a subscription for the messages, or may not read them.
     Unwanted,
-    /// They are larger than the client accepts.
+    /// The messages are larger than the client accepts.
     TooLarge,
-    /// An operator has discarded them.
+    /// An operator has discarded the messages.
     Discarded,
 }
 
@@ -55,19 +55,19 @@ pub enum Receiver<'a> {
     Group(&'a SubscriptionFilter),
     /// The readers of the history with this name.
     History(&'a str),
-    /// The backlog of another node, with the text by which that node has named it.
+    /// A backlog on another node, under the name that the other node gave it.
     Announced(&'a str),
     /// The subscribers on the node with this name.
     Node(&'a str),
     /// The other broker of the bridge with this name.
     Bridge(&'a str),
-    /// The receivers of stored entries that cannot be read.
+    /// The receivers are unknown, because the stored entries cannot be read.
     Unknown,
 }
 
 impl Blocks {
-    /// Notes that messages for a receiver have left their place on this node. A loss is counted and announced. For other
-    /// exits, `publishes` is called only if the log has the level trace. The caller may hold any lock.
+    /// Notes that this node has removed messages that it kept for a receiver. A loss is counted and reported. For other
+    /// exits, `publishes` is called only if the log level is trace. The caller may hold any lock.
     #[inline(always)]
     pub fn note_exit(&self, exit: Exit, receiver: Receiver<'_>, publishes: impl FnOnce() -> Publishes) {
         if matches!(exit, Exit::Loss(_) | Exit::PossibleLoss(_))
@@ -96,7 +96,8 @@ impl Blocks {
     }
 }
 
-/// Traces the name that a message gets, so that a reader of the log can tell which messages an exit means.
+/// Logs a message's publish identifier with its topic and checksum, because later trace events show only the
+/// identifier.
 #[inline(always)]
 pub fn trace_name(publish: PublishId, topic: &str, payload: &[u8]) {
     #[cold]

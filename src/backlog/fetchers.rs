@@ -5,28 +5,28 @@
 
 use std::sync::Arc;
 
-/// So many clients each get a whole window.
+/// Up to this many clients can load backlogs from disk with a full window each. More clients get smaller windows.
 const WHOLE_WINDOWS: usize = 2;
-/// The smallest part of a window that a client gets.
+/// The largest divisor of a client's window, however many clients load their backlogs from disk at once.
 const PARTS_MAX: usize = 8;
 
-/// The count of such clients on a node.
+/// Counts the clients of a node that are loading their backlogs from disk.
 #[derive(Debug, Default)]
 pub struct Fetchers(Arc<()>);
 
-/// One such client. It counts until this is dropped.
+/// A guard that counts one client as loading its backlog from disk, until it is dropped.
 #[derive(Debug)]
 pub struct Fetcher(Arc<()>);
 
 impl Fetchers {
-    /// Counts a further client.
+    /// Counts one more client as loading its backlog from disk, until the returned guard is dropped.
     pub fn join(&self) -> Fetcher {
         Fetcher(self.0.clone())
     }
 }
 
 impl Fetcher {
-    /// Returns this client's part of a window, which is in bytes or in messages.
+    /// Returns this client's share of `window` (bytes or messages). It shrinks as more clients load backlogs from disk.
     pub fn part_of(&self, window: usize) -> usize {
         let fetchers = Arc::strong_count(&self.0) - 1;
         window.div_ceil(fetchers.div_ceil(WHOLE_WINDOWS).clamp(1, PARTS_MAX))

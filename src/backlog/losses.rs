@@ -1,4 +1,4 @@
-//! Acknowledged messages that will never arrive. Each such loss is announced.
+//! Acknowledged messages that will never arrive. Each such loss is reported.
 
 use std::collections::BTreeMap;
 
@@ -20,42 +20,41 @@ pub enum LossReason {
     Budget,
     /// The limit that the operator has set for one queue or buffer was reached.
     Limit,
-    /// They had waited for a node or a client for longer than the operator allows.
+    /// The messages had waited for a node or a client for longer than the operator allows.
     Abandoned,
-    /// Their block is damaged on all nodes, or was only on a node that is lost.
+    /// The block with the message bodies is damaged on all nodes, or was only on a node that is lost.
     Damage,
-    /// A bridge could not pass them on.
+    /// A bridge could not pass the messages on.
     Bridge,
-    /// The last member of their shared subscription has gone.
+    /// The last member has left the shared subscription for which the messages waited.
     NoMember,
-    /// They or their session have expired while the node was down, as far as its clock tells.
+    /// The messages or their session expired while the node was down, according to the node's clock.
     Downtime,
-    /// They belong to `local_topics`, and their session has gone to another site.
+    /// The messages match `local_topics`, so they could not follow their session to another site.
     Site,
-    /// Their session is lost with all its places.
+    /// The messages' session is lost: no disk and no replica has it.
     Session,
-    /// A new or emptied node took them before it knew the subscriptions of its cluster.
+    /// A new or emptied node accepted the messages before it knew the subscriptions of its cluster.
     Unjoined,
-    /// Another user has connected with the client identifier of their session.
+    /// Another user has connected with the client identifier of the session that held the messages.
     OtherUser,
-    /// The grant of their edge no longer has their topics, or its time is over.
+    /// The messages waited for an edge node whose grant no longer covers their topics, or for longer than the grant
+    /// allows.
     Grant,
-    /// Their node fell silent, and has not come back with its disk. It may have taken them behind a partition.
+    /// A node fell silent, and has not come back with its disk. It may have accepted messages behind a partition.
     Isolated,
-    /// Their node had neither synced nor replicated them when it lost its power.
+    /// A node lost power before it had synced or replicated the messages.
     Power,
 }
 
 /// The messages that one receiver has lost for one reason.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Loss {
-    /// The reason.
     pub reason: LossReason,
-    /// Whether the loss is more than [possible](super::Exit::PossibleLoss).
+    /// Whether the messages are certainly lost, and not only [possibly](super::Exit::PossibleLoss).
     pub is_certain: bool,
-    /// The client or the node. `None` stands for several.
+    /// The client or node that the messages were for. `None` sums up the receivers that are too many to list.
     pub receiver: Option<String>,
-    /// The messages.
     pub publishes: Publishes,
 }
 
@@ -66,19 +65,19 @@ pub struct UnseenLosses {
     pub messages: u64,
     /// The time of the last loss, in milliseconds since 1970.
     pub last_ms: u64,
-    /// The number of those messages that are only possibly lost. A record that 0.1.1 has stored ends before this field.
+    /// How many of `messages` are only possibly lost. A record stored by release 0.1.1 lacks this field.
     #[serde(deserialize_with = "default_at_end")]
     pub possible: u64,
 }
 
-/// The losses of one start of a node. All nodes have the report until an operator clears it.
+/// The message losses of one incarnation. All nodes have the report until an operator clears it.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct LossReport {
     /// The node that has made the report.
     pub node: String,
-    /// The sums.
+    /// The total of lost messages, and the time of the last loss.
     pub unseen: UnseenLosses,
-    /// The first receivers.
+    /// The losses by receiver and reason, for the first `NAMED_MAX` of them.
     pub named: Vec<NamedLoss>,
 }
 
@@ -124,7 +123,8 @@ pub fn default_at_end<'de, D: Deserializer<'de>, T: Deserialize<'de> + Default>(
     Ok(T::deserialize(from).unwrap_or_default())
 }
 
-/// The losses of a node. No other lock is taken under its own.
+/// Collects a node's message losses, and the loss reports of the cluster. No other lock is taken while its lock is
+/// held.
 #[derive(Debug, Default)]
 pub struct Losses(Mutex<Ledger>);
 
@@ -136,7 +136,7 @@ struct Ledger {
     is_unsaved: bool,
     /// The reports in the replicated set, by their keys.
     shared: BTreeMap<String, LossReport>,
-    /// If the end of a node was reported: whether its replica is lost, too.
+    /// Set when a node has ended with a possible loss of messages. The flag says whether its replica is lost, too.
     lost_node: Option<bool>,
 }
 
@@ -233,14 +233,14 @@ impl Losses {
             named: vec![NamedLoss { reason: reason.0.label().to_owned(), receiver: name, messages }],
             ..LossReport::default()
         });
-        // The batch that deletes the messages also stores their number.
+        // The count of lost messages is saved in the same batch that deletes the messages.
         *is_unsaved = true;
         let named = (reason, Some(receiver));
         let key = if new.len() < NAMED_MAX || new.contains_key(&named) { named } else { (reason, None) };
         new.entry(key).or_default().add(publishes);
     }
 
-    /// Takes the losses that are still to be announced.
+    /// Takes the losses that have not been reported yet.
     pub fn take_new(&self) -> Vec<Loss> {
         let loss =
             |(((reason, is_certain), receiver), publishes)| Loss { reason, is_certain, receiver, publishes };
@@ -252,21 +252,22 @@ impl Losses {
         self.0.lock().unshared.clone()
     }
 
-    /// Takes these losses. The caller writes them to the replicated set, or an operator has seen them.
+    /// Takes the losses that are not in the replicated set yet, to write them there or because an operator has cleared
+    /// them.
     pub fn take_unshared(&self) -> LossReport {
         let mut ledger = self.0.lock();
         ledger.is_unsaved |= ledger.unshared.unseen.messages > 0;
         std::mem::take(&mut ledger.unshared)
     }
 
-    /// Adds losses that were announced by an earlier start, or by a node with protocol 7 that leaves.
+    /// Adds losses that were reported by an earlier incarnation, or by a leaving node with cluster protocol 7.
     pub fn inherit(&self, unseen: UnseenLosses) {
         let mut ledger = self.0.lock();
         ledger.unshared.add(LossReport { unseen, ..LossReport::default() });
         ledger.is_unsaved = true;
     }
 
-    /// Notes the value of a key in the replicated set. An empty one removes the report.
+    /// Updates a loss report from an entry of the replicated set. An empty value removes the report.
     pub fn show(&self, key: &[u8], value: &[u8]) {
         let Some(key) = str::from_utf8(key).ok().filter(|key| key.starts_with(LossReport::PREFIX)) else {
             return;
@@ -287,7 +288,7 @@ impl Losses {
         *self.0.lock().lost_node.get_or_insert_default() |= lacks_replica;
     }
 
-    /// Takes the worst such note since the last call.
+    /// Returns `Some` if a node has ended with a possible loss since the last call: `true` if a replica was lost, too.
     pub fn take_lost_node(&self) -> Option<bool> {
         self.0.lock().lost_node.take()
     }

@@ -1,5 +1,9 @@
 //! Backlogs: numbered messages that wait, of which only a few are in memory.
 //!
+//! For example, node A queues a million publishes to `farm/pump` for the offline client `pump`. It *seals* them: their
+//! bodies go into blocks on disk, and only small runs stay in memory. When `pump` connects, A loads one run after
+//! another.
+//!
 //! | type | what it is |
 //! |---|---|
 //! | [`Backlog`] | the messages for one session, shared subscription or node, in the order of their numbers |
@@ -7,10 +11,11 @@
 //! | [`Run`] | some hundred further messages. It says in which block each of them is, and has no bodies |
 //! | block | the bodies of messages, with a name that is the same on all nodes. It never changes |
 //! | [`Blocks`] | all blocks of a node, in its data directory or else in memory, and the node's budgets |
-//! | [`Exit`] | the reason why messages leave a place: a receipt, an end or a loss. [`Blocks::note_exit`] takes it |
+//! | [`Exit`] | why messages are removed: a receipt, an end or a loss. [`Blocks::note_exit`] takes it |
 //!
-//! Runs are small, so they are stored, copied and moved with their session. Blocks follow on their own: a node that has a
-//! run and lacks one of its blocks fetches that from any node that has it. This module knows nothing of sessions or nodes.
+//! Runs are small, so they are stored, replicated and moved with their session. Blocks travel separately: a node that
+//! has a run and lacks one of its blocks fetches the block from any node that has it. This module knows nothing of
+//! sessions or nodes.
 
 mod block_ref;
 mod blocks;

@@ -1,4 +1,4 @@
-//! A short backlog in little memory, for a receiver that is away.
+//! A compact form of a short backlog, for an offline client.
 
 use std::sync::Arc;
 
@@ -6,16 +6,17 @@ use super::entries::Charge;
 use super::{Backlog, BlockRef, Blocks, Entry, Run};
 use crate::machine::clock::Clocks;
 
-/// The most loose entries and runs of a packed backlog. Packing takes time for each.
+/// The most in-memory entries (and, below, runs) with which a backlog is packed into compact form. Each costs packing
+/// time.
 pub(super) const LOOSE_MAX: usize = 64;
 const RUNS_MAX: usize = 32;
 
-/// A backlog whose runs are encoded. It can only be appended to.
+/// A short backlog in compact, encoded form, for an offline client. It can only be appended to.
 #[derive(Debug)]
 pub struct PackedBacklog<T> {
     loose: Vec<T>,
     runs: Box<[u8]>,
-    /// The blocks of all runs, in their order.
+    /// References that keep the blocks of message bodies alive, in the order in which the encoded `runs` use them.
     links: Box<[BlockRef]>,
     len: usize,
     bytes: usize,
@@ -24,7 +25,8 @@ pub struct PackedBacklog<T> {
 }
 
 impl<T: Entry> Backlog<T> {
-    /// Returns whether the backlog is short, and none of its runs is loaded or requested.
+    /// Returns whether the backlog can be put into compact form: it is short, and no stored message is loaded or
+    /// requested.
     pub fn may_pack(&self) -> bool {
         self.loose.len() <= LOOSE_MAX && self.runs().nth(RUNS_MAX).is_none() && self.is_unloaded()
     }
@@ -63,8 +65,9 @@ impl<T: Entry> PackedBacklog<T> {
         self.loose.len() < LOOSE_MAX && self.loose_bytes() + entry.size() < run_bytes
     }
 
-    /// Appends an entry whose message has this many holders so far, and charges its share. At the full size for each, one
-    /// publish to a fleet would seem to exceed the budget, and all backlogs would be sealed at once.
+    /// Appends an entry, and charges the budget only this backlog's share of a message that has `holders` holders so
+    /// far. At the full size for each, one publish to a fleet would seem to exceed the budget, and move all backlogs
+    /// into blocks at once.
     pub fn push(&mut self, entry: T, holders: usize) {
         if let Some(at) = entry.sealable().and_then(|message| message.expires_at) {
             self.expires_ms = self.expires_ms.min(Clocks::read().to_wall_ms(at));
@@ -80,7 +83,8 @@ impl<T: Entry> PackedBacklog<T> {
         &self.loose
     }
 
-    /// Returns whether an entry that has no number yet is of the same publish as an earlier one.
+    /// Returns whether a newly appended entry, which has no number yet, duplicates a publish that is earlier in the
+    /// backlog.
     pub fn repeats_a_publish(&self) -> bool {
         let names = || self.loose.iter().map(|entry| entry.sealable()?.publish);
         let mut new = names()
@@ -102,7 +106,7 @@ impl<T: Entry> PackedBacklog<T> {
         &mut self.loose[first..]
     }
 
-    /// See [`Backlog::loose_bytes`].
+    /// Returns the bytes that the in-memory entries count against the node's budget.
     pub fn loose_bytes(&self) -> usize {
         self.charge.bytes()
     }
@@ -112,17 +116,19 @@ impl<T: Entry> PackedBacklog<T> {
         self.len
     }
 
-    /// See [`Backlog::bytes`].
+    /// Returns the memory that all messages would take if they were loaded, in bytes.
     pub fn bytes(&self) -> usize {
         self.bytes
     }
 
-    /// Returns when the first loose entry or run expires, in milliseconds since 1970.
+    /// Returns when the first in-memory message, or whole stored group of messages, expires, in milliseconds since
+    /// 1970.
     pub fn expires_ms(&self) -> u64 {
         self.expires_ms
     }
 
-    /// Returns whether it has messages that have expired, or whose blocks are among the `lost` ones, which are sorted.
+    /// Returns whether the backlog has expired messages, or messages in one of the `lost` blocks. `lost` must be
+    /// sorted.
     pub fn needs_purge(&self, wall_ms: u64, lost: &[u64]) -> bool {
         self.expires_ms <= wall_ms || self.links.iter().any(|block| lost.binary_search(&block.name()).is_ok())
     }

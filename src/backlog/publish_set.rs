@@ -1,4 +1,4 @@
-//! A set of names of publishes that takes little memory for long sequences.
+//! A set of publish identifiers that takes little memory for long sequences.
 
 use std::collections::BTreeMap;
 use std::ops::RangeInclusive;
@@ -9,29 +9,29 @@ use serde_bytes::ByteBuf;
 
 use crate::message::PublishId;
 
-/// A set of names of publishes. A name takes two bytes at most, and nearly nothing among its neighbours.
+/// A compressed set of publish identifiers. Each takes two bytes at most, and consecutive ones take nearly nothing.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct PublishSet(BTreeMap<u64, RoaringTreemap>);
 
 impl Eq for PublishSet {}
 
 impl PublishSet {
-    /// Adds a name. Returns whether it is new.
+    /// Adds a publish identifier. Returns whether it is new.
     pub fn insert(&mut self, publish: PublishId) -> bool {
         self.0.entry(publish.origin).or_default().insert(publish.number)
     }
 
-    /// Adds names of one origin. Returns how many are new.
+    /// Adds a range of one origin's publish numbers. Returns how many are new.
     pub fn insert_range(&mut self, origin: u64, numbers: RangeInclusive<u64>) -> u64 {
         self.0.entry(origin).or_default().insert_range(numbers)
     }
 
-    /// Adds all names of another set.
+    /// Adds all publish identifiers of another set.
     pub fn add(&mut self, other: &PublishSet) {
         other.0.iter().for_each(|(origin, numbers)| *self.0.entry(*origin).or_default() |= numbers);
     }
 
-    /// Returns the names that are not in `other`.
+    /// Returns the publish identifiers that are not in `other`.
     pub fn without(&self, other: &PublishSet) -> PublishSet {
         let rest = |(origin, own): (&u64, &RoaringTreemap)| {
             (*origin, other.0.get(origin).map_or_else(|| own.clone(), |numbers| own - numbers))
@@ -39,17 +39,14 @@ impl PublishSet {
         PublishSet(self.0.iter().map(rest).filter(|(_, numbers)| !numbers.is_empty()).collect())
     }
 
-    /// Returns whether the set has a name.
     pub fn contains(&self, publish: PublishId) -> bool {
         self.0.get(&publish.origin).is_some_and(|numbers| numbers.contains(publish.number))
     }
 
-    /// Returns whether the set has no name.
     pub fn is_empty(&self) -> bool {
         self.0.values().all(RoaringTreemap::is_empty)
     }
 
-    /// Returns the number of names.
     pub fn count(&self) -> u64 {
         self.0.values().map(RoaringTreemap::len).sum()
     }
@@ -59,7 +56,6 @@ impl PublishSet {
         self.0.get(&origin).into_iter().flat_map(|numbers| numbers.iter().rev())
     }
 
-    /// Returns all names.
     pub fn iter(&self) -> impl Iterator<Item = PublishId> {
         self.0
             .iter()

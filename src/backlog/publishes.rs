@@ -1,4 +1,4 @@
-//! The names of the messages that leave a backlog.
+//! Describes which messages are removed from a backlog, for loss reports and traces.
 
 use std::fmt;
 use std::ops::RangeInclusive;
@@ -6,7 +6,7 @@ use std::ops::RangeInclusive;
 use super::{Backlog, Entry, PublishSet, Run};
 use crate::message::PublishId;
 
-/// A number of messages, with the names of those that have one.
+/// A count of messages, with the publish identifiers of those that have one.
 ///
 /// It is displayed as ranges, such as `9f3a:1-5 9f3a:8`: the origin in hexadecimal, and its numbers. A precision limits
 /// the number of ranges.
@@ -17,12 +17,12 @@ pub struct Publishes {
 }
 
 impl Publishes {
-    /// Returns one message.
+    /// Describes a single message, with its publish identifier if it has one.
     pub fn one(name: Option<PublishId>) -> Publishes {
         Publishes::from_iter([name])
     }
 
-    /// Returns messages whose names are not known.
+    /// Describes `count` messages whose publish identifiers are not known.
     pub fn unnamed(count: u64) -> Publishes {
         Publishes { names: PublishSet::default(), count }
     }
@@ -50,7 +50,7 @@ impl Publishes {
 }
 
 impl<T: Entry> Backlog<T> {
-    /// Returns the messages with these numbers. No block is read.
+    /// Returns the count and publish identifiers of the messages with these numbers, without reading their bodies.
     pub fn publishes(&self, numbers: RangeInclusive<u64>) -> Publishes {
         self.publishes_if(numbers, |_| true)
     }
@@ -65,8 +65,8 @@ impl<T: Entry> Backlog<T> {
         publishes
     }
 
-    /// Removes the oldest message, or the oldest run if that is not loaded, and returns them. Calls `removed` with a
-    /// message that was in memory. All entries must have numbers.
+    /// Removes the oldest message, or its whole stored group if that is not loaded. Returns the removed publishes, and
+    /// calls `removed` with each entry that was in memory. All entries must have numbers.
     pub fn remove_oldest(&mut self, removed: impl FnMut(T)) -> Publishes {
         let Some(first) = self.first_number() else { return Publishes::default() };
         let run = self.unloaded_from(first).next().filter(|run| run.first() == first);

@@ -5,14 +5,15 @@ use super::{Backlog, BlockRef, Blocks, ClockSteps, Entry, Publishes, Run};
 use crate::machine::clock::Clocks;
 
 impl Run {
-    /// Returns whether all its messages have expired.
+    /// Returns whether all messages of the run have expired. Forward jumps of the clock (`steps`) do not count.
     pub fn is_expired(&self, clocks: Clocks, steps: &ClockSteps) -> bool {
         self.times().expired_ms.is_some_and(|at| at.saturating_add(steps.skipped(self)) <= clocks.wall_ms)
     }
 }
 
 impl<T: Entry> Backlog<T> {
-    /// Returns the messages that have expired at this time: those in memory, and those of runs that have no others.
+    /// Returns the messages that have expired at this time. A stored group of messages counts only if all of it has
+    /// expired.
     pub fn expired(&self, at: Clocks, steps: &ClockSteps) -> Publishes {
         let loose =
             self.loose().iter().filter(|it| it.sealable().is_some_and(|message| message.is_expired(at.now)));
@@ -23,7 +24,7 @@ impl<T: Entry> Backlog<T> {
         expired
     }
 
-    /// Returns whether it may have messages that have expired, or whose blocks are lost.
+    /// Returns whether the backlog may have messages that have expired, or whose stored bodies are lost.
     pub fn may_need_purge(&self, clocks: Clocks) -> bool {
         self.has_runs() || self.expired(clocks, &ClockSteps::default()).count() > 0
     }

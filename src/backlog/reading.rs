@@ -31,20 +31,20 @@ impl Default for ReadPermits {
     }
 }
 
-/// A run with the bytes of its blocks. `None` stands for a block that no node has.
+/// A run (stored group of backlog messages) with the bytes of the blocks that hold its bodies. A lost block is `None`.
 #[derive(Debug)]
 pub struct LoadedRun {
-    /// The run.
     pub run: Run,
     blocks: Vec<Option<Bytes>>,
-    /// The milliseconds that the wall clock has skipped since the run began.
+    /// The milliseconds that the wall clock has jumped forward since the run's oldest message was queued.
     skipped_ms: u64,
 }
 
 impl Blocks {
     /// Reads the blocks of a run. Waits for those that have to be fetched from other nodes.
     pub async fn load(self: &Arc<Self>, run: Run) -> LoadedRun {
-        // With a permit for each block, all waiting runs would hold their first blocks in memory.
+        // Read all blocks under one permit. With a permit for each block, every waiting load would hold its first
+        // blocks in memory.
         if run.blocks().len() > 1 && run.blocks().iter().all(|it| self.place(it.name()).0 == Place::Disk) {
             let (blocks, run, _permit) = (self.clone(), run.clone(), self.reads.0.acquire().await);
             if let Ok(Some(loaded)) = spawn_blocking(move || blocks.load_now(&run)).await {
@@ -77,14 +77,15 @@ impl Blocks {
                 }
                 _ => match self.read_here(name).await {
                     Some(bytes) => return Some(bytes),
-                    // Another node may send it sooner.
+                    // Retry the failed read after a pause, or as soon as another node has sent the block.
                     None => _ = timeout(READ_AGAIN, self.wait_while(name, Place::is_on_disk)).await,
                 },
             }
         }
     }
 
-    /// Waits for blocks to arrive or to be given up, as long as `holds` accepts the place of this one.
+    /// Waits while `holds` is true for the location of the block `name`. Checks again whenever a block arrives or is
+    /// given up.
     async fn wait_while(&self, name: u64, holds: fn(Place) -> bool) {
         loop {
             let mut settled = pin!(self.settled.notified());
@@ -108,7 +109,8 @@ impl Blocks {
         !matches!(self.place(name).0, Place::Missing | Place::Lost)
     }
 
-    /// Only a wrong checksum or a missing file is damage. An error of the machine says nothing about the block.
+    /// Reads a block from memory or disk, blocking the thread. Only a wrong checksum or a missing file marks the block
+    /// as damaged. Other I/O errors say nothing about its content, so it can be read again.
     fn read_now(&self, name: u64) -> Option<Bytes> {
         let (place, bytes) = self.place(name);
         if !place.is_on_disk() || bytes.is_some() {
@@ -149,10 +151,10 @@ impl LoadedRun {
         Some(block.slice_ref(messages.get(stub.index as usize)?.as_ref()?.payload()))
     }
 
-    /// Returns the entries, and the messages that cannot be read.
+    /// Decodes the messages from their blocks. Returns their backlog entries, and the publishes that could not be read.
     pub fn entries<T: Entry>(&self, clocks: Clocks) -> (Vec<T>, Publishes) {
         let clocks = Clocks { wall_ms: clocks.wall_ms.saturating_sub(self.skipped_ms), ..clocks };
-        // Most messages of a shared block are those of other runs.
+        // Decode without copying, because most messages in a shared block belong to other backlogs.
         let mut blocks: Vec<Option<(u64, Vec<Option<PortableMessageRef<'_>>>)>> =
             self.blocks.iter().map(|bytes| postcard::from_bytes(bytes.as_ref()?).ok()).collect();
         let mut entry = |stub: &Stub| {

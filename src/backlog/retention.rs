@@ -1,4 +1,5 @@
-//! The limits by which histories and queues delete data. A tighter limit applies an hour late, so that the change can be undone.
+//! The limits by which histories and queues delete data. A tighter limit applies an hour late, so that the change can
+//! be undone.
 
 use std::collections::BTreeMap;
 use std::fmt;
@@ -17,7 +18,7 @@ pub enum KeptBy {
     Queue,
 }
 
-/// The limits of such a table.
+/// The age and size limits of a history or a queue.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Retention {
     /// The age at which data is deleted.
@@ -26,7 +27,8 @@ pub struct Retention {
     pub max_bytes: usize,
 }
 
-/// The limits that were replaced in the last hour, by the names of their tables. No other lock is taken under its own.
+/// The retention limits that were replaced in the last hour, by the name of the history or queue. No other lock is
+/// taken while its lock is held.
 #[derive(Debug, Default)]
 pub struct FormerLimits(RwLock<BTreeMap<String, Vec<FormerLimit>>>);
 
@@ -38,7 +40,7 @@ struct FormerLimit {
 }
 
 impl Retention {
-    /// The time for which a deletion waits.
+    /// The delay before a tightened limit deletes data, so that an operator can undo the change.
     pub const UNDO_WITHIN: Duration = Duration::from_secs(3600);
     /// The limits that delete nothing.
     pub const ALL: Retention = Retention { max_age: HistoryConfig::AGE_MAX, max_bytes: usize::MAX };
@@ -66,7 +68,8 @@ impl FormerLimits {
         });
     }
 
-    /// Returns the limits that apply to a table that is configured with these.
+    /// Returns the limits in force for a history or queue: the loosest of `present` and those replaced in the last
+    /// hour.
     pub fn relax(&self, (table, name): (KeptBy, &str), present: Retention, now: Instant) -> Retention {
         let all = self.0.read();
         let former = all.get(name).into_iter().flatten().filter(|it| it.table == table && now < it.until);

@@ -9,14 +9,14 @@ use smallvec::SmallVec;
 use super::{BlockRef, Blocks};
 use crate::message::{BLOCK_MESSAGES_MAX, PublishId};
 
-/// The most blocks that a run refers to, unless it is sealed at once. All of them are read when it is loaded.
+/// The most blocks of message bodies that one run (stored group of messages) refers to. Loading the run reads them all.
 const BLOCKS_MAX: usize = 4;
 
-/// How a backlog has a message, encoded by its [entry](super::Entry).
+/// The delivery options of a message in one backlog, encoded by the backlog's [entry type](super::Entry).
 pub type How = SmallVec<[u8; 16]>;
 
-/// A part of a backlog. It never changes, and a clone is cheap. After it is deserialized, it has to be
-/// [linked](Run::link).
+/// A group of backlog messages without their bodies, which are in blocks. A run never changes, and a clone is cheap. A
+/// deserialized run has to be [linked](Run::link) to its blocks.
 #[derive(Clone, Debug)]
 pub struct Run {
     head: Arc<Head>,
@@ -36,7 +36,7 @@ struct Head {
     blocks: Vec<(u64, u32)>,
     hows: Vec<Vec<u8>>,
     origins: Vec<u64>,
-    /// [`Span`]s, one after the other.
+    /// The run's messages, as a sequence of encoded [`Span`]s.
     #[serde(with = "serde_bytes")]
     spans: Vec<u8>,
 }
@@ -44,18 +44,18 @@ struct Head {
 /// The times of a run's messages, in milliseconds since 1970.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Times {
-    /// When the oldest began to wait.
+    /// When the oldest message was queued.
     pub oldest_ms: u64,
-    /// When the newest began to wait.
+    /// When the newest message was queued.
     pub newest_ms: u64,
-    /// When all have expired.
+    /// When the last of the messages expires. `None` if one of them never does.
     pub expired_ms: Option<u64>,
 }
 
 /// Messages that follow each other in the backlog, in their block, and among the publishes of their origin.
 #[derive(Clone, Copy, Debug, Serialize, Deserialize)]
 struct Span {
-    /// The number of the first message, counted from that of the run.
+    /// The backlog number of the span's first message, minus that of the run's first message.
     offset: u64,
     count: u32,
     block: u32,
@@ -65,27 +65,26 @@ struct Span {
     publish: Option<(u32, u64)>,
 }
 
-/// A message of a run, without its body.
+/// The metadata of a backlog message whose body is stored in a block.
 #[derive(Clone, Debug)]
 pub struct Stub {
-    /// Its number in the backlog.
+    /// The message's sequence number in the backlog.
     pub number: u64,
-    /// The name of the publish.
     pub publish: Option<PublishId>,
-    /// How the backlog has it.
+    /// The message's delivery options, encoded by the backlog's entry type.
     pub how: How,
-    /// Whether it has still to be checked against the receiver's subscriptions and rights.
+    /// Whether the message still has to be checked against the receiver's subscriptions and access rules.
     pub is_doubtful: bool,
-    /// The times of its run.
+    /// The queueing and expiry times of the whole group (run) that the message is stored in.
     pub times: Times,
     pub(super) block: BlockRef,
     pub(super) index: u32,
-    /// The average size in its run.
+    /// The message's size in memory, estimated as the average of the group (run) that it is stored in.
     pub(super) size: u32,
 }
 
 impl Stub {
-    /// Returns the name of the block with its body.
+    /// Returns the name of the block that holds the message's body.
     pub fn block_name(&self) -> u64 {
         self.block.name()
     }
@@ -97,7 +96,7 @@ impl Run {
         Run::of(self.stubs().into_iter().filter(|stub| !goes(stub.number)))
     }
 
-    /// Returns the runs with these stubs, whose numbers rise.
+    /// Groups the metadata of stored messages into runs. The stubs must be sorted by number.
     pub(super) fn of(stubs: impl IntoIterator<Item = Stub>) -> Vec<Run> {
         let (mut runs, mut builder) = (Vec::new(), Builder::default());
         for stub in stubs {
@@ -110,8 +109,8 @@ impl Run {
         runs
     }
 
-    /// Returns the run with references to its blocks, of which the missing ones are fetched. Returns `None` if no node
-    /// can have made such a run.
+    /// Returns the run with references to the blocks that hold its message bodies. Missing blocks are fetched. Returns
+    /// `None` if the run is malformed.
     pub fn link(&self, blocks: &Blocks) -> Option<Run> {
         let link = |(name, size): &(u64, u32)| blocks.link(*name, *size as usize);
         self.head
@@ -119,7 +118,7 @@ impl Run {
             .then(|| Run { head: self.head.clone(), links: self.head.blocks.iter().map(link).collect() })
     }
 
-    /// Returns the run with the next of these references, which it has had before.
+    /// Gives a decoded run its former block references back, taking as many from `links` as it has blocks.
     pub(super) fn with_links(self, links: &mut impl Iterator<Item = BlockRef>) -> Run {
         Run { links: links.take(self.head.blocks.len()).collect(), head: self.head }
     }
@@ -129,12 +128,12 @@ impl Run {
         Run { head: self.head.clone(), links: Arc::new([]) }
     }
 
-    /// Returns the bytes of its blocks, whether it is linked or not.
+    /// Returns the total size of the blocks with the run's message bodies, even if the run holds no references to them.
     pub fn block_bytes(&self) -> usize {
         self.head.blocks.iter().map(|(_, size)| *size as usize).sum()
     }
 
-    /// Returns whether it has been sealed on this node, or linked.
+    /// Returns whether the run holds references to its blocks. A run that was only deserialized does not.
     pub fn is_linked(&self) -> bool {
         !self.links.is_empty()
     }
@@ -154,27 +153,29 @@ impl Run {
         self.head.count as usize
     }
 
-    /// Returns the memory that its entries would take, in bytes.
+    /// Returns the memory that the run's messages would take if they were loaded, in bytes.
     pub fn bytes(&self) -> usize {
         self.head.bytes as usize
     }
 
-    /// Returns the times of its messages.
+    /// Returns when the run's messages were queued, and when they expire.
     pub fn times(&self) -> Times {
         self.head.times
     }
 
-    /// Returns whether its messages have still to be checked against the receiver's subscriptions and rights.
+    /// Returns whether the run's messages still have to be checked against the receiver's subscriptions and access
+    /// rules.
     pub fn is_doubtful(&self) -> bool {
         self.head.is_doubtful
     }
 
-    /// Returns the last of the ways in which its messages are had. If each has its own, that is the one of the last message.
+    /// Returns the last of the distinct encoded delivery options in the run. If all messages have different options,
+    /// these are the last message's.
     pub fn last_how(&self) -> &[u8] {
         self.head.hows.last().map_or(&[], Vec::as_slice)
     }
 
-    /// Returns its blocks.
+    /// Returns the blocks that hold the run's message bodies.
     pub fn blocks(&self) -> &[BlockRef] {
         &self.links
     }
@@ -184,8 +185,8 @@ impl Run {
         Arc::ptr_eq(&self.head, &other.head)
     }
 
-    /// Returns the messages that have names, in sequences: the number of the first in the backlog, their origin, and
-    /// their numbers there.
+    /// Returns the run's publish identifiers as consecutive ranges: the backlog number of the range's first message,
+    /// the origin, and the origin's publish numbers.
     pub fn publishes(&self) -> impl Iterator<Item = (u64, u64, RangeInclusive<u64>)> {
         self.head.spans().filter_map(|span| {
             let (origin, from) = span.publish?;
@@ -194,7 +195,7 @@ impl Run {
         })
     }
 
-    /// Returns the messages.
+    /// Returns the metadata of each message in the run.
     pub fn stubs(&self) -> Vec<Stub> {
         let head = &*self.head;
         let stub = |span: Span, at: u32| {

@@ -1,10 +1,12 @@
-//! The runs of a backlog that are stored.
+//! Tracks which runs (groups of messages whose bodies are in blocks) of a backlog are saved, so only changes are
+//! written.
 
 use std::collections::BTreeMap;
 
 use super::{Backlog, Entry, Run};
 
-/// The stored runs of a backlog, by the numbers of their first messages. Their blocks stay until they are removed.
+/// The runs (groups of messages) of a backlog as last saved, by first message number. Each keeps its blocks of message
+/// bodies alive until it is removed here.
 #[derive(Debug, Default)]
 pub struct SavedRuns {
     runs: BTreeMap<u64, Run>,
@@ -38,7 +40,8 @@ impl SavedRuns {
         self.begin_anew();
     }
 
-    /// Notes that another backlog is compared from now on.
+    /// Forgets the backlog's revision, so that the next update compares all runs. Call this when the backlog is
+    /// replaced.
     pub fn begin_anew(&mut self) {
         self.revision = None;
     }
@@ -54,7 +57,8 @@ impl SavedRuns {
         if steps == Some(0) {
             return RunChanges::default();
         }
-        // Each step has added or removed one run. If the ends account for all steps, the runs between them are unchanged.
+        // Each revision has added or removed one run. If the changes at both ends explain all revisions, the rest is
+        // unchanged.
         let mut changes = self.compare_ends(backlog);
         if steps != Some((changes.removed.len() + changes.added.len()) as u64) {
             changes = self.compare_all(backlog);

@@ -1,4 +1,4 @@
-//! Seals loose entries: their bodies go into a block, and a run takes their place.
+//! Seals a backlog's in-memory entries: their bodies go into a block, and a run with their metadata takes their place.
 
 use std::collections::{BTreeMap, HashSet};
 use std::sync::Arc;
@@ -11,14 +11,15 @@ use super::{Backlog, BlockRef, Blocks, Entry, Run, Stub};
 use crate::machine::clock::Clocks;
 use crate::message::{BLOCK_MESSAGES_MAX, Message, PortableMessage};
 
-/// A run refers to the block of another backlog if it has at least this part of it. Otherwise a few old messages would
-/// hold many blocks.
+/// A backlog reuses another backlog's block only if its messages make up at least 1/`SHARED_PART` of the block.
+/// Otherwise a few old messages would keep many blocks alive.
 const SHARED_PART: usize = 4;
 
 /// The bytes after which a [`SharedBlock`] is full. One message may keep all of it on the disk.
 const SHARED_BYTES: usize = 16 << 10;
 
-/// Collects the bodies of several short backlogs. If these are sealed next, their runs refer to this block.
+/// Collects the message bodies of several short backlogs into one block. The backlogs refer to that block when they
+/// move their messages out of memory next.
 pub struct SharedBlock<'a> {
     blocks: &'a Blocks,
     messages: Vec<Arc<Message>>,
@@ -26,7 +27,6 @@ pub struct SharedBlock<'a> {
 }
 
 impl<'a> SharedBlock<'a> {
-    /// Begins a block.
     pub fn new(blocks: &'a Blocks) -> SharedBlock<'a> {
         SharedBlock { blocks, messages: Vec::new(), bytes: 0 }
     }
@@ -47,12 +47,12 @@ impl<'a> SharedBlock<'a> {
         }
     }
 
-    /// Returns whether it takes no further backlog.
+    /// Returns whether the block is too large to take the messages of another backlog.
     pub fn is_full(&self) -> bool {
         self.bytes >= shared_bytes(self.blocks)
     }
 
-    /// Creates the block. Keep the reference until the backlogs are sealed.
+    /// Creates the block. Keep the returned reference until the backlogs refer to the block themselves, by `seal`.
     pub fn finish(self, clocks: Clocks) -> Option<BlockRef> {
         let bodies: Vec<_> =
             self.messages.iter().map(|it| Some(PortableMessage::borrowed(it, clocks.now))).collect();
@@ -71,7 +71,7 @@ fn is_small(block: &BlockRef, blocks: &Blocks) -> bool {
     block.size() <= 2 * shared_bytes(blocks)
 }
 
-/// Returns about the bytes that a message takes in a block, with its name and its flags.
+/// Estimates the bytes that a message takes in a block, including its publish identifier and flags.
 fn body_bytes(message: &Message) -> usize {
     message.size() - size_of::<Message>() + 24
 }
@@ -87,14 +87,15 @@ fn create_block(
 }
 
 impl<T: Entry> Backlog<T> {
-    /// Returns whether there are entries for a whole run beyond `window` bytes.
+    /// Returns whether it is worth moving entries into a block: `run_bytes` are new, and in memory beyond `window`
+    /// bytes.
     #[inline]
     pub fn has_run_to_seal(&self, window: usize, run_bytes: usize) -> bool {
         self.fresh_bytes >= run_bytes && self.loose_bytes >= window + run_bytes
     }
 
-    /// Seals the entries but the `window` bytes that a receiver at the number `from` takes next. All entries must have
-    /// numbers. `is_shared` says whether other nodes may get the runs. Returns the entries that are not loose any more.
+    /// Moves in-memory entries into blocks, except the `window` bytes that a receiver at message `from` takes next. All
+    /// entries must have numbers. `is_shared` says whether other nodes may get the backlog. Returns the moved entries.
     pub fn seal(
         &mut self,
         (from, window): (u64, usize),
@@ -133,7 +134,8 @@ impl<T: Entry> Backlog<T> {
     }
 }
 
-/// Returns the stubs of entries. The bodies that are in no suitable block yet go into a new one.
+/// Returns the metadata (stubs) that replaces these entries. Bodies that are in no suitable block yet go into a new
+/// block.
 fn stubs_of<'a, T: Entry>(entries: &'a [T], blocks: &Blocks, is_shared: bool, clocks: Clocks) -> Vec<Stub> {
     let messages = || entries.iter().filter_map(|entry| Some((entry, &**entry.sealable()?)));
     let mut used: BTreeMap<u64, usize> = BTreeMap::new();
@@ -149,7 +151,7 @@ fn stubs_of<'a, T: Entry>(entries: &'a [T], blocks: &Blocks, is_shared: bool, cl
     let known: BTreeMap<u64, BlockRef> = used.into_iter().filter_map(is_worth_it).collect();
     let (mut bodies, mut taken) = (Vec::new(), HashSet::new());
     let place = |(_, message): (&T, &'a Message)| {
-        // A message that is here twice gets a second body, because loading takes each once.
+        // A message that occurs twice is stored twice, because loading consumes each stored body only once.
         let found =
             message.in_block.get().filter(|place| known.contains_key(&place.0) && taken.insert(*place));
         found.map(|(name, index)| (known.get(&name), index)).unwrap_or_else(|| {

@@ -2,19 +2,19 @@
 
 use super::Blocks;
 
-/// Publishes are refused while less than this is free, and less than a quarter of what the state can have. So what was
-/// acknowledged until then still fits.
+/// Publishes are refused while the free space is below both this and a quarter of the space available to the node. The
+/// reserve holds the messages that were already acknowledged.
 const FREE_MIN: u64 = 64 << 20;
 /// The most that the files of blocks take beyond one and a half times their content.
 const SLACK: u64 = 20 << 20;
 /// The deletion of fewer bytes than this frees no file.
 const NEGLIGIBLE: u64 = 1 << 20;
 
-/// The bytes of a volume at one moment.
+/// The free and used bytes of the file system with the data directory, at one moment.
 #[derive(Clone, Copy, Debug)]
 pub struct Volume {
     free: u64,
-    /// The files of the state, and those of them that have blocks.
+    /// The bytes of all the node's state files. `blocks` is the part of them that holds message bodies.
     state: u64,
     blocks: u64,
 }
@@ -25,14 +25,15 @@ impl Volume {
         self.free.saturating_add(self.state)
     }
 
-    /// Returns the bytes of blocks with which no publish is refused.
+    /// Returns how many bytes of message blocks fit on the volume without causing publishes to be refused.
     pub fn room(self) -> usize {
         let spared = self.needed() / 4 * 5 + SLACK.min(self.capacity() / 8);
         let room = self.free.saturating_add(self.blocks).saturating_sub(spared) / 3 * 2;
         usize::try_from(room.max(NEGLIGIBLE)).unwrap_or(usize::MAX)
     }
 
-    /// Returns whether publishes have to be refused. Blocks have `used` bytes, of which `records` can give way.
+    /// Returns whether free space is so short that publishes have to be refused. Blocks take `used` bytes, of which
+    /// `records` bytes are history records that can be deleted to make room.
     pub fn is_short(self, used: usize, records: usize) -> bool {
         let coming = if records > 0 {
             self.blocks.saturating_sub(used.saturating_sub(records) as u64 + NEGLIGIBLE)
@@ -48,7 +49,8 @@ impl Volume {
 }
 
 impl Blocks {
-    /// Returns the volume of the data directory, if there is one and the system tells. It asks for the free bytes unless given.
+    /// Measures the volume of the data directory. Asks the system for the free bytes unless `free` is given. Returns
+    /// `None` without a data directory, or if the system does not tell.
     pub fn volume(&self, free: Option<u64>) -> Option<Volume> {
         let state = self.disk.get()?.upgrade()?;
         Some(Volume {

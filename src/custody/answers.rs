@@ -1,5 +1,5 @@
-//! The answers to the questions of custody, and what a round of them shows. Origins are named by their numbers in the names
-//! of publishes.
+//! The answers that nodes give each other when one of them starts, stops or leaves, and what a round of such answers
+//! proves. An origin is identified by its number in `PublishId::origin`.
 
 use std::collections::BTreeSet;
 
@@ -10,78 +10,82 @@ use crate::store::KnownPeer;
 use crate::thin::ThinCollect;
 use crate::topic::SubscriptionFilter;
 
-/// A node's holdings of another one. It is the answer to the request to take that one over.
+/// A node's answer to the request to take over another node: what it still holds or needs of that node's state.
 #[derive(Clone, Debug, Default)]
 pub struct Holdings {
-    /// Whether it has still to take over a copy, or to hand sessions back. Then its sessions are not searched.
+    /// Whether the answering node still has to take over a replica, or to hand sessions back. If so, it has not
+    /// searched its sessions for `needs`.
     pub is_busy: bool,
-    /// The origins whose streams to that node its sessions need.
+    /// The origins whose message streams to the node in question are still needed by sessions of the answering node.
     pub needs: BTreeSet<u64>,
 }
 
-/// The answer to a node that has started.
+/// A node's answer to a node that has just started and asks about its own earlier incarnations.
 #[derive(Clone, Debug, Default)]
 pub struct ReturnAnswer {
-    /// Its holdings of the earlier starts.
+    /// What the answering node still holds or needs of the asker's earlier incarnations.
     pub holdings: Holdings,
-    /// Whether all that it answers for is in two places, and the asker can get all retained messages.
+    /// Whether all state of the answering node is replicated, and the asker can get all retained messages.
     pub is_whole: bool,
-    /// The nodes that may have a copy of an earlier start. `None` if it knows no earlier start.
+    /// The nodes that may have a replica of an earlier incarnation of the asker. `None` if the answering node knows no
+    /// such incarnation.
     pub keepers: Option<BTreeSet<NodeName>>,
-    /// Whether such a start has waited for the only copy of one before it.
+    /// Whether an earlier incarnation of the asker was itself waiting for a keeper with the only replica of a
+    /// predecessor.
     pub has_awaited: bool,
-    /// The number of other nodes that it reaches.
+    /// The number of other nodes that the answering node can reach.
     pub reaches: usize,
-    /// The members whose routes it does not know.
+    /// The members whose routes the answering node does not know.
     pub unknown: Vec<KnownPeer>,
-    /// The shared subscriptions that may have members on those.
+    /// The shared subscriptions that may have clients on the `unknown` members.
     pub groups: Vec<SubscriptionFilter>,
 }
 
-/// The answer to a node that stops.
+/// A node's answer to a stopping node that asks whether it can safely exit.
 #[derive(Clone, Copy, Debug)]
 pub struct StopAnswer {
-    /// Whether it has just started, and the sessions of its last start may need the asker's streams.
+    /// Whether the answering node has just started, so that the sessions of its last incarnation may still need
+    /// messages from the asker.
     pub is_returning: bool,
-    /// Whether all that it answers for is in two places, or it has no other node to copy to.
+    /// Whether all state of the answering node is replicated, or there is no other node to replicate it to.
     pub is_whole: bool,
 }
 
-/// The answer to an origin that keeps streams to a node which has left.
+/// A node's answer to an origin that asks whether the messages it keeps for a departed node are still needed.
 #[derive(Clone, Debug)]
 pub struct NeedsAnswer {
-    /// Its holdings of that node.
+    /// What the answering node still holds or needs of the departed node's state.
     pub holdings: Holdings,
-    /// The number of other nodes that it reaches.
+    /// The number of other nodes that the answering node can reach.
     pub reaches: usize,
 }
 
-/// The answer to a node that looks for all heirs.
+/// A node's answer to a search for heirs: nodes that deliver the waiting messages of an unreachable or ended origin.
 #[derive(Clone, Debug)]
 pub struct HeirsAnswer {
-    /// The origins whose heir it is.
+    /// The origins whose waiting messages the answering node delivers in their place.
     pub origins: BTreeSet<u64>,
-    /// Whether it may still become the heir of an origin that has ended.
+    /// Whether the answering node may yet take over the waiting messages of an origin that has ended.
     pub may_inherit: bool,
 }
 
-/// The answer to a node that is about to delete blocks: those that it still needs.
+/// The answer to a node that is about to delete blocks of message bodies: the blocks that the answering node needs.
 #[derive(Clone, Debug)]
 pub struct NeededBlocks(pub BTreeSet<u64>);
 
-/// The answer to a node that leaves its losses to another one.
+/// A node's answer to a leaving node that hands over its count of lost messages.
 #[derive(Clone, Copy, Debug)]
 pub struct LossesAnswer {
-    /// Whether it shows them from now on.
+    /// Whether the answering node reports the asker's losses from now on.
     pub has_taken: bool,
 }
 
-/// The answer to a node that has stood still.
+/// A peer's answer to a node whose process was suspended, and which has to catch up on session claims.
 #[derive(Clone, Copy, Debug)]
 pub struct ClaimsAnswer {
-    /// Its last change in the set of claims on sessions.
+    /// The number of the peer's last change to the replicated set of session claims.
     pub last: u64,
-    /// Whether it counts the asker as alive.
+    /// Whether the answering peer considers the asker alive.
     pub reaches_asker: bool,
 }
 
@@ -89,21 +93,21 @@ pub struct ClaimsAnswer {
 #[derive(Clone, Copy, Debug)]
 pub struct Forgotten;
 
-/// The keepers that one start has announced.
+/// The keepers that one incarnation of a node has named in gossip.
 #[derive(Clone, Debug, Default)]
 pub struct KeeperNames {
-    /// The node that has a whole copy of its sessions.
+    /// The keeper that has a complete replica of the incarnation's sessions.
     pub present: Option<String>,
-    /// The node that has only its clients' wills.
+    /// The keeper that has only the wills of the incarnation's clients.
     pub of_wills: Option<String>,
-    /// The last keeper that it has given up. That has its copy until another one is whole.
+    /// The keeper that the incarnation last stopped using. That keeper holds its replica until a new one is complete.
     pub former: Option<String>,
-    /// The keepers of its earlier starts for which it waits.
+    /// The unreachable keepers of earlier incarnations that this incarnation is waiting for.
     pub awaited: Vec<String>,
 }
 
 impl ReturnAnswer {
-    /// Adds the announcements of one of the asker's earlier starts.
+    /// Adds the keepers that one of the asker's earlier incarnations has named in gossip.
     pub fn add_start(&mut self, KeeperNames { present, of_wills, former, awaited }: KeeperNames) {
         self.has_awaited |= !awaited.is_empty();
         let names = awaited.into_iter().chain(present.or(of_wills).or(former));
@@ -112,24 +116,26 @@ impl ReturnAnswer {
 }
 
 impl<A: AsRef<Holdings>> Answers<A> {
-    /// Returns whether any node is busy.
+    /// Returns whether any answering node still has to take over a replica, or to hand sessions back.
     pub fn is_busy(&self) -> bool {
         self.all().any(|answer| answer.as_ref().is_busy)
     }
 
-    /// Returns the origins that any session needs.
+    /// Returns the origins from which a session on any answering node still has to read messages.
     pub fn needs(&self) -> BTreeSet<u64> {
         self.all().flat_map(|answer| &answer.as_ref().needs).copied().collect_set()
     }
 
-    /// Returns whether all have answered, none is busy, and no session waits for one of the origins that can be reached.
+    /// Returns whether all nodes have answered, none is busy with a takeover, and no session still has to read messages
+    /// from one of the `reached` origins.
     pub fn is_quiet(&self, reached: &BTreeSet<u64>) -> bool {
         self.are_complete() && !self.is_busy() && self.needs().is_disjoint(reached)
     }
 }
 
 impl Answers<NeedsAnswer> {
-    /// Returns the needed origins, unless a member has not answered, or knows members that this node does not.
+    /// Returns the origins whose messages sessions still need. Returns `None` if that is uncertain: a member has not
+    /// answered, is busy with a takeover, or reaches more nodes than were asked.
     pub fn sure_needs(&self) -> Option<BTreeSet<u64>> {
         let knows_all = self.all().all(|answer| answer.reaches <= self.asked.len());
         (self.are_complete() && !self.is_busy() && knows_all).then(|| self.needs())
@@ -137,8 +143,9 @@ impl Answers<NeedsAnswer> {
 }
 
 impl Answers<ReturnAnswer> {
-    /// Returns the origins whose streams to this node are needed, unless one of the members that were `needing` any is
-    /// away, or reaches fewer nodes than this one and may not know all origins.
+    /// Returns the origins whose message streams to this node sessions still need. Returns `None` if that is uncertain:
+    /// a node is busy or has not answered, a member that was `needing` streams earlier is unreachable, or a member with
+    /// needs reaches fewer nodes than this node and so may not know all origins.
     pub fn sure_needs(&self, needing: &BTreeSet<NodeName>) -> Option<BTreeSet<u64>> {
         let lags =
             self.others.values().any(|it| !it.holdings.needs.is_empty() && it.reaches < self.asked.len());

@@ -1,4 +1,5 @@
-//! The facts about a copy and about a disk by which the two are compared. They are stored, and sent to other nodes.
+//! The metadata by which a keeper's replica is compared with the disk of a restarted node. It is stored, and sent to
+//! other nodes.
 
 use std::collections::BTreeSet;
 use std::ops::RangeInclusive;
@@ -6,137 +7,140 @@ use std::ops::RangeInclusive;
 use rumormq_gossip::ReplicaId;
 use serde::{Deserialize, Serialize};
 
-/// The number of a copy on this node.
+/// The local identifier of a replica that this node holds.
 pub type CopyId = u64;
 
-/// The facts about a copy that are stored with it.
+/// The metadata that a keeper stores with a replica.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct CopyHead {
-    /// The node whose state it is.
+    /// The incarnation whose state the replica holds.
     pub of: ReplicaId,
-    /// That node's number for the copy.
+    /// The serial number that the replicated node gave this replica. A newer replica has a higher number.
     pub series: u64,
-    /// The copy of the keeper that has passed this one on. This one counts only while that keeper is away, too.
+    /// If another keeper has passed this replica on to this node: the replica of that keeper's own state. A passed-on
+    /// replica is used only while that keeper is unreachable, too.
     pub parent: Option<CopyId>,
-    /// Whether that keeper has still to send a part of it. Then it is not used.
+    /// Whether the keeper that passes this replica on has not sent all of it yet. Until then the replica is not used.
     pub is_arriving: bool,
-    /// Whether its node has sent all of its state.
+    /// Whether the replicated node has sent all of its state.
     pub is_complete: bool,
-    /// Its stage.
     pub stage: CopyStage,
-    /// The number of the last delayed message that was taken from it.
+    /// The number of the last delayed message that the keeper has taken over from the replica.
     pub delayed_through: u64,
-    /// The places of the messages for shared subscriptions that were taken over.
+    /// The backlog numbers of the shared subscriptions' messages that the keeper has taken over from the replica.
     pub taken_shares: Vec<RangeInclusive<u64>>,
-    /// Whether the keeper has still to report the takeover to the copy's node.
+    /// Whether the keeper still has to tell the replicated node about the takeover.
     pub has_to_report: bool,
-    /// Whether sessions were left out because its node's disk has them.
+    /// Whether sessions were removed from the replica because the restarted node has them on its own disk.
     pub is_partial: bool,
 }
 
-/// The stage of a copy.
+/// How far a keeper has taken over a replica.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub enum CopyStage {
-    /// It has all that its node has sent.
+    /// Nothing was taken over: the replica has everything that the replicated node has sent.
     Intact,
-    /// A session or a will was taken from it, so its node cannot continue it.
+    /// The keeper has taken a session or a will out of the replica, so the replicated node cannot go on updating it.
     Used,
-    /// It was taken over, but for wills that wait for their delay.
+    /// The keeper has taken over the whole replica, except for wills whose delay has not passed.
     Taken,
-    /// It is not needed any more. It stays until its node knows what was taken from it.
+    /// The replica's content is no longer needed. Its metadata stays until the replicated node knows what was taken
+    /// over.
     Retired,
 }
 
-/// A copy on this node.
+/// A summary of a replica that this node holds as a keeper.
 #[derive(Clone, Debug)]
 pub struct KeptCopy {
-    /// Its number.
     pub id: CopyId,
-    /// Its head.
+    /// The metadata that is stored with the replica.
     pub head: CopyHead,
-    /// Its node, and then the keepers that have passed it on.
+    /// The replicated node, followed by the keepers that have passed the replica on to this node.
     pub nodes: Vec<ReplicaId>,
-    /// The number of its last batch.
+    /// The number of the last batch of changes that the replica has received.
     pub batch: Option<u64>,
-    /// Whether all of it is on its way to this node's own keeper.
+    /// Whether the whole replica is on its way to this node's own keeper.
     pub is_passed_on: bool,
-    /// The number of its sessions.
+    /// The number of sessions in the replica.
     pub sessions: usize,
-    /// Whether it has wills without sessions that are still to be published.
+    /// Whether the replica has unpublished wills of clients without a persistent session.
     pub has_wills: bool,
-    /// Whether wills were published of which its node does not know.
+    /// Whether the keeper has published wills from the replica, and the replicated node does not know that yet.
     pub has_published: bool,
-    /// Whether this node has declined any of its blocks.
+    /// Whether this node has declined to store any of the replica's blocks of message bodies.
     pub has_declined: bool,
-    /// Whether its keeper has run for as long as it has heard its node.
+    /// Whether the keeper kept running until the replicated node fell silent, and so missed none of its changes.
     pub has_followed: bool,
 }
 
-/// The state that a node has of its earlier starts.
+/// What a starting node has found on its disk from its earlier incarnations.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct FoundState {
-    /// Whether it has found a state on its disk.
+    /// Whether the disk had any saved state.
     pub is_restored: bool,
-    /// The last batch of each earlier start that this state has.
+    /// For each earlier incarnation, the number of its last batch of changes that is on the disk.
     pub batches: Vec<(ReplicaId, u64)>,
 }
 
-/// How much of a node's disk is outdated by its copy.
+/// Which data on a restarted node's disk is superseded by the replica on its keeper.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub enum Outdated {
-    /// The disk may have changes that the copy lacks.
+    /// The disk may have changes that the replica lacks.
     Nothing,
-    /// The wills of sessions that end with their connection. The copy has no more than those.
+    /// The wills of non-persistent sessions on the disk are superseded. The replica holds nothing else.
     Wills,
-    /// Also the delayed messages.
+    /// The wills and the delayed messages on the disk are superseded.
     Delayed,
-    /// Also the sessions. One that the copy lacks has ended or moved.
+    /// The wills, delayed messages and sessions on the disk are superseded. A session that the replica lacks has ended
+    /// or moved.
     Sessions,
 }
 
-/// The earlier starts of a node whose sessions it has found again.
+/// The earlier incarnations of a node whose sessions were recovered, from the node's disk or from a replica.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Accounted {
-    /// Whether it has found a state on its disk. A start that has stored nothing is not named there.
+    /// Whether the node has found saved state on its disk. An incarnation that stored nothing is not listed on the
+    /// disk.
     pub is_restored: bool,
-    /// The last start that its disk has. The earlier ones count, too.
+    /// The newest incarnation whose state is on the disk. All older incarnations count as recovered, too.
     pub stored: Option<ReplicaId>,
-    /// The starts whose copies a keeper has taken over.
+    /// The incarnations whose replicas a keeper has taken over.
     pub taken: BTreeSet<ReplicaId>,
 }
 
 impl Accounted {
-    /// Returns whether an earlier start is lost.
+    /// Returns whether the state of the earlier incarnation `start` is lost: neither the disk nor a replica had it.
     pub fn lacks(&self, start: &ReplicaId) -> bool {
         Some(start) > self.stored.as_ref() && !self.taken.contains(start)
     }
 
-    /// Returns whether the disk has a later start than this one, and not this one. That later start has begun without it, and
-    /// has ended before it had accounted for it.
+    /// Returns whether the disk has a newer incarnation than `start`, but `start` itself was never recovered. The newer
+    /// incarnation began without that state, and ended before it had recovered it or reported it lost.
     pub fn skips(&self, start: &ReplicaId, disk: &FoundState) -> bool {
         Some(start) < self.stored.as_ref() && disk.batch_of(start).is_none() && !self.taken.contains(start)
     }
 
-    /// Returns whether neither the disk nor a copy has had any earlier start.
+    /// Returns whether no earlier incarnation was recovered, neither from the disk nor from a replica.
     pub fn is_empty(&self) -> bool {
         !self.is_restored && self.taken.is_empty()
     }
 }
 
 impl KeptCopy {
-    /// Returns whether it may have content that no other place has.
+    /// Returns whether the replica is neither taken over nor retired, so it may hold data that exists nowhere else.
     pub fn is_untaken(&self) -> bool {
         self.head.stage < CopyStage::Taken
     }
 
-    /// Returns whether anything was taken from it of which its node does not know.
+    /// Returns whether the keeper has published wills or taken over state that the replicated node does not know of
+    /// yet.
     pub fn has_news(&self) -> bool {
         self.has_published || self.head.has_to_report
     }
 }
 
 impl FoundState {
-    /// Returns the last batch that it has of a start.
+    /// Returns the number of the last batch of changes that the disk has from the incarnation `start`.
     pub fn batch_of(&self, start: &ReplicaId) -> Option<u64> {
         self.batches.iter().find(|(of, _)| of == start).map(|(_, batch)| *batch)
     }

@@ -1,7 +1,9 @@
-//! The floors of a node: for each origin, the lowest position in its stream to this node that a session may still read from.
+//! Tracks how much of its message stream to this node each origin has to keep. The *floor* of a stream is the lowest
+//! position that a session may still read from.
 //!
-//! Each [part](super::SessionPart) that names this node has a *pin* here, wherever its session is by now. A pin goes only
-//! when the session's owner has stored that it does not need the part.
+//! A session that still has to read a [part](super::SessionPart) of the streams to this node has a *pin* here: a mark
+//! at its position, which stays even if the session moves. A pin is removed only when the session's owner has stored
+//! that the part is no longer needed.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Bound;
@@ -12,63 +14,66 @@ use super::SessionPart;
 use crate::thin::ThinCollect;
 use crate::topic::TopicFilter;
 
-/// The position after which a session needs an origin's stream.
+/// A session's mark in an origin's message stream to this node. The origin keeps the messages after the mark.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Pin {
-    /// See [`SessionPart::claim`].
+    /// The claim that identifies the session's unread messages, as in [`SessionPart::claim`].
     pub claim: u64,
-    /// See [`PublishId::origin`](crate::message::PublishId::origin).
+    /// The origin whose stream is marked, as in [`PublishId::origin`](crate::message::PublishId::origin).
     pub origin: u64,
-    /// The position.
+    /// The stream position after which the session still needs the messages.
     pub position: u64,
 }
 
-/// The name of a pin.
+/// Identifies a pin: a session's mark in an origin's message stream, after which the origin keeps the messages.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct PinId {
     /// The client identifier.
     pub client: Box<str>,
-    /// See [`Pin::origin`].
+    /// The origin whose message stream is marked.
     pub origin: u64,
-    /// See [`Pin::claim`].
+    /// The claim that identifies the session's unread messages, as in [`Pin::claim`].
     pub claim: u64,
 }
 
-/// The pins of a node.
+/// All pins of a node. A pin marks the position in an origin's message stream to this node after which a session still
+/// needs the messages. The origin keeps its stream from the lowest pin on, the *floor*.
 #[derive(Debug, Default)]
 pub struct Floors {
-    /// The positions by client, origin and claim. No client has none.
+    /// The stream positions that sessions still have to read from, by client and then by origin and claim. No inner map
+    /// is empty.
     pins: BTreeMap<Box<str>, BTreeMap<(u64, u64), u64>>,
-    /// The filters of sessions that have left, whose routes stay with their pins.
+    /// The filters of sessions that have moved to another node. This node keeps their routes while the client has pins.
     routes: BTreeMap<Box<str>, Vec<TopicFilter>>,
     /// The number of pins at each origin and position.
     counts: BTreeMap<(u64, u64), usize>,
     /// The clients whose pins have changed since they were last written. `None` if there is no disk.
     unsaved: Option<BTreeSet<Box<str>>>,
-    /// The last client that [`Floors::poll_doubts`] has returned.
+    /// The last client that [`Floors::poll_doubts`] has returned. The next call continues after this client.
     doubted: Option<Box<str>>,
-    /// Whether the node's disk fails. It then answers for no forward, so origins write theirs before publishers are told.
+    /// Whether this node's disk is failing. The node then takes no responsibility for forwarded messages, so origins
+    /// write them to their own disks before they acknowledge them to publishers.
     pub lacks_disk: bool,
 }
 
 impl Floors {
-    /// Returns the lowest position of a pin in an origin's stream.
+    /// Returns the lowest position in an origin's message stream that any session still has to read from.
     #[inline]
     pub fn of(&self, origin: u64) -> Option<u64> {
         self.counts.range((origin, 0)..=(origin, u64::MAX)).next().map(|((_, position), _)| *position)
     }
 
-    /// Returns whether a client has pins.
+    /// Returns whether the client's session has pins: marks that make origins keep messages for it.
     pub fn has(&self, client: &str) -> bool {
         self.pins.contains_key(client)
     }
 
-    /// Returns whether there is no pin.
     pub fn is_empty(&self) -> bool {
         self.pins.is_empty()
     }
 
-    /// Adds a pin, unless there is one with its name. That one is older, and so is its position.
+    /// Marks a stream position after which the client's session needs the messages. An existing pin with the same
+    /// origin and claim stays unchanged, because its position is the older one.
     pub fn pin(&mut self, client: &str, Pin { claim, origin, position }: Pin) {
         let pins = self.pins.entry(client.into()).or_default();
         if let std::collections::btree_map::Entry::Vacant(free) = pins.entry((origin, claim)) {
@@ -78,9 +83,10 @@ impl Floors {
         }
     }
 
-    /// Removes a pin, if it exists.
+    /// Removes a session's mark from an origin's stream, if it exists, so the origin need not keep messages for it.
     pub fn unpin(&mut self, PinId { client, origin, claim }: &PinId) {
         let Some(pins) = self.pins.get_mut(client) else { return };
+        debug_assert!(!pins.is_empty(), "a client without pins is listed");
         let Some(position) = pins.remove(&(*origin, *claim)) else { return };
         if pins.is_empty() {
             self.pins.remove(client);
@@ -90,24 +96,25 @@ impl Floors {
         self.note_unsaved(client);
     }
 
-    /// Notes routes that stay for as long as a client has pins.
+    /// Keeps the routes of a session that has moved away, for as long as it has pins (marks of unread messages) here.
     pub fn keep_routes(&mut self, client: &str, filters: Vec<TopicFilter>) {
         self.routes.entry(client.into()).or_default().extend(filters);
         self.note_unsaved(client);
     }
 
-    /// Returns the routes that stay for a client.
+    /// Returns the filters whose routes this node keeps for a client whose session has moved away.
     pub fn routes(&self, client: &str) -> &[TopicFilter] {
         self.routes.get(client).map_or(&[], Vec::as_slice)
     }
 
-    /// Takes the routes of a client that has no pins any more.
+    /// Removes and returns the routes kept for a moved session. Returns `None` while it has pins (marks of unread
+    /// messages).
     pub fn take_routes(&mut self, client: &str) -> Option<Vec<TopicFilter>> {
         if self.has(client) { None } else { self.routes.remove(client) }
     }
 
-    /// Notes a new origin. Sessions that have moved away and are behind read its stream from the beginning, so that
-    /// begins with floor 0.
+    /// Pins position 0 in the message stream of a newly known origin, for each session that has moved away with unread
+    /// messages. Those sessions read that stream from its beginning.
     pub fn meet(&mut self, origin: u64) {
         let moves =
             self.pins.iter().flat_map(|(client, pins)| pins.keys().map(move |(_, claim)| (client, *claim)));
@@ -117,7 +124,8 @@ impl Floors {
         moves.into_iter().for_each(|(client, claim)| self.pin(&client, Pin { claim, origin, position: 0 }));
     }
 
-    /// Returns the pins of the next clients, about `count`, so that each has its turn.
+    /// Returns about `count` pins (marks of unread messages), so that the caller can check whether their sessions still
+    /// need them. Successive calls cycle through all clients.
     pub fn poll_doubts(&mut self, count: usize) -> Vec<PinId> {
         let (after, mut doubts) = (self.doubted.take(), Vec::new());
         let from = after.as_deref().map_or(Bound::Unbounded, Bound::Excluded);
@@ -135,7 +143,7 @@ impl Floors {
         doubts
     }
 
-    /// Notes changes from now on.
+    /// Starts to track which clients' pins change, so that they can be written to disk.
     pub fn begin_saving(&mut self) {
         self.unsaved = Some(BTreeSet::new());
     }

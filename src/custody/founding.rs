@@ -1,51 +1,52 @@
 //! Notices that a node has served clients outside its cluster.
 //!
-//! A node that starts without state knows no subscriptions, and neither do other such nodes that it meets. It cannot tell
-//! whether they are a new cluster or a part of an older one. So each node has the time at which its cluster was founded.
-//! When a member has an earlier time, the publishes so far have missed that member's subscribers.
+//! A node that starts without state knows no subscriptions, and neither do other such nodes that it meets. It cannot
+//! tell whether they are a new cluster or a part of an older one. So each node remembers when its cluster was founded.
+//! If another member has an earlier founding time, this node's publishes so far have missed that member's subscribers.
 
 /// The founding time of a node's cluster, in milliseconds since 1970.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Founding {
     /// The node has started without state, and has not served clients outside a cluster yet.
     Joining,
-    /// It belongs to the cluster that was founded at this time.
+    /// The node belongs to a cluster whose founding time it knows.
     Member {
-        /// The time.
+        /// When the cluster was founded, in milliseconds since 1970.
         founded: u64,
-        /// The publishes of this start whose loss is announced.
+        /// The number of this incarnation's publishes that were already reported as possibly lost.
         announced: u64,
-        /// Whether an earlier start may have taken publishes that are not.
+        /// Whether an earlier incarnation may have accepted publishes whose possible loss was not reported.
         has_earlier: bool,
-        /// How far it has joined an older cluster.
+        /// How far the node is with joining an older cluster that it has met.
         late: LateJoin,
     },
 }
 
-/// The way of a member into an older cluster that it has met. Its publishes may miss subscribers until the end.
+/// The progress of a node that joins an older cluster after it has already served clients. Until the join is complete,
+/// the node's publishes may miss subscribers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum LateJoin {
-    /// It has met none.
+    /// The node has not met an older cluster.
     Unmet,
-    /// It has still to learn which members of that cluster are away.
+    /// The node still has to learn which members of the older cluster are unreachable.
     Asking,
-    /// It keeps its publishes for these.
+    /// The node knows the unreachable members of the older cluster, and keeps its publishes for them.
     Answered,
 }
 
-/// A node's knowledge of a member that it reaches.
+/// What this node knows about the founding time of a reachable member's cluster.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum MemberAge {
-    /// Its announcements have not arrived.
+    /// The member's gossip has not arrived yet.
     Unheard,
-    /// It is joining, too, and has started at this time.
+    /// The member belongs to no cluster yet. The value is the time at which the member started.
     Joining(u64),
-    /// It belongs to the cluster that was founded at this time.
+    /// The member belongs to the cluster that was founded at this time.
     Founded(u64),
 }
 
 impl Founding {
-    /// Returns the state of a node that has stored this time.
+    /// Returns the initial state of a node. `stored` is the cluster's founding time from the node's disk, if any.
     pub fn new(stored: Option<u64>) -> Founding {
         stored.map_or(Founding::Joining, |founded| Founding::Member {
             founded,
@@ -68,16 +69,16 @@ impl Founding {
         matches!(self, Founding::Member { late: LateJoin::Asking, .. })
     }
 
-    /// Notes that all members that the node reaches have answered since then.
+    /// Notes that all reachable members have answered since this node met the older cluster.
     pub fn handle_answered(&mut self) {
         if let Founding::Member { late: late @ LateJoin::Asking, .. } = self {
             *late = LateJoin::Answered;
         }
     }
 
-    /// Handles the ages of the members that the node reaches. `serves_since` is the node's start if it lets clients in, and
-    /// `publishes` counts their QoS 1 and 2 publishes. Returns the number of those that may have missed subscribers, with the
-    /// index of a member of the older cluster.
+    /// Compares this node's founding time with those of the reachable `members`. `serves_since` is the node's start
+    /// time if it accepts clients, and `publishes` counts their QoS 1 and 2 publishes. If a member's cluster is older,
+    /// returns the number of publishes that may have missed subscribers, and that member's index.
     pub fn handle_members(
         &mut self,
         members: &[MemberAge],
@@ -102,7 +103,7 @@ impl Founding {
                 return Some((publishes - announced + u64::from(has_earlier), index)).filter(|it| it.0 > 0);
             }
             (Founding::Joining, Some((founded, _))) => *self = member(founded, 0, LateJoin::Unmet),
-            // Nodes that start together take the same time, whichever is ready first.
+            // Nodes that start together choose the earliest start time as the founding time, whichever is ready first.
             (Founding::Joining, None) if !members.contains(&MemberAge::Unheard) => {
                 let start = |member: &MemberAge| match member {
                     MemberAge::Joining(start) => Some(*start),

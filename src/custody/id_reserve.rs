@@ -1,19 +1,20 @@
 //! The packet identifiers that a session may use before they are saved.
 //!
 //! A QoS 1 message is sent without a save. If the node is lost, the client may still acknowledge it, and that must not
-//! count for another message. So each save reserves the next [`RESERVED`] identifiers, and a restored session skips them.
+//! count for another message. So each save reserves the next [`RESERVED`] identifiers, and a repersistent session skips
+//! them.
 
 use crate::codec::packet::PacketId;
 
-/// The number of identifiers that a save reserves.
+/// The number of packet identifiers that a session may use after each save. A restored session skips them.
 pub const RESERVED: u16 = 16_384;
-/// The number of used identifiers at which the next save is requested.
+/// A session requests its next save when it has used this many of its reserved packet identifiers.
 const RENEW_AT: u16 = RESERVED / 4;
 
-/// The reserve of one connection.
+/// The range of packet identifiers that one connection may use without saving its session first.
 #[derive(Debug, Default)]
 pub struct IdReserve {
-    /// The first identifier of the reserve that is safe.
+    /// The first packet identifier of the newest reserved range that is safely saved.
     first: Option<PacketId>,
     renewal: Renewal,
 }
@@ -23,11 +24,11 @@ enum Renewal {
     #[default]
     None,
     Requested,
-    /// This batch has a reserve that begins with this identifier.
+    /// A new reserved range is being saved: the number of its batch, and its first packet identifier.
     Collected(u64, PacketId),
 }
 
-/// How much of a reserve is left.
+/// Whether a session has enough reserved packet identifiers left to send its messages without a save.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum IdSupply {
     /// The messages may be sent.
@@ -39,17 +40,20 @@ pub enum IdSupply {
 }
 
 impl IdReserve {
-    /// Handles a batch in which `first` is the session's next identifier. The batches up to `safe` are safe.
+    /// Notes that the session is being saved in `batch`, which reserves the packet identifiers from `first` on. `safe`
+    /// is the last batch that is safely saved.
     pub fn handle_collected(&mut self, batch: u64, first: PacketId, safe: u64) {
         assert!(batch > safe, "a batch is safe before it is collected");
         self.renew(safe);
-        // If each batch replaced the one before, a busy session would never see one become safe.
+        // Keep a pending reservation. If each batch replaced it, a busy session would never see one become safely
+        // saved.
         if !matches!(self.renewal, Renewal::Collected(..)) {
             self.renewal = Renewal::Collected(batch, first);
         }
     }
 
-    /// Returns whether the identifiers before `next` are reserved. `safe` returns the last batch that is safe.
+    /// Returns whether a save has reserved the packet identifiers before `next`, so that their messages may be sent.
+    /// `safe` returns the last batch that is safely saved.
     #[inline]
     pub fn poll(&mut self, next: PacketId, safe: impl FnOnce() -> u64) -> IdSupply {
         if self.used(next) < RENEW_AT {

@@ -1,11 +1,11 @@
-//! Decides what becomes of the copies that a node has of other nodes.
+//! Decides what becomes of the replicas that a node has of other nodes.
 //!
-//! | the copy's node | its keeper |
+//! | the replicated node | its keeper |
 //! |---|---|
-//! | has a newer whole copy | retires the copy |
-//! | is away | delivers its streams, then publishes its wills, then takes over |
-//! | has started again | asks what its disk has. It retires the copy if that has all, and takes over otherwise |
-//! | is there after any of this | tells it what was taken, and then forgets the copy |
+//! | has a newer complete replica | retires the replica |
+//! | is unreachable | delivers the node's waiting messages, then publishes its wills, then takes over |
+//! | has restarted | retires the replica if the node's disk has all of it, and takes over otherwise |
+//! | is reachable after any of this | tells the node what was taken over, and then deletes the replica |
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::{Duration, Instant};
@@ -14,84 +14,90 @@ use rumormq_gossip::{Incarnation, ReplicaId};
 
 use super::{CopyId, CopyStage, FoundState, KeptCopy, Outdated};
 
-/// The keeper delivers the streams of a node that is away for this time.
+/// When a node has been unreachable for this long, its keeper delivers the messages that it had for other nodes.
 const STREAMS_AFTER: Duration = Duration::from_secs(2);
-/// The connections of a node that is away for this time count as lost.
+/// When a node has been unreachable for this long, its clients count as disconnected, and their will delays begin.
 const WILLS_AFTER: Duration = Duration::from_secs(10);
-/// The time between two messages about one copy, beside two round trips.
+/// The pause between two messages from a keeper to a node about that node's replica. Two round trips are added.
 const TELL_EVERY: Duration = Duration::from_millis(300);
 
-/// A node as the keeper of others.
+/// The state machine that decides when this node takes over, retires or deletes the replicas of other nodes.
 #[derive(Debug)]
 pub struct Keeper {
     watches: BTreeMap<CopyId, Watch>,
-    /// The starts that have settled without knowing of a copy here.
+    /// The incarnations that have declared their recovery finished, unaware that this node still has a replica of one
+    /// of their predecessors.
     settled_early: BTreeSet<ReplicaId>,
-    /// The time for which a node that is away is still to be told what was taken.
+    /// How long the keeper waits for an unreachable node, to tell it what was taken over from its replica.
     forget_after: Duration,
 }
 
-/// The keeper's present observations of a copy's node.
+/// What a keeper currently observes of a node whose replica it holds.
 #[derive(Clone, Debug)]
 pub struct Sighting {
-    /// This node's duty for the copy.
+    /// Whether this node is the one that has to act on the replica.
     pub duty: Duty,
-    /// The start of the node to which there is a way.
+    /// The incarnation of the replicated node that can be reached now, if any.
     pub present: Option<ReplicaId>,
-    /// Whether the start that has sent the copy answers.
+    /// Whether the incarnation that sent the replica is responding.
     pub answers: bool,
-    /// Whether that start has left, or is forgotten.
+    /// Whether the incarnation that sent the replica has left the cluster, or was forgotten.
     pub has_left: bool,
-    /// The number of its last whole copy.
+    /// The serial number of the replicated incarnation's newest complete replica, on any keeper.
     pub whole: Option<u64>,
     /// The round trip to the node.
     pub round_trip: Duration,
 }
 
-/// A node's duty for a copy that it has.
+/// A node's responsibility for a replica that it holds.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Duty {
-    /// It answers for the copy.
+    /// This node is responsible for the replica, and takes it over if the replicated node is lost.
     Answers,
-    /// It answers for the copy, but takes no silence for a loss: it may be cut off itself.
+    /// This node is responsible for the replica, but may itself be isolated by a partition. So it does not treat a
+    /// silent node as lost.
     Waits,
-    /// Another keeper answers for the copy, or will.
+    /// This node only stores the replica. Another keeper is responsible for it, or will be.
     Stores,
-    /// The copy is of its own present start.
+    /// The replica is of this node's own running incarnation, so it is deleted.
     Owns,
 }
 
-/// The next thing to do with a copy.
+/// An action that the keeper has to carry out on a replica.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum KeeperStep {
-    /// Notes that its node has sent all of it.
+    /// Marks the replica as complete: the replicated node has sent all of its state.
     NoteWhole,
-    /// Drops its contents.
+    /// Deletes the replica's content, and keeps its metadata.
     Retire,
-    /// Drops all of it.
+    /// Deletes the replica, including its metadata.
     Forget,
-    /// Tells its node that it cannot be continued.
+    /// Tells the replicated node that this replica accepts no further changes.
     Refuse,
-    /// Asks this later start what its disk has. [`Keeper::handle_disk`] takes the answer.
+    /// Asks this newer incarnation of the replicated node what is on its disk. Pass the answer to
+    /// [`Keeper::handle_disk`].
     AskDisk(ReplicaId),
-    /// Leaves out the sessions that have not changed after this batch.
+    /// Removes the replica's sessions that have not changed after this batch, because the restarted node's disk has
+    /// them.
     SkipUnchanged(u64),
-    /// Finds how much it outdates of a disk. [`Keeper::handle_compared`] takes the result.
+    /// Finds which data on the restarted node's disk the replica supersedes. Pass the result to
+    /// [`Keeper::handle_compared`].
     Compare(Comparison),
-    /// Tells this start what was taken, and how much of its disk that outdates.
+    /// Tells this incarnation what the keeper has taken over, and which data on its disk is superseded by that.
     Tell(ReplicaId, Outdated),
-    /// Becomes the heir of its streams.
+    /// Starts to deliver, from the replica, the messages that the replicated node had for other nodes.
     InheritStreams,
-    /// Publishes the wills with at most this delay. [`Keeper::handle_wills`] takes the shortest delay that is left.
+    /// Publishes the replica's wills with at most this delay. Pass the shortest remaining delay to
+    /// [`Keeper::handle_wills`].
     PublishWills(Duration),
-    /// Takes over its next sessions, or the rest.
+    /// Takes over the next sessions from the replica, or its remaining state if no session is left.
     TakeOver,
 }
 
-/// The disk of a later start, as it relates to a copy.
+/// The facts about a restarted node's disk that the keeper compares its replica with.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Comparison {
-    /// The last start that the disk has, with its last batch.
+    /// The newest incarnation whose state is on the disk, with the number of its last batch of changes.
     pub last: Option<(ReplicaId, u64)>,
     start: Incarnation,
     is_covered: bool,
@@ -101,30 +107,32 @@ pub struct Comparison {
 struct Watch {
     /// Since when the node does not answer.
     away_since: Option<Instant>,
-    /// Like `away_since`, without the time in which this node assumed that it is itself cut off.
+    /// Since when the replicated node does not answer, without the time in which this node assumed itself to be
+    /// isolated.
     lost_since: Option<Instant>,
     told_at: Option<Instant>,
     refused_at: Option<Instant>,
     has_streams: bool,
     /// The time after [`WILLS_AFTER`] at which the next will is due.
     next_will: Duration,
-    /// The latest start of the node that has said what its disk has, and how much of that the copy outdates. That holds
-    /// for no later start, whose disk also has what this one has acknowledged.
+    /// The newest incarnation that has described its disk, and which data on that disk the replica supersedes. The
+    /// result does not apply to later incarnations, whose disks also have what this incarnation has acknowledged since.
     outdates: Option<(Incarnation, Outdated)>,
-    /// Whether the copy is to be taken over now.
+    /// Whether the replica is to be taken over now.
     is_wanted: bool,
 }
 
 impl Keeper {
-    /// A node that is away for this time is not expected back soon. Its keeper takes its sessions.
+    /// When a node has been unreachable for this long, it is not expected back soon, and its keeper takes over its
+    /// sessions.
     pub const TAKE_AFTER: Duration = Duration::from_secs(60);
 
-    /// Creates the keeper of a node that has just started.
+    /// Creates the keeper's state machine, which watches no replica yet.
     pub fn new(forget_after: Duration) -> Keeper {
         Keeper { watches: BTreeMap::new(), settled_early: BTreeSet::new(), forget_after }
     }
 
-    /// Returns the steps that are due for a copy. Call this periodically.
+    /// Returns the steps that are due for a replica. Call this periodically.
     pub fn handle_sighting(&mut self, copy: &KeptCopy, seen: &Sighting, now: Instant) -> Vec<KeeperStep> {
         let (head, mut steps) = (&copy.head, Vec::new());
         let is_in_use = head.stage < CopyStage::Retired;
@@ -152,7 +160,8 @@ impl Keeper {
         steps
     }
 
-    /// Handles the state that a later start of a copy's node has found. Each start is compared once.
+    /// Returns what to do with a replica, given what the restarted node (incarnation `start`) has found on its `disk`.
+    /// Each incarnation is compared only once.
     pub fn handle_disk(&mut self, copy: &KeptCopy, start: Incarnation, disk: &FoundState) -> Vec<KeeperStep> {
         if self.watches.entry(copy.id).or_default().outdates.is_some_and(|(judged, _)| judged >= start) {
             return Vec::new();
@@ -164,41 +173,45 @@ impl Keeper {
         trim.filter(|_| copy.is_untaken()).into_iter().chain([KeeperStep::Compare(comparison)]).collect()
     }
 
-    /// Handles the result of [`KeeperStep::Compare`].
+    /// Notes which data on a restarted node's disk the replica supersedes: the result of [`KeeperStep::Compare`]. If
+    /// the disk lacks changes that the replica has, the takeover becomes due.
     pub fn handle_compared(&mut self, copy: CopyId, with: &Comparison, outdates: Outdated) {
         let watch = self.watches.entry(copy).or_default();
         (watch.outdates, watch.is_wanted, watch.told_at) =
             (Some((with.start, outdates)), !with.is_covered, None);
     }
 
-    /// Handles the result of [`KeeperStep::PublishWills`].
+    /// Notes the shortest delay of the wills that are left in a replica after [`KeeperStep::PublishWills`].
     pub fn handle_wills(&mut self, copy: CopyId, next_delay: Duration) {
         self.watches.entry(copy).or_default().next_will = next_delay;
     }
 
-    /// Notes that a copy's node will not come back, as `asker` says. Returns whether that has to wait for this keeper.
-    /// With `passes_on`, this node stops, and leaves its copies to its own keeper. It may have none, so only the copy's own
-    /// node goes on then: that has still to find a keeper.
+    /// Makes the takeover of a replica due, because `asker` says that the replicated incarnation will not come back.
+    /// Returns whether `asker` has to wait for that takeover.
+    ///
+    /// `passes_on` means that this node is stopping, and leaves its replicas to its own keeper. It may have no keeper,
+    /// so only the restarted replicated node is spared the wait: that node still has to find a keeper.
     pub fn handle_given_up(&mut self, copy: &KeptCopy, asker: &ReplicaId, passes_on: bool) -> bool {
         self.watches.entry(copy.id).or_default().is_wanted = true;
         copy.is_untaken() && !(passes_on && asker.name == copy.head.of.name)
     }
 
-    /// Notes that a start has settled. Returns whether the routes of its earlier starts may go now. The sessions in
-    /// these copies need them until they are taken over.
+    /// Notes that the incarnation `start` has finished recovering its predecessors' state. Returns whether their routes
+    /// may be removed now. Sessions in the replicas `copies` need those routes until they are taken over.
     pub fn handle_settled(&mut self, start: &ReplicaId, copies: &[KeptCopy]) -> bool {
         let waits = need_routes(copies, start);
         self.settled_early.extend(waits.then(|| start.clone()));
         !waits
     }
 
-    /// Handles the copies that are left. Returns the starts that have settled, and whose earlier routes may go by now.
+    /// Stops watching replicas that are no longer among `copies`. Returns the incarnations that have finished recovery,
+    /// and whose predecessors' routes no replica needs any more.
     pub fn handle_copies(&mut self, copies: &[KeptCopy]) -> Vec<ReplicaId> {
         self.watches.retain(|id, _| copies.iter().any(|copy| copy.id == *id));
         self.settled_early.extract_if(.., |start| !need_routes(copies, start)).collect()
     }
 
-    /// Returns whether a copy was compared with the disk of its node's next start.
+    /// Returns whether a replica was compared with the disk of its node's next incarnation.
     pub fn is_judged(&self, copy: CopyId) -> bool {
         self.watches.get(&copy).is_some_and(|watch| watch.outdates.is_some())
     }
@@ -214,7 +227,7 @@ impl Watch {
         }
     }
 
-    /// Adds the messages for the present start of the copy's node.
+    /// Adds the steps that send messages about a replica to the running incarnation of the replicated node.
     fn talk(&mut self, copy: &KeptCopy, seen: &Sighting, steps: &mut Vec<KeeperStep>, now: Instant) {
         let is_due =
             |last: Option<Instant>| last.is_none_or(|at| now >= at + TELL_EVERY + 2 * seen.round_trip);
@@ -237,9 +250,10 @@ impl Watch {
         self.told_at = Some(now);
     }
 
-    /// Adds the work that the keeper does in the place of the copy's node.
+    /// Adds the steps that are due on behalf of an unreachable node: delivering its messages, publishing its wills, and
+    /// taking over its sessions.
     fn stand_in(&mut self, copy: &KeptCopy, seen: &Sighting, steps: &mut Vec<KeeperStep>, now: Instant) {
-        // The next start may have the state on its disk.
+        // A restarted node may have the state on its disk, so it does not count as lost until the disk was compared.
         let is_back = seen.present.as_ref().is_some_and(|present| *present != copy.head.of);
         let is_undecided = is_back && self.outdates.is_none() && !self.is_wanted;
         let lost_for = passed(self.lost_since.filter(|_| !is_undecided), now);
@@ -256,13 +270,13 @@ impl Watch {
     }
 
     fn is_done(&self, copy: &KeptCopy, seen: &Sighting, forget_after: Duration, now: Instant) -> bool {
-        // A node that the operator has had forgotten may only be cut off.
+        // A node that the operator has forgotten may only be behind a partition, and must learn of published wills.
         let is_gone = seen.has_left && !copy.has_published || passed(self.away_since, now) >= forget_after;
         !copy.is_untaken() && !copy.has_wills && (is_gone || !copy.has_news())
     }
 }
 
-/// Returns whether any of these copies needs the routes of a start before this one.
+/// Returns whether one of the replicas is of a predecessor of `start`, and needs its routes until it is taken over.
 fn need_routes(copies: &[KeptCopy], start: &ReplicaId) -> bool {
     let mut heads = copies.iter().filter(|copy| copy.is_untaken()).map(|copy| &copy.head);
     heads.any(|head| head.of.name == start.name && head.of < *start && head.parent.is_none())

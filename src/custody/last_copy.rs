@@ -1,74 +1,76 @@
-//! Tells whether a start of a node has ended with messages that neither its disk nor its replica has.
+//! Tells whether an incarnation has ended with messages that neither its disk nor its replica has.
 //!
-//! A node goes on when its keeper is away. If it is lost before it has another copy, the keeper brings back sessions that look
-//! whole, and lack what came meanwhile. So all nodes say what they know of that start, and the highest [`StartEvidence`] counts.
+//! A node keeps serving while its keeper is unreachable. If the node is lost before it has another replica, the keeper
+//! restores sessions that look complete but lack the newer messages. So all nodes say what they know of that
+//! incarnation, and the strongest [`StartEvidence`] counts.
 
 use rumormq_gossip::Incarnation;
 use serde::{Deserialize, Serialize};
 
 use crate::backlog::LossReason;
 
-/// The knowledge of one or more nodes about a start that has ended.
+/// What one or more nodes know about an ended incarnation. It decides whether a possible loss is reported.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct StartEvidence {
-    /// The number of its last copy, and how that has ended.
+    /// The serial number of the incarnation's last replica, and why that replica stopped receiving changes.
     pub copy: Option<(u64, CopyEnd)>,
-    /// How the start has ended.
+    /// How the incarnation has ended.
     pub end: StartEnd,
-    /// Whether it is in the replicated sets, so no later start has accounted for it.
+    /// Whether the incarnation is still in the replicated sets: no successor has recovered its state or reported it
+    /// lost.
     pub is_unsettled: bool,
-    /// Its largest named backlogs, each with the number of messages that it has last announced.
+    /// The incarnation's largest named backlogs, each with the message count that it last told other nodes.
     pub inventory: Vec<(String, u64)>,
 }
 
-/// The end of a start, as other nodes have seen it. A later variant refutes an earlier one.
+/// How an incarnation has ended, as other nodes saw it. If nodes disagree, the later variant wins.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub enum StartEnd {
-    /// Only nodes with protocol 7 have seen it, and they do not tell.
+    /// Only nodes with cluster protocol 7 saw the incarnation end, and that protocol does not say how it ended.
     #[default]
     Untold,
-    /// It has fallen silent. It may have gone on behind a partition.
+    /// The incarnation stopped responding. It may have kept running behind a partition.
     Silent,
-    /// Its kernel has closed a working link, and it has not been heard since.
+    /// The incarnation's kernel closed a working link, and the incarnation has not been heard since.
     Crashed,
-    /// It has announced its stop.
+    /// The incarnation told other nodes that it was stopping.
     Stopped,
-    /// It has stopped without any waiting message.
+    /// The incarnation stopped without any waiting message.
     Empty,
 }
 
-/// The state that a node's disk has of a start.
+/// How much of an ended incarnation's state is on the node's disk.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum DiskEnd {
-    /// Nothing.
+    /// The disk has nothing of the incarnation.
     Missing,
-    /// All that was synced before a power cut. It says whether the start had a replica then.
+    /// The disk has what was synced before a power cut. The flag says whether the incarnation had a replica then.
     PowerCut(bool),
-    /// All until the process was killed, or until a snapshot of the disk was taken.
+    /// The disk has the state up to the moment when the process was killed, or a snapshot of the disk was taken.
     Running,
-    /// All.
+    /// The disk has the incarnation's complete final state.
     Whole,
 }
 
-/// One node's knowledge of a copy, as protocol 7 sends it.
+/// What one node knows about an ended incarnation's replica, in the format of cluster protocol 7.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct CopyEvidence {
-    /// The start whose state the copy has.
+    /// The incarnation whose state the replica holds.
     pub start: Incarnation,
-    /// That start's number for the copy.
+    /// The serial number that the replicated incarnation gave the replica.
     pub series: u64,
-    /// How the copy has ended.
+    /// Why the replica stopped receiving changes.
     pub end: CopyEnd,
 }
 
-/// The end of a copy's changes. A later variant refutes an earlier one.
+/// Why a replica stopped receiving changes. If nodes disagree, the later variant wins.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub enum CopyEnd {
     /// The keeper has ended while the node was running, or has never had all changes.
     KeeperEnded,
-    /// The keeper has followed the node until that fell silent.
+    /// The keeper received all changes until the replicated node stopped responding.
     NodeSilent,
-    /// The node has announced that it goes on without the keeper.
+    /// The replicated node told the cluster that it continues without this keeper.
     NodeWentOn,
 }
 
@@ -80,12 +82,14 @@ impl StartEvidence {
         self.inventory = std::mem::take(&mut self.inventory).max(other.inventory);
     }
 
-    /// Returns the reason why acknowledged messages may have ended with the start, if there is one.
+    /// Returns why acknowledged messages may have been lost when the incarnation ended, or `None` if nothing suggests a
+    /// loss.
     pub fn possible_loss(&self, disk: DiskEnd) -> Option<LossReason> {
         let is_copied = self.copy.is_some_and(|(_, end)| end == CopyEnd::NodeSilent);
         match (disk, self.end) {
             (DiskEnd::Whole, _) | (_, StartEnd::Empty) => None,
-            // A disk that knows nothing of the stop is an old one.
+            // The node stopped cleanly, but its disk does not show that. So the disk is outdated, and only a replica
+            // helps.
             (_, StartEnd::Stopped) => (!is_copied).then_some(LossReason::Session),
             (DiskEnd::Running, _) => None,
             (DiskEnd::PowerCut(had_replica), _) => (!is_copied || !had_replica).then_some(LossReason::Power),

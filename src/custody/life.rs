@@ -1,14 +1,15 @@
-//! The life of one start of a node, from what it finds on its disk to its stop.
+//! The lifecycle of one incarnation of a node, from reading its disk to its stop.
 //!
 //! | [`Phase`] | lasts until |
 //! |---|---|
-//! | `Restored` | the keepers have said what they took from their copies |
-//! | `Starting` | all copies are whole again or make no progress, and the members' announcements are here |
+//! | `Restored` | the keepers have said what they took over from their replicas |
+//! | `Starting` | all replicas are complete again or make no progress, and the members' gossip has arrived |
 //! | `Serving` | the node is told to stop or to leave |
 //!
-//! Its [`Return`] runs beside these phases, because a node serves clients while a keeper is away. Origins keep the messages for
-//! that keeper's sessions in their streams to this node. So the wait is announced for the next start, and the routes of the
-//! lost start have to outlive the nodes that know them.
+//! The recovery of earlier incarnations' state ([`Return`]) runs beside these phases, because a node serves clients
+//! even while a keeper is unreachable. Origins keep the messages for the sessions on that keeper in their streams to
+//! this node. So the wait is gossiped for the next incarnation to find, and the routes of the lost incarnation have to
+//! outlive the nodes that know them.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::{Duration, Instant};
@@ -19,117 +20,123 @@ use super::returning::{Return, ReturnStep, Round};
 use super::{Accounted, Answers, Outdated, Patience, ReturnAnswer, Settlement};
 use crate::thin::ThinCollect;
 
-/// The phase of a node's start. Phases only follow each other in this order.
+/// The lifecycle phase of a running node. Phases only follow each other in this order.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Phase {
-    /// It has found a state on its disk, and has still to learn what keepers have done with their copies of it.
+    /// The node has found state on its disk, and still has to learn what keepers have taken over from their replicas.
     Restored,
-    /// It may lack routes. It lets in no client, and publishes no will and no delayed message.
+    /// The node may lack routes. It accepts no client, and publishes no will and no delayed message.
     Starting,
-    /// It lets clients in.
+    /// The node accepts clients.
     Serving,
-    /// It stops or leaves, and takes nothing of other nodes any more.
+    /// The node is stopping or leaving, and no longer takes over state from other nodes.
     Stopping,
 }
 
-/// One start of a node. The steps of each call have to be carried out before the next call that returns any.
+/// The state machine for one incarnation: it decides when clients are accepted, and when the recovery of earlier
+/// incarnations is finished. Carry out the steps that a call returns before the next call that returns steps.
 #[derive(Debug)]
 pub struct Life {
     times: LifeTimes,
     phase: Phase,
     admission: Admission,
-    /// `None` until the node has reached another one.
+    /// The rounds of questions to peers about earlier incarnations. `None` until this node has reached another node.
     rounds: Option<Return>,
-    /// If a round is under way, whether the sessions from the disk were outdated at its beginning.
+    /// `Some` during a round of questions to peers. The flag is the value of `is_outdated` when the round began.
     round: Option<bool>,
-    /// Whether no session needs a stream to the earlier starts any more.
+    /// Whether no session needs the messages any more that origins kept for this node's earlier incarnations.
     is_released: bool,
     is_restored: bool,
-    /// Whether a keeper's copy [outdates](Outdated::Sessions) the sessions from the disk.
+    /// Whether a keeper's replica [outdates](Outdated::Sessions) the sessions from the disk.
     is_outdated: bool,
-    /// The earlier starts whose copies were taken over.
+    /// The earlier incarnations whose replicas were taken over.
     taken: BTreeSet<ReplicaId>,
-    /// When the node has found that neither its disk nor a copy has its earlier starts.
+    /// When the node has found that neither its disk nor a replica has its earlier incarnations.
     lost_at: Option<Instant>,
-    /// The keepers that are away, and may have the only copy.
+    /// The unreachable keepers that may have the only replica of an earlier incarnation.
     awaited: BTreeSet<NodeName>,
-    /// Whether the node has a route for all topics in place of the routes of its lost start.
+    /// Whether the node has a route for all topics in place of the routes of its lost incarnation.
     has_wide_route: bool,
 }
 
-/// The settings of a life.
+/// The timeouts of a node's startup and recovery.
 #[derive(Clone, Copy, Debug)]
 pub struct LifeTimes {
-    /// The longest wait for copies that make no progress.
+    /// The longest wait for replicas that make no progress.
     pub join_grace: Duration,
-    /// The longest wait for the members' announcements.
+    /// The longest time for which a starting node waits for the other members' gossip.
     pub announcements: Duration,
-    /// The time after which the cluster forgets a node that is away.
+    /// The time after which the cluster forgets a node that is unreachable.
     pub forget_after: Duration,
 }
 
-/// The thing that a node waits for before it lets clients in.
+/// What a starting node is waiting for before it accepts clients.
 #[derive(Debug)]
 enum Admission {
-    /// The state of its peers.
+    /// The node waits for the replicated state of its peers.
     Sync,
-    /// Whole copies, so that another node can be stopped.
+    /// The node waits until all replicas are complete, so that another node can safely be stopped.
     Copies(Patience<(NodeName, usize)>),
-    /// The members' announcements, at most until then.
+    /// The node waits for the other members' gossip, at most until this deadline.
     Announcements(Instant),
-    /// Nothing. It says whether a keeper had an earlier start that the disk lacked.
+    /// The wait is over. `was_emptied` says that the node's disk was empty, but a keeper had an earlier incarnation.
     Over { was_emptied: bool },
 }
 
-/// The node's own observations after a round.
+/// What a restarted node observes locally after a round of questions to its peers about its earlier incarnations.
 #[derive(Clone, Debug, Default)]
 pub struct Outlook {
-    /// The number of nodes that it reaches.
+    /// The number of other nodes that this node can reach.
     pub reached: usize,
-    /// The origins that the round has reached, and those that are away.
+    /// The origins that were reachable in the round of questions, and the origins that are unreachable.
     pub origins: (BTreeSet<u64>, BTreeSet<u64>),
-    /// The members, also those that are away.
+    /// The members, also those that are unreachable.
     pub members: BTreeSet<NodeName>,
-    /// The members and [named keepers](Life::named_keepers) that are away, each with whether copies go to its site.
+    /// The unreachable members and [named keepers](Life::named_keepers). The flag says whether this node's replicas may
+    /// be placed in that node's site.
     pub absent: BTreeMap<NodeName, bool>,
     /// Whether a session is on its way from or to this node.
     pub has_moves: bool,
     /// Whether a session here belongs to a node that does not answer.
     pub has_stranded: bool,
-    /// Whether a peer has still to get the forwards of an earlier start.
+    /// Whether this node still has to send a peer messages that an earlier incarnation had queued for it.
     pub owes_forwards: bool,
-    /// Whether a peer's routes are on their way. They may tell of groups that need this node's own stream.
+    /// Whether a peer's routes are still arriving. They may reveal groups that need the publishes which this node
+    /// keeps.
     pub lacks_routes: bool,
-    /// The last start that the disk has.
+    /// The newest incarnation whose state is on this node's disk.
     pub stored: Option<ReplicaId>,
     /// Whether keepers get sessions, and not only wills.
     pub copies_sessions: bool,
 }
 
-/// The next thing to do.
+/// An action that the node has to carry out for its startup or its recovery.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum LifeStep {
-    /// Announces the keepers that the node waits for. It says whether the wait begins.
+    /// Gossips which unreachable keepers this node is waiting for. The flag is set when the wait has just begun.
     AwaitKeepers(BTreeSet<NodeName>, bool),
     /// Adds or removes the route for all topics.
     RouteAllTopics(bool),
-    /// Announces that the sessions from the disk have their routes.
+    /// Tells the cluster that the sessions restored from disk have their routes again.
     AnnounceResumed,
-    /// Ends the sessions from the disk for which neither another holding nor a client has turned up.
+    /// Ends the superseded sessions from the disk for which neither a version from another node nor a client has
+    /// arrived.
     EndRestoredSessions,
     /// Drops the messages for groups from the disk that their origins have given to other members.
     DropRestoredShares,
-    /// Has the earlier starts announced as lost that are not among these. It says whether any node knows one.
+    /// Reports as lost the earlier incarnations that are not among these recovered ones. The flag says whether any node
+    /// knows of an earlier incarnation.
     Account(Accounted, bool),
-    /// Tells all nodes that the routes and claims of the earlier starts may go.
+    /// Tells all nodes that the routes and claims of the earlier incarnations may go.
     Settle,
-    /// Lets all origins forget their forwards, except these.
+    /// Lets all origins, except the listed ones, delete the forwarded messages that they kept for this node's recovery.
     Release(BTreeSet<u64>),
-    /// Warns that clients are let in before all copies are whole.
+    /// Logs a warning that clients are accepted before all replicas are complete.
     WarnOfCopies,
     /// Keeps all publishes for the members whose routes are not known.
     KeepForUnknown,
-    /// Keeps this node's publishes for the sessions of its earlier starts, until a `Release` without it.
+    /// Keeps this node's publishes for the sessions of its earlier incarnations, until a `Release` does not list this
+    /// node.
     KeepForEarlier,
 }
 
@@ -173,7 +180,8 @@ impl Life {
         };
     }
 
-    /// Handles the work on copies that is left in the site, while the node starts.
+    /// Handles how much replication work is `left` in the site while this node starts. If the work has stalled, the
+    /// node stops waiting for it, and a warning step is returned.
     pub fn handle_work(&mut self, left: Vec<((NodeName, usize), u64)>, now: Instant) -> Vec<LifeStep> {
         if let Admission::Copies(patience) = &mut self.admission
             && !patience.lasts(left, now)
@@ -184,7 +192,8 @@ impl Life {
         Vec::new()
     }
 
-    /// Handles the state of the members' announcements, while the node starts. It may begin to serve.
+    /// Lets a starting node begin to serve clients if it only waits for the members' gossip, and that is no longer
+    /// missing or the deadline has passed.
     pub fn handle_announcements(
         &mut self,
         are_missing: bool,
@@ -200,15 +209,15 @@ impl Life {
         [LifeStep::KeepForUnknown].into_iter().chain(keeps.then_some(LifeStep::KeepForEarlier)).collect()
     }
 
-    /// Notes that the node reaches another one.
+    /// Notes that a peer is reachable. A node that started alone now begins to ask about its earlier incarnations.
     pub fn handle_peer(&mut self, now: Instant) {
         if !matches!(self.admission, Admission::Sync) {
             self.rounds.get_or_insert_with(|| Return::new(now));
         }
     }
 
-    /// Notes that the members which the node has asked were not its cluster. Sessions of its earlier starts may still turn up,
-    /// and members may be away of which it has never heard.
+    /// Restarts recovery, because the node has only now met its real, older cluster. Sessions of its earlier
+    /// incarnations may still turn up, and that cluster may have unreachable members that the node has never heard of.
     pub fn handle_late_join(&mut self, now: Instant) -> Vec<LifeStep> {
         if self.settlement() == Settlement::Done {
             (self.rounds, self.round, self.is_released) = (Some(Return::new(now)), None, false);
@@ -216,13 +225,15 @@ impl Life {
         vec![LifeStep::KeepForEarlier]
     }
 
-    /// Notes that a keeper has taken over the copy of a start, and how much of the disk that outdates.
+    /// Notes that a keeper has taken over the replica of the incarnation `start`, and which data on disk that
+    /// supersedes.
     pub fn handle_taken(&mut self, start: ReplicaId, outdates: Outdated) {
         self.taken.insert(start);
         self.is_outdated |= outdates == Outdated::Sessions;
     }
 
-    /// Notes that the routes of a lost start may be known nowhere, because another node has started or this one ends.
+    /// Notes that the cluster may forget the routes of a lost incarnation, because another node has started or this
+    /// node is ending. If this node still waits for that incarnation's keeper, it adds a route for all topics instead.
     pub fn handle_routes_in_doubt(&mut self) -> Vec<LifeStep> {
         let adds = self.awaits_keeper() && !std::mem::replace(&mut self.has_wide_route, true);
         Vec::from_iter(adds.then_some(LifeStep::RouteAllTopics(true)))
@@ -233,15 +244,17 @@ impl Life {
         self.phase = Phase::Stopping;
     }
 
-    /// Begins a round of questions, if one is needed.
+    /// Begins a round of questions to peers about earlier incarnations, if one is needed. Returns whether it has begun.
     pub fn poll_round(&mut self) -> bool {
-        // A keeper has offered all its sessions before it says that they outdate the disk.
+        // A keeper offers all its sessions before it says that they supersede the disk. So only a round that begins
+        // after that message may end the sessions from the disk.
         self.round = (self.rounds.is_some() && (!self.is_released || self.awaits_copies()))
             .then_some(self.is_outdated);
         self.round.is_some()
     }
 
-    /// Handles the end of that round.
+    /// Handles the peers' answers to a round of questions about earlier incarnations. Returns the steps that are now
+    /// due.
     pub fn handle_round(
         &mut self,
         answers: &Answers<ReturnAnswer>,
@@ -297,12 +310,11 @@ impl Life {
         steps
     }
 
-    /// Returns the phase.
     pub fn phase(&self) -> Phase {
         self.phase
     }
 
-    /// Returns how far the node is with accounting for its earlier starts.
+    /// Returns how far the node is with recovering the state of its earlier incarnations.
     pub fn settlement(&self) -> Settlement {
         self.rounds.as_ref().map_or(Settlement::Alone, Return::settlement)
     }
@@ -312,7 +324,8 @@ impl Life {
         self.is_restored
     }
 
-    /// Returns whether a keeper had an earlier start that the disk lacked, once the node serves.
+    /// Returns whether the node started with an empty disk although a keeper had an earlier incarnation. Returns `None`
+    /// until the node serves clients.
     pub fn was_emptied(&self) -> Option<bool> {
         if let Admission::Over { was_emptied } = self.admission { Some(was_emptied) } else { None }
     }
@@ -322,7 +335,7 @@ impl Life {
         self.lost_at.is_some_and(|at| now < at + self.times.join_grace)
     }
 
-    /// Returns whether sessions of the earlier starts may be only on a node that is away.
+    /// Returns whether sessions of the earlier incarnations may be only on a node that is unreachable.
     pub fn awaits_keeper(&self) -> bool {
         !self.awaited.is_empty()
     }
@@ -333,12 +346,13 @@ impl Life {
         self.rounds.iter().flat_map(Return::keepers).chain(new).cloned().collect_set()
     }
 
-    /// Returns the members whose sessions have needed streams to this node when they last answered.
+    /// Returns the members whose sessions, at their last answer, still needed messages that were addressed to this
+    /// node.
     pub fn needing(&self) -> BTreeSet<NodeName> {
         self.rounds.as_ref().map(Return::needing).unwrap_or_default()
     }
 
-    /// Returns the name of the return's state, for logs.
+    /// Returns the name of the recovery's state, for logs.
     pub fn state(&self) -> &'static str {
         self.rounds.as_ref().map_or("alone", Return::state)
     }
@@ -347,7 +361,8 @@ impl Life {
         matches!(self.admission, Admission::Copies(_))
     }
 
-    /// Waits for these keepers if the disk cannot have all. With `has_awaited`, an earlier start has waited, too.
+    /// Waits for these unreachable keepers if the disk cannot have all sessions: it was empty, or an earlier
+    /// incarnation was already waiting for a keeper (`has_awaited`).
     fn await_keepers(&mut self, keepers: BTreeSet<NodeName>, has_awaited: bool, steps: &mut Vec<LifeStep>) {
         if has_awaited || !self.is_restored {
             let begins = std::mem::replace(&mut self.awaited, keepers.clone()).is_empty();

@@ -1,11 +1,16 @@
-//! Custody: who answers for an acknowledged message, as state machines without sockets, clocks or tasks.
+//! Custody: which node is responsible for an acknowledged message, as state machines without sockets, clocks or tasks.
 //!
-//! The publisher's node, the *origin*, answers for a message until it has a receipt. It keeps a *stream* for each other
-//! node. A session that needs more of a stream reads on from its position. Two laws hold for all of it:
+//! For example, node A queues a publish to `farm/pump` for node B, which has the session of the client `pump`. B dies,
+//! and `pump` reconnects to node C. A keeps the message until C has read it for that session.
 //!
-//! 1. A clock may start a retry or make another copy. It never ends data, and never restarts work that makes progress.
-//!    Nor does the size of a table. The exceptions are expiry, the week and the budgets.
-//! 2. An acknowledged message leaves a place by [one function](crate::backlog::Blocks::note_exit), which announces a loss.
+//! The publisher's node, the *origin*, is responsible for a message until another node confirms it. The origin keeps a
+//! *stream* of numbered messages for each other node. A session that lacks some of a stream is *behind*, and reads on
+//! from its position: from the origin, or from an *heir* that has taken over the origin's streams. Two rules hold:
+//!
+//! 1. A timeout may start a retry or a new replica. Neither a timeout nor the size of a table deletes data, or restarts
+//!    work that makes progress. The exceptions are expiry, the week for which a node is awaited, and the budgets.
+//! 2. Each removal of an acknowledged message passes [one function](crate::backlog::Blocks::note_exit), which reports
+//!    losses.
 //!
 //! `handle_*` takes input, and `poll_*` gives output. Each machine asserts its invariants.
 //!
@@ -15,14 +20,14 @@
 //! | [`Reader`] | a node, for each origin | whom it asks for which sessions, and when |
 //! | [`Floors`] | a node | what origins have to keep of their streams to it |
 //! | [`Successors`] | a node | when no session anywhere needs a stream, and when all heirs of one are known |
-//! | [`Life`] | a start of a node | when it lets clients in, and when its earlier starts are accounted for |
+//! | [`Life`] | an incarnation | when it accepts clients, and when earlier incarnations are recovered |
 //! | [`Rounds`] | a node that asks others | when it asks, whom it asks again, and when it has the [`Answers`] |
 //! | [`Stopping`], [`Takeover`] | a node that stops; one that leaves or is forgotten | when it may go |
-//! | [`Pulse`], [`Waking`] | a process | whether it has stood still, and when it reads from its clients again |
-//! | [`Keeper`] | a node | what becomes of the copies that it has of other nodes |
+//! | [`Pulse`], [`Waking`] | a process | whether it was suspended, and when it reads from its clients again |
+//! | [`Keeper`] | a node | what becomes of the replicas that it has of other nodes |
 //! | [`Founding`] | a node | whether it has served clients outside its cluster |
-//! | [`CopyEvidence`] | a node that is lost | whether its copy had all of its state |
-//! | [`Patience`] | a start or a stop | how long it waits for routes and copies |
+//! | [`CopyEvidence`] | a node that is lost | whether its replica had all of its state |
+//! | [`Patience`] | a node that starts or stops | how long it waits for routes and replicas |
 //! | [`saver`] | a node | how far the batches of changes are written, on the keeper and on disk, and what is sent or written next |
 //! | [`open_turns`] | a node | how long a delivery may wait for its subscriber's acknowledgement before it is saved |
 //! | [`id_reserve`] | a session | which packet identifiers it may use without a save |
@@ -72,6 +77,6 @@ pub use rounds::{Answers, Pace, RoundStep, Rounds, Way};
 pub use successors::Successors;
 pub use waking::{Pulse, Standstill, Waking};
 
-/// The rounds of questions in succession that count as evidence. A session or a run that moves during one may be in no
-/// answer.
+/// How many successive rounds of questions to all nodes must find nothing before that counts as proof. One is not
+/// enough: a session or backlog that moves during a round may appear in no answer.
 pub const QUIET_ROUNDS: u8 = 2;

@@ -1,4 +1,5 @@
-//! The turns whose deliveries are neither acknowledged nor saved.
+//! Decides when messages have to be saved that subscribers have not acknowledged yet. They are tracked by *turn*: the
+//! work that a publisher's task does before it yields.
 //!
 //! A message that its subscribers acknowledge in time is never encoded. The publisher waits meanwhile, so the wait is
 //! worth only a few times what the save would cost. A few messages are saved after milliseconds, and many get longer.
@@ -6,14 +7,15 @@
 
 use std::time::{Duration, Instant};
 
-/// The time that subscribers have for a single message.
+/// The time that subscribers get to acknowledge a single message before the node saves it.
 const PATIENCE_MIN: Duration = Duration::from_millis(2);
-/// The time that each further open delivery adds.
+/// The time that each unacknowledged delivery adds to the wait before messages are saved.
 const PATIENCE_A_DELIVERY: Duration = Duration::from_micros(10);
-/// The longest time. It bounds the list, and is well below the `puback_timeout` of other nodes.
+/// The longest wait for subscribers' acknowledgements before messages are saved. It bounds the list of waiting
+/// deliveries, and is well below the `puback_timeout` of other nodes.
 const PATIENCE_MAX: Duration = Duration::from_millis(200);
 
-/// The open turns of a node.
+/// The deliveries that are neither acknowledged nor saved, grouped by turn (the work of a task before it yields).
 #[derive(Debug)]
 pub struct OpenTurns<T>(Vec<OpenTurn<T>>);
 
@@ -31,13 +33,15 @@ impl<T> Default for OpenTurns<T> {
 }
 
 impl<T> OpenTurns<T> {
-    /// Adds a turn that has ended. Returns whether it is the only one, so that [`OpenTurns::poll_due`] has news.
+    /// Adds the unacknowledged deliveries that a task made before it yielded. Returns whether the list was empty, so
+    /// that [`OpenTurns::poll_due`] has a new deadline.
     pub fn handle_turn(&mut self, turn: T, deliveries: u32, since: Instant) -> bool {
         self.0.push(OpenTurn { turn, deliveries, since });
         self.0.len() == 1
     }
 
-    /// Forgets the turns that are settled. Returns when the others have to be saved, by the oldest of them.
+    /// Removes the entries whose deliveries need no save any more (`is_settled`). Returns the deadline for saving the
+    /// remaining deliveries, counted from the oldest.
     pub fn poll_due(
         &mut self,
         keeper_round_trip: Duration,
@@ -50,7 +54,7 @@ impl<T> OpenTurns<T> {
         Some(self.0.first()?.since + patience)
     }
 
-    /// Takes all turns, for the batch that saves their deliveries.
+    /// Removes and returns all entries, so that the next batch saves their unacknowledged deliveries.
     pub fn take(&mut self) -> impl Iterator<Item = T> + use<T> {
         std::mem::take(&mut self.0).into_iter().map(|open| open.turn)
     }

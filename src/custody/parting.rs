@@ -1,4 +1,4 @@
-//! Decides when a node may go: one that stops, and one that leaves or is forgotten.
+//! Decides when a stopping node may exit, and when the takeover of a node that leaves or is forgotten is finished.
 
 use std::collections::BTreeSet;
 use std::time::{Duration, Instant};
@@ -7,16 +7,19 @@ use rumormq_gossip::NodeName;
 
 use super::{Answers, Holdings, Patience, QUIET_ROUNDS, StopAnswer};
 
-/// The time without progress for which a node that stops waits until the others have their copies whole again.
+/// A stopping node waits until the other nodes' replicas are complete again, but gives up after this long without
+/// progress.
 const WHOLE_MAX: Duration = Duration::from_secs(5);
-/// The time without progress for which it waits until a node that has just started has all its sessions again.
+/// A stopping node waits until a restarted node has recovered its sessions, but gives up after this long without
+/// progress.
 const RETURN_MAX: Duration = Duration::from_secs(15);
 
-/// The wait of a node that stops, until the others have all that they answer for in two places without it.
+/// The wait of a stopping node until the other nodes have replicated all their state without it.
 #[derive(Debug)]
 pub struct Stopping<K>([Patience<K>; 2]);
 
-/// The takeover of a node that will not come back. Its routes count until its sessions have all that was sent to it.
+/// Tracks the takeover of a node that will not come back. That node's routes stay until its former sessions have
+/// received all messages that were addressed to it.
 #[derive(Debug, Default)]
 pub struct Takeover {
     quiet: u8,
@@ -24,12 +27,12 @@ pub struct Takeover {
 }
 
 impl<K: Ord + Clone> Stopping<K> {
-    /// Begins the wait.
     pub fn new(now: Instant) -> Stopping<K> {
         Stopping([RETURN_MAX, WHOLE_MAX].map(|time| Patience::new(now + time, time)))
     }
 
-    /// Handles a round, and the work that is left after it. Returns whether the wait is over.
+    /// Handles a round of answers from the other nodes, and the replication work that is `left`. Returns whether the
+    /// stopping node may exit.
     pub fn handle_round(
         &mut self,
         answers: &Answers<StopAnswer>,
@@ -45,7 +48,8 @@ impl<K: Ord + Clone> Stopping<K> {
 }
 
 impl Takeover {
-    /// Handles a round that has reached these origins. Each of `keepers` may have a copy, and has to answer for itself.
+    /// Counts a round of answers towards the end of the takeover, or resets the count if work remains. `reached` are
+    /// the reachable origins. Each of `keepers` may have a replica, so it must be among the nodes that answered.
     pub fn handle_round(
         &mut self,
         answers: &Answers<Holdings>,
@@ -57,12 +61,12 @@ impl Takeover {
         self.quiet = if answers.are_from(keepers) && answers.is_quiet(reached) { self.quiet + 1 } else { 0 };
     }
 
-    /// Returns whether the node's routes may go.
+    /// Returns whether the takeover is finished, so that the departed node's routes may be removed.
     pub fn is_over(&self) -> bool {
         self.quiet == QUIET_ROUNDS
     }
 
-    /// Returns whether a keeper has taken over a copy in these rounds.
+    /// Returns whether a keeper has taken over a replica in these rounds.
     pub fn had_copy(&self) -> bool {
         self.had_copy
     }

@@ -1,14 +1,15 @@
-//! A deadline that does not give up on work which gets on.
+//! A deadline that is extended while work makes progress.
 
 use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
 
-/// The time for which a node waits for pieces of work, which `K` names.
+/// A deadline that is extended whenever one of the awaited pieces of work makes progress. `K` identifies a piece.
 #[derive(Debug)]
 pub struct Patience<K> {
     deadline: Instant,
     stall: Duration,
-    /// The least that was left of each piece. Work that begins anew again and again is no progress.
+    /// The smallest remaining amount seen for each piece of work. Only a new minimum is progress, so work that keeps
+    /// restarting does not extend the deadline.
     least: BTreeMap<K, u64>,
 }
 
@@ -18,7 +19,8 @@ impl<K: Ord> Patience<K> {
         Patience { deadline, stall, least: BTreeMap::new() }
     }
 
-    /// Handles how much is left of each piece that is under way. Returns whether the wait goes on.
+    /// Takes the remaining amount of each piece of work, and extends the deadline on progress. Returns whether to keep
+    /// waiting.
     pub fn lasts(&mut self, pieces: impl IntoIterator<Item = (K, u64)>, now: Instant) -> bool {
         for (piece, left) in pieces {
             let least = self.least.entry(piece).or_insert(u64::MAX);

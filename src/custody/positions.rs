@@ -1,9 +1,9 @@
-//! A session's positions in the streams of origins.
+//! A session's positions in *streams*: the numbered QoS 1 and 2 messages from an origin to one node.
 //!
-//! Mostly a session is *with its node*: it takes each publish as it arrives, and has no position of its own. A session
-//! that has moved is *behind* in the streams of the origins that its former owner could not reach. Its node then reads
-//! for it. Meanwhile the session *passes over* what such an origin sends to its node, and reads that, too. So newer
-//! messages wait behind older ones for as long as it takes, and they wait at their origin. Other origins do not wait.
+//! Usually a session takes each publish as it arrives, and has no position of its own. A session that has moved is
+//! *behind* in the streams of the origins that its former owner could not reach, and its new owner reads the missed
+//! messages for it. Meanwhile the session *passes over* (skips) new publishes of such an origin, and reads them
+//! afterwards. So order is kept, and the newer messages wait at their origin. Other origins are not delayed.
 //!
 //! While the session is behind in an origin, its [parts](SessionPart) have each publish of that origin that it lacks,
 //! except for those that are still on their way to its node.
@@ -17,94 +17,98 @@ use crate::message::{PublishId, QueuedMessage};
 use crate::thin::ThinCollect;
 use crate::topic::{Topic, TopicFilter};
 
-/// The most messages of one origin that stay in memory after they were passed over, and their bytes. They are those that
-/// overtake the last reply. If there are more, the session reads once more.
+/// The most messages, and bytes, of one origin that a session buffers while it still reads older ones. The buffer
+/// covers publishes that overtake the last reply. If it overflows, the session reads from the origin once more.
 const RECENT_MAX: (usize, usize) = (4096, 16 << 20);
-/// From this number of parts on, a new one leaves out what an older one of the same node has.
+/// When a moving session has this many `SessionPart`s, a new part omits origins that an older part of the same node
+/// covers.
 const MANY_PARTS: usize = 32;
-/// Marks the claim of a part that has publishes which were passed over. No stamp is that high.
+/// The bit in `SessionPart::claim` that marks publishes which a session skipped while it was reading older ones. No
+/// real claim's timestamp has this bit.
 const PASSED_OVER: u64 = 1 << 63;
 
-/// The publishes for a session in the streams to one node.
+/// Describes publishes that a session still has to read from the origins' message streams to one of its owners.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct SessionPart {
-    /// The name of that node, which has owned the session.
+    /// The name of the node to which the publishes were addressed, because it owned the session.
     pub former: String,
-    /// The stamp of the claim with which it had the session. Together with the node, it names the part.
+    /// The timestamp of the claim by which the node `former` owned the session. Node and claim identify the part.
     pub claim: u64,
-    /// The filters of the session's subscriptions there, without shared ones.
+    /// The filters of the session's non-shared subscriptions on the node `former`.
     pub filters: Vec<TopicFilter>,
-    /// The position in the stream of each origin that the session has reached. The key is [`PublishId::origin`].
+    /// For each origin ([`PublishId::origin`]), how far the session has received its message stream.
     pub after: BTreeMap<u64, StreamPosition>,
 }
 
-/// The part of a stream that a session has had.
+/// How far a session has received a stream: the numbered messages from one origin to one node.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct StreamPosition {
     /// The session has had everything up to this position in the stream.
     pub sequence: u64,
-    /// It has also had all publishes with lower numbers than this one, wherever they are in the stream.
+    /// The session has also received all publishes with a lower publish number than this, wherever they are in the
+    /// stream.
     pub from: u64,
 }
 
-/// An origin's stream to the node that has the session.
+/// The state of an origin's message stream to the session's current owner.
 #[derive(Clone, Copy, Debug)]
 pub struct OwnStream<'a> {
-    /// The node's name.
+    /// The name of the session's current owner.
     pub node: &'a str,
-    /// The position up to which the node has received it.
+    /// The position up to which the owner has received the origin's stream.
     pub sequence: u64,
 }
 
-/// A part that the session no longer needs from one origin.
+/// Says that a session has finished reading what one origin sent to one of its owners, so that need not be kept for it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct NotNeeded {
-    /// See [`SessionPart::former`].
+    /// The node to which the messages were addressed, as in [`SessionPart::former`].
     pub former: String,
-    /// See [`SessionPart::claim`].
+    /// The claim under which the messages were kept, as in [`SessionPart::claim`].
     pub claim: u64,
-    /// The origin.
     pub origin: u64,
 }
 
 /// A session's decision about a publish that its origin has sent to the session's node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Verdict {
-    /// It takes the publish.
+    /// The session accepts the publish now.
     Takes,
-    /// It has had the publish, or reads it from the stream to a former owner.
+    /// The session ignores the publish: it has already received it, or reads it from the stream to a former owner.
     Has,
-    /// It is behind in that origin.
+    /// The session skips the publish and reads it later, because it still lacks older messages of the same origin.
     PassesOver,
 }
 
-/// The positions of one session.
+/// Tracks, for each origin, which messages a moved session has already received, and which it still has to read.
 #[derive(Debug, Default)]
 pub struct Positions {
     parts: Vec<SessionPart>,
     /// For each origin, the number below which publishes that arrive at this node are not for the session.
     had: BTreeMap<u64, u64>,
     recent: BTreeMap<u64, Recent>,
-    /// The origin whose reply is being taken. A new part ends that, because the reply was not made for it.
+    /// The origin whose reply with missed messages is being applied. It is cleared if the session learns of further
+    /// missed messages, because the reply does not cover those.
     reading: Option<u64>,
 }
 
-/// The newest messages of an origin that were passed over, with their numbers.
+/// The newest messages of an origin that a session skipped while it was reading older ones, with their publish numbers.
 #[derive(Debug, Default)]
 struct Recent {
     messages: VecDeque<(u64, QueuedMessage)>,
     bytes: usize,
-    /// All messages from this number on are among them.
+    /// The buffer has every skipped message from this publish number on. Older ones were evicted.
     complete_from: u64,
 }
 
 impl SessionPart {
-    /// Returns whether this is the claim of a part with publishes that were passed over.
+    /// Returns whether `claim` marks publishes that the session skipped while reading older ones, and is not a real
+    /// claim.
     pub fn is_passed_over(claim: u64) -> bool {
         claim & PASSED_OVER != 0
     }
 
-    /// Notes an origin that the part's node did not know. The session reads its stream from the beginning.
+    /// Adds an origin that the session's former owner did not know. The session reads its stream from the beginning.
     pub fn meet(&mut self, origin: u64) {
         if !SessionPart::is_passed_over(self.claim) {
             self.after.entry(origin).or_default();
@@ -120,34 +124,35 @@ impl SessionPart {
 impl Positions {
     // Queries.
 
-    /// Returns whether the session is with its node in all streams.
+    /// Returns whether the session needs no tracking: it has no missed messages to read, and no duplicates to ignore.
     pub fn is_empty(&self) -> bool {
         self.parts.is_empty() && self.had.is_empty()
     }
 
-    /// Returns the parts.
+    /// Returns the descriptions of the messages that the session still has to read.
     pub fn parts(&self) -> &[SessionPart] {
         &self.parts
     }
 
-    /// Returns whether the session is behind in an origin.
+    /// Returns whether the session still has to read missed messages of this origin.
     pub fn is_behind(&self, origin: u64) -> bool {
         self.parts.iter().any(|part| part.after.contains_key(&origin))
     }
 
-    /// Returns the origins in which the session is behind.
+    /// Returns the origins from which the session still has to read missed messages.
     pub fn behind(&self) -> BTreeSet<u64> {
         self.parts.iter().flat_map(|part| part.after.keys().copied()).collect_set()
     }
 
-    /// Returns the origins in which the session has a position of its own.
+    /// Returns the origins for which the session has missed messages to read, or duplicates to ignore.
     pub fn origins(&self) -> BTreeSet<u64> {
         self.behind().into_iter().chain(self.had.keys().copied()).collect_set()
     }
 
     // Publishes that arrive at the session's node.
 
-    /// Decides about a publish.
+    /// Decides whether the session accepts an arriving publish, ignores it as a duplicate, or skips it to read it
+    /// later.
     pub fn judge(&self, publish: PublishId) -> Verdict {
         match self.had.get(&publish.origin) {
             Some(had) if publish.number < *had => Verdict::Has,
@@ -156,7 +161,7 @@ impl Positions {
         }
     }
 
-    /// Keeps a message in memory that is passed over. Call [`Positions::note_passed`] next.
+    /// Buffers a message that the session skips while it reads older ones. Call [`Positions::note_passed`] next.
     pub fn remember(&mut self, publish: PublishId, message: QueuedMessage) {
         let recent = self.recent.entry(publish.origin).or_default();
         recent.bytes += message.size();
@@ -169,9 +174,10 @@ impl Positions {
         }
     }
 
-    /// Notes that the publish at this position of the own stream was passed over. `matching` returns the filters that
-    /// match it, so a subscription never reads what has arrived before it began. Returns the claim of a new part, for
-    /// which the origin has to keep the stream from this publish on.
+    /// Notes that the session has skipped the publish at position `own`, and has to read it later. `matching` returns
+    /// the filters that match the publish, so a subscription never reads what arrived before it began. If no
+    /// `SessionPart` covers the publish yet, adds one and returns its claim: the origin then has to keep its stream
+    /// from this publish on.
     pub fn note_passed(
         &mut self,
         own: OwnStream<'_>,
@@ -215,18 +221,20 @@ impl Positions {
         streams
     }
 
-    /// Begins to take the reply to a read. Returns `false` if the session wants more by now than that has asked for.
+    /// Prepares to apply the reply to `read`. Returns `false` if the session by now needs more than `read` asked for.
     pub fn begin(&mut self, read: &Read, own: OwnStream<'_>, filters: Vec<TopicFilter>) -> bool {
         self.reading = read.includes(&self.wants(read.origin, own, filters)).then_some(read.origin);
         self.reading.is_some()
     }
 
-    /// Returns whether the reply for an origin still counts.
+    /// Returns whether the session is applying a reply with this origin's missed messages, and the reply is still
+    /// valid.
     pub fn is_reading(&self, origin: u64) -> bool {
         self.reading == Some(origin)
     }
 
-    /// Moves on past the next entry of the reply. Returns whether the session gets it, if it is still subscribed.
+    /// Advances the session's positions past one message of the reply to `read`. Returns whether the session lacked the
+    /// message, which is then delivered if the client is still subscribed.
     pub fn pass<M>(
         &mut self,
         read: &Read,
@@ -251,7 +259,8 @@ impl Positions {
         is_wanted
     }
 
-    /// Moves on in all streams of an origin, which vouches that the reply had all entries below this number.
+    /// Advances the session to the publish `number` in all streams of an origin. The origin has confirmed that its
+    /// reply omitted no earlier publish.
     pub fn pass_all_below(&mut self, origin: u64, number: u64) {
         assert!(self.is_reading(origin), "an origin vouches only for what was asked for");
         if self.is_behind(origin) {
@@ -263,12 +272,14 @@ impl Positions {
             .for_each(|it| it.from = it.from.max(number));
     }
 
-    /// Returns whether all is in memory that was passed over and is not read.
+    /// Returns whether all of the origin's messages that the session has skipped, and not read since, are still
+    /// buffered.
     pub fn remembers_rest(&self, origin: u64) -> bool {
         self.recent.get(&origin).is_none_or(|recent| recent.complete_from <= self.had(origin))
     }
 
-    /// Ends the reading in an origin. Returns the messages that have overtaken the last reply, and the parts.
+    /// Finishes reading an origin's missed messages. Returns the buffered messages that have overtaken the last reply,
+    /// and the stream parts that need no longer be kept for this session.
     pub fn catch_up(&mut self, origin: u64) -> (Vec<QueuedMessage>, Vec<NotNeeded>) {
         let (had, recent) = (self.had(origin), self.recent.remove(&origin).unwrap_or_default());
         let overtaken = recent.messages.into_iter().filter(|(number, _)| *number >= had);
@@ -284,7 +295,8 @@ impl Positions {
         (overtaken.map(|(_, message)| message).collect(), not_needed)
     }
 
-    /// Forgets the position in an origin, unless the session is behind. Its node has received all that it has had.
+    /// Stops filtering duplicates from an origin, unless the session still has missed messages to read. Call this when
+    /// the node has received every publish that the session has read ahead.
     pub fn rejoin(&mut self, origin: u64) {
         if !self.is_behind(origin) {
             self.had.remove(&origin);
@@ -304,16 +316,18 @@ impl Positions {
         self.parts.iter_mut().for_each(|part| part.filters.retain(|other| other != filter));
     }
 
-    /// Notes that the session's node has received all that was on its way when the session arrived, except from these
-    /// origins.
+    /// Stops filtering duplicates after a move: the new owner has received all publishes that were in transit, except
+    /// those of the `missing` origins.
     pub fn finish_arrival(&mut self, missing: &[u64]) {
         let open: BTreeSet<u64> = self.behind().into_iter().chain(missing.iter().copied()).collect_set();
         self.had.retain(|origin, _| open.contains(origin));
         missing.iter().for_each(|origin| self.raise(*origin, 0));
     }
 
-    /// Returns the parts and the numbers for the next owner. `own` is this owner's part, with the positions that it has
-    /// pinned. `reached` has for each other origin the number below which this owner has received all publishes.
+    /// Returns the state for the session's next owner: the stream parts still to read, and for each origin the publish
+    /// number below which arriving publishes are ignored. `own` describes the streams to this owner, at the positions
+    /// that it has pinned. `reached` has, for each other origin, the number below which this owner has received all
+    /// publishes.
     pub fn export(
         &self,
         own: &mut SessionPart,
@@ -327,7 +341,8 @@ impl Positions {
         }
         // Publishes are only nearly in the order of their numbers, so the position in the stream decides.
         own.after.iter_mut().for_each(|(origin, position)| position.from = self.had(*origin));
-        // A node that has restarted has the same claim as its copy. Its part must not skip what the copy has still to read.
+        // A restarted node has the same claim as the session in its replica. The new part must not skip messages that
+        // the session from the replica still has to read.
         for older in self.parts.iter().filter(|it| (&it.former, it.claim) == (&own.former, own.claim)) {
             for (origin, position) in &mut own.after {
                 if let Some(unread) = older.after.get(origin).filter(|it| it.sequence < position.sequence) {
@@ -346,7 +361,8 @@ impl Positions {
         (self.parts.iter().cloned().chain(own).collect(), had.into_iter().collect())
     }
 
-    /// Adds what [`Positions::export`] has returned. If two holdings have the same part, the higher position counts.
+    /// Merges the result of [`Positions::export`] into these positions. If both have the same part, the higher position
+    /// wins.
     pub fn import(&mut self, parts: Vec<SessionPart>, had: Vec<(u64, u64)>) {
         had.into_iter().for_each(|(origin, number)| self.raise(origin, number));
         for part in parts.into_iter().filter(|part| !part.after.is_empty()) {
@@ -363,8 +379,9 @@ impl Positions {
         }
     }
 
-    /// Takes over what `former` has passed over, which is the holding that this one replaces on its node. Those publishes
-    /// do not arrive there again. If this holding `descends` from it, it has had those below its own numbers.
+    /// Takes over the record of skipped publishes from `former`, the version of the session that this one replaces on
+    /// its node. Those publishes will not arrive again, so they still have to be read. If this version `descends` from
+    /// `former`, the publishes that it has already received are excluded.
     pub fn keep_passed_over(&mut self, former: Positions, descends: bool) {
         let mut parts = former.parts;
         parts.retain(|part| SessionPart::is_passed_over(part.claim));

@@ -1,7 +1,7 @@
-//! The one way to read: *these streams from these positions, for these filters*, and its answer.
+//! The request and the reply with which a node fetches the messages that its sessions have missed.
 //!
-//! A read has all that its source needs to know. So it can be repeated after any break, and with any node that has the
-//! streams: the origin, its next start, or its keeper.
+//! A request is self-contained. So it can be repeated after any interruption, and sent to any node that has the
+//! origin's message streams: the origin, its next incarnation, or its keeper.
 
 use std::collections::BTreeSet;
 
@@ -10,7 +10,8 @@ use serde::{Deserialize, Serialize};
 use super::StreamPosition;
 use crate::topic::TopicFilter;
 
-/// The bytes of filters after which a read takes no further session.
+/// When the topic filters in a request for missed messages exceed this many bytes, no further session's filters are
+/// added.
 const FILTER_BYTES: usize = 64 << 10;
 
 /// A request for the next publishes of an origin.
@@ -18,7 +19,7 @@ const FILTER_BYTES: usize = 64 << 10;
 pub struct Read {
     /// The origin, as in [`PublishId::origin`](crate::message::PublishId::origin).
     pub origin: u64,
-    /// The reader's last change in the set of routes. The origin answers when it knows that.
+    /// The number of the requesting node's last route change. The origin answers only after it has applied that change.
     pub routes: u64,
     /// The bytes after which the reply gets no further entry.
     pub bytes: u32,
@@ -26,7 +27,7 @@ pub struct Read {
     pub streams: Vec<ReadStream>,
 }
 
-/// The part of an origin's stream that a read asks for.
+/// The messages that a request asks for from one stream: the numbered messages from an origin to one node.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ReadStream {
     /// The name of the stream's destination.
@@ -42,11 +43,12 @@ pub struct ReadStream {
 pub struct Reply<M> {
     /// The publishes, in the order of their numbers.
     pub entries: Vec<ReadEntry<M>>,
-    /// The source vouches that no further entry has a lower number than this. Only the origin itself can.
+    /// If set, no later reply has a publish with a lower number than this. Only the origin itself can guarantee that.
     pub complete_below: Option<u64>,
-    /// Whether the source has no further entry. The origin sends all later publishes straight to the reader's node.
+    /// Whether the answering node has no further entry. The origin sends later publishes directly to the requesting
+    /// node.
     pub is_end: bool,
-    /// The last position that the source has in the stream to the reader's node.
+    /// The last position that the answering node has in the origin's stream to the requesting node.
     pub last: u64,
 }
 
@@ -55,14 +57,14 @@ pub struct Reply<M> {
 pub struct ReadEntry<M> {
     /// The origin's number for the publish.
     pub number: u64,
-    /// The streams that have it, by their index in [`Read::streams`], each with its position there.
+    /// The streams that contain the publish: each one's index in [`Read::streams`], and the publish's position there.
     pub places: Vec<(usize, u64)>,
-    /// The message.
     pub message: M,
 }
 
 impl Read {
-    /// Adds what a session wants. `used` counts the bytes of the read's filters. Returns `false` if there is no room.
+    /// Extends the request by the streams that a session wants. `used` counts the bytes of the request's filters.
+    /// Returns `false` if there is no room.
     pub fn add(&mut self, mut wanted: Vec<ReadStream>, used: &mut usize) -> bool {
         let bytes = |filter: &TopicFilter| filter.as_str().len();
         if wanted.iter().flat_map(|it| &it.filters).map(bytes).sum::<usize>() > FILTER_BYTES {
@@ -84,14 +86,14 @@ impl Read {
         true
     }
 
-    /// Returns whether the answer has all that a session wants, as far as it goes.
+    /// Returns whether this request covers all `wanted` streams, positions and filters.
     pub fn includes(&self, wanted: &[ReadStream]) -> bool {
         wanted.iter().all(|stream| self.streams.iter().any(|own| own.includes(stream)))
     }
 }
 
 impl ReadStream {
-    /// Extends it to a position and further filters.
+    /// Widens the request so that it also covers `position` and `filters`.
     pub(super) fn add(&mut self, position: StreamPosition, filters: impl IntoIterator<Item = TopicFilter>) {
         self.position.sequence = self.position.sequence.min(position.sequence);
         self.position.from = self.position.from.min(position.from);

@@ -1,7 +1,8 @@
-//! Reads one origin's streams for the sessions of a node that are behind in them.
+//! Fetches the messages of one origin that sessions on this node have missed.
 //!
-//! One *pass* serves many sessions, step by step, and never rewinds. Sessions that arrive meanwhile take the next one.
-//! A step has no deadline: after a silence, the source is asked whether it still works on it.
+//! The *source* is the node that is asked: the origin, or an *heir* that has taken over its messages. A *step* is one
+//! request with its reply. One *pass* of steps serves many sessions, and never rewinds. Sessions that arrive meanwhile
+//! wait for the next pass. A step has no deadline: after a silence, the source is asked whether it still works on it.
 //!
 //! | state | [`Reader::poll`] returns | then |
 //! |---|---|---|
@@ -16,71 +17,73 @@ use rumormq_gossip::ReplicaId;
 use super::Read;
 use super::reader_sessions::{Member, ReaderSessions};
 
-/// The bytes of the first step and of the smallest, and those of the largest.
+/// The smallest and the largest number of bytes that one request asks for. The first request uses the smallest.
 const STEP_BYTES: (u32, u32) = (32 << 10, 4 << 20);
-/// Steps grow while they take less than this and two round trips. After twice that time they shrink, and a probe is sent.
+/// The target time for one request, to which two round trips are added. Faster replies double the request size. After
+/// twice the target, the size is halved, and the answering node is asked whether it still works on the request.
 const STEP_TIME: Duration = Duration::from_millis(500);
-/// The most sessions of a pass.
+/// The most sessions that one sequence of requests for missed messages serves together.
 const PASS_MAX: usize = 10_000;
 
-/// The reading of one origin.
+/// The state machine that fetches one origin's messages for the sessions of this node that have missed them.
 #[derive(Debug, Default)]
 pub struct Reader {
     sources: Sources,
     sessions: ReaderSessions,
     state: State,
-    /// How often the size of a step was doubled.
+    /// How many times the number of bytes per request has been doubled.
     doublings: u32,
 }
 
-/// The nodes that have an origin's streams.
+/// The nodes from which an origin's waiting messages can be read.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub enum Sources {
-    /// None can be reached.
+    /// No node that has the origin's messages is reachable.
     #[default]
     Away,
-    /// The origin can be reached. It has all.
+    /// The origin itself is reachable, and has all its messages.
     Origin(ReplicaId),
-    /// These heirs can be reached. Each may have a part. The flag says whether no other node has any, or ever will.
+    /// These reachable nodes have each taken over some of the origin's messages. The flag says that no other node has
+    /// any, or ever will.
     Heirs(Vec<ReplicaId>, bool),
     /// The origin has ended, and no node has its streams.
     Gone,
 }
 
-/// The next thing to do.
+/// An action that the node has to carry out to fetch its sessions' missed messages.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Action {
-    /// Sends a source a read with this many bytes for as many of these clients as fit. Call [`Reader::handle_asked`] next.
+    /// Asks this node for this many bytes of missed messages, for as many of these clients as fit into one request.
+    /// Call [`Reader::handle_asked`] next.
     Ask(ReplicaId, u32, Vec<Box<str>>),
-    /// Asks a source whether it works on the read with this token.
+    /// Asks this node whether it is still working on the request with this token.
     Probe(ReplicaId, u64),
-    /// Lets the sessions of these clients forget their positions, because their node has received all that they have read.
+    /// Lets these clients' sessions stop filtering duplicates: their node has received everything that they read ahead.
     Rejoin(Vec<Box<str>>),
     /// Ends the reading for these clients, because no node has anything for them.
     GiveUp(Vec<Box<str>>),
 }
 
-/// A read that waits for its reply.
+/// A request for missed messages that waits for its reply.
 #[derive(Debug)]
 pub struct Step {
-    /// The number that the reply repeats.
+    /// The request's identifier, which the reply repeats.
     pub token: u64,
-    /// The request.
     pub read: Read,
-    /// The position up to which this node had received the origin's stream to it.
+    /// The position up to which this node had received the origin's message stream when it sent the request.
     pub received: u64,
-    /// The clients whose sessions it is for.
+    /// The clients whose sessions the request serves.
     pub clients: Vec<Box<str>>,
 }
 
-/// The effect of a reply on a session.
+/// The effect on a session of a reply with messages that it has missed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Progress {
-    /// The session has taken it, and is still behind.
+    /// The session has applied the reply, and has more missed messages to read.
     Advanced,
-    /// The session has taken it, and is with its node again.
+    /// The session has applied the reply, and accepts the origin's publishes as they arrive again.
     CaughtUp,
-    /// The session could not take all of it, and waits for the next pass.
+    /// The session could not apply the whole reply, and waits for the next sequence of requests.
     Interrupted,
 }
 
@@ -88,7 +91,7 @@ pub enum Progress {
 enum State {
     #[default]
     Idle,
-    /// The next step is to be asked for, of the source with this index.
+    /// The next request is due: the index of the node to ask, and the clients to ask for.
     Due(usize, Vec<Box<str>>),
     Asked {
         source: usize,
@@ -99,7 +102,8 @@ enum State {
 }
 
 impl Action {
-    /// The most clients of an [`Action::Rejoin`] or an [`Action::GiveUp`]. The next batch has all their sessions.
+    /// The most clients in one [`Action::Rejoin`] or [`Action::GiveUp`], because all their sessions are saved in one
+    /// batch.
     pub const ENDS_MAX: usize = 1000;
 }
 
@@ -116,17 +120,17 @@ impl Sources {
 impl Reader {
     // Inputs.
 
-    /// Notes that a client's session has a new position in this origin.
+    /// Notes that a client's session has missed messages of this reader's origin, and has to read them.
     pub fn handle_behind(&mut self, client: &str) {
         self.sessions.insert(client, Member::Behind(0));
     }
 
-    /// Notes that a client's session has ended, has moved on, or has no position.
+    /// Stops reading for a client whose session has ended, has moved to another node, or has nothing to read.
     pub fn handle_gone(&mut self, client: &str) {
         self.sessions.remove(client);
     }
 
-    /// Notes which nodes have the streams now. Sessions keep their positions if that changes, so nothing is read twice.
+    /// Notes which nodes have the origin's messages now. Sessions keep their positions, so nothing is read twice.
     pub fn handle_sources(&mut self, sources: Sources) {
         if sources != self.sources {
             (self.sources, self.state, self.doublings) = (sources, State::Idle, 0);
@@ -135,13 +139,14 @@ impl Reader {
         }
     }
 
-    /// Notes the read that was sent for [`Action::Ask`]. Without one, no session can take a reply now.
+    /// Notes the request that was sent for [`Action::Ask`]. `None` means that none was sent, because no session can
+    /// take a reply now.
     pub fn handle_asked(&mut self, step: Option<Step>, now: Instant) {
         let State::Due(source, _) = self.state else { panic!("no step is due: {:?}", self.state) };
         self.state = step.map_or(State::Idle, |step| State::Asked { source, step, at: now, probed_at: now });
     }
 
-    /// Notes that the source does not work on the read with this token. The request or its reply is lost.
+    /// Schedules the request with this token again: the asked node is not working on it, so it or its reply was lost.
     pub fn handle_lost(&mut self, token: u64) {
         if let State::Asked { source, step, .. } = &mut self.state
             && step.token == token
@@ -150,7 +155,8 @@ impl Reader {
         }
     }
 
-    /// Returns the step that a reply with this token is for, and whether its source is the last that sessions need.
+    /// Returns the pending request with this token, and whether the asked node is the last that sessions have to read
+    /// from.
     pub fn step(&self, token: u64) -> Option<(&Step, bool)> {
         let State::Asked { source, step, .. } = &self.state else { return None };
         let is_last = match &self.sources {
@@ -160,8 +166,8 @@ impl Reader {
         (step.token == token).then_some((step, is_last))
     }
 
-    /// Notes what the reply to the [step](Reader::step) has done for each of its clients. `end` is the source's
-    /// [last position](super::Reply::last) if it has no further entry.
+    /// Notes the effect of the reply to the [pending request](Reader::step) on each of its clients. `end` is the
+    /// answering node's [last position](super::Reply::last) if that node has no further message.
     pub fn handle_reply(
         &mut self,
         progress: &[Progress],
@@ -202,8 +208,8 @@ impl Reader {
 
     // Outputs.
 
-    /// Returns the next action. `received` is this node's position in the origin's stream to it. Unless `may_ask` is set,
-    /// the next step waits.
+    /// Returns the next action. `received` is how far this node has received the origin's message stream. No new
+    /// request is made unless `may_ask` is set.
     pub fn poll(
         &mut self,
         received: u64,
@@ -226,6 +232,7 @@ impl Reader {
             self.state = State::Due(source, self.waiting_for(source).take(PASS_MAX).collect());
         }
         let (sources, bytes) = (self.sources.reachable(), self.step_bytes());
+        debug_assert!(bytes <= STEP_BYTES.1, "a request has grown beyond its limit");
         match &mut self.state {
             State::Due(source, clients) if may_ask => {
                 Some(Action::Ask(sources[*source].clone(), bytes, clients.clone()))
@@ -240,7 +247,7 @@ impl Reader {
         }
     }
 
-    /// Returns whether a source that can be reached may have entries for a session.
+    /// Returns whether a reachable node may still have missed messages for one of the sessions.
     pub fn is_busy(&self) -> bool {
         !matches!(self.state, State::Idle) || self.next_source().is_some()
     }

@@ -1,22 +1,25 @@
-//! The sessions of a [`Reader`](super::Reader), by client and by how far they are. No step of the reader visits all of them.
+//! The sessions of a [`Reader`](super::Reader), indexed by client and by progress, so that no operation scans all of
+//! them.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::RangeInclusive;
 use std::sync::Arc;
 
-/// The sessions.
+/// The sessions that read one origin's missed messages, indexed by client and by progress.
 #[derive(Debug, Default)]
 pub struct ReaderSessions {
     by_client: BTreeMap<Arc<str>, Member>,
     by_member: BTreeSet<(Member, Arc<str>)>,
 }
 
-/// How far a session is.
+/// How far a session is with reading the messages that it has missed from one origin.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Member {
-    /// The session has to read from the source with this index, and then from the later ones.
+    /// The session has to read from the node with this index among those that have the messages, then from the later
+    /// ones.
     Behind(usize),
-    /// It has read all. Its node has still to receive the stream up to this position, with publishes that it has had.
+    /// The session has read all missed messages. It ignores duplicates until its node has received the origin's stream
+    /// up to this position.
     Ahead(u64),
 }
 
@@ -39,6 +42,7 @@ impl ReaderSessions {
         let client = Arc::<str>::from(client);
         self.by_member.insert((member, client.clone()));
         self.by_client.insert(client, member);
+        debug_assert_eq!(self.by_client.len(), self.by_member.len(), "the two indexes differ");
     }
 
     pub fn remove(&mut self, client: &str) {
@@ -47,13 +51,13 @@ impl ReaderSessions {
         }
     }
 
-    /// Returns the clients whose sessions are in this range.
+    /// Returns the clients whose sessions' reading progress is in this range.
     pub fn within(&self, range: RangeInclusive<Member>) -> impl Iterator<Item = Box<str>> {
         let from = self.by_member.range((*range.start(), Arc::default())..);
         from.take_while(move |(member, _)| range.contains(member)).map(|(_, client)| Box::from(&**client))
     }
 
-    /// Removes and returns up to `max` of these clients, if there are any.
+    /// Removes and returns up to `max` clients whose reading progress is in `range`. Returns `None` if there are none.
     pub fn take(&mut self, range: RangeInclusive<Member>, max: usize) -> Option<Vec<Box<str>>> {
         let clients: Vec<_> = self.within(range).take(max).collect();
         clients.iter().for_each(|client| self.remove(client));

@@ -1,13 +1,14 @@
-//! The return of a node: it accounts for its earlier starts, in rounds of questions to all nodes that it reaches.
+//! The recovery of a restarted node: it asks all reachable nodes, in rounds, what became of its earlier incarnations.
 //!
-//! Its disk may be empty, old, or some milliseconds behind its copy. Until the keepers have compared their copies with it,
-//! all nodes keep the routes of its last start, and origins keep what they send to it. So a session that is only in a copy
-//! misses nothing. Only answers end that, however long they take.
+//! The node's disk may be empty, old, or some milliseconds behind its replica. Until the keepers have compared their
+//! replicas with the disk, all nodes keep the routes of the last incarnation, and origins keep what they send to the
+//! node. So a session that is only in a replica misses nothing. Only answers end that wait, never a timeout. A round is
+//! *quiet* if all nodes answer, and none has recovery work left.
 //!
 //! | [`Settlement`] | until | then |
 //! |---|---|---|
 //! | `Alone` | it reaches another node | `Asking` |
-//! | `Asking` | two rounds in succession are quiet, and no possible keeper is away | [`ReturnStep::Settle`], `Done` |
+//! | `Asking` | two successive rounds are quiet, and no possible keeper is down | [`ReturnStep::Settle`], `Done` |
 //! | `Done` | no session needs a stream to it any more | [`ReturnStep::Release`] after each quiet round |
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -18,41 +19,42 @@ use rumormq_gossip::NodeName;
 use super::QUIET_ROUNDS;
 use crate::thin::ThinCollect;
 
-/// The time for which a node waits for a way to all nodes that its peers reach. A keeper that it knows of has no limit.
+/// How long a restarted node waits until it reaches as many nodes as its peers do. This does not limit the wait for a
+/// known keeper.
 const MET_WITHIN: Duration = Duration::from_secs(10);
-/// The time for which origins keep their forwards for the sake of a stranded session. After it, that session's owner may get
-/// messages twice.
+/// How long origins keep forwarded messages for a session that is on this node but belongs to an unresponsive node.
+/// After that time, the session's owner may get messages twice.
 const STRANDED_MAX: Duration = Duration::from_secs(100);
 
-/// How far a node is with accounting for its earlier starts.
+/// How far a node is with recovering the state of its earlier incarnations.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Settlement {
-    /// It has reached no other node yet.
+    /// The node has not reached any other node yet.
     Alone,
-    /// It asks its peers about them.
+    /// The node is asking its peers about its earlier incarnations.
     Asking,
-    /// It needs their routes and claims no longer.
+    /// The node no longer needs the routes and claims of its earlier incarnations.
     Done,
 }
 
-/// The rounds of a node that has reached another one.
+/// The state of the rounds in which a restarted node asks its peers what became of its earlier incarnations.
 #[derive(Debug)]
 pub struct Return {
     settlement: Settlement,
     /// When the node began to ask, or last waited for a keeper.
     since: Instant,
     began: Instant,
-    /// The nodes that have answered, each with whether it was busy the last time.
+    /// The nodes that have answered, each with whether it was still busy with a takeover at its last answer.
     heard: BTreeMap<NodeName, bool>,
-    /// The keepers that earlier starts have announced, if any node knows such a start.
+    /// The keepers that earlier incarnations have named in gossip. `None` if no node knows an earlier incarnation.
     keepers: Option<BTreeSet<NodeName>>,
     /// The origins whose streams to this node sessions still need.
     needs: BTreeSet<u64>,
-    /// The needs that each member has named last.
+    /// For each member, the origins whose messages its sessions still needed at its last answer.
     told: BTreeMap<NodeName, BTreeSet<u64>>,
-    /// The number of nodes that it has reached in the last round.
+    /// The number of nodes that this node could reach in the last round of questions.
     reached: usize,
-    /// The rounds in succession that were quiet, and those in which all copies were whole.
+    /// The number of successive rounds without recovery work left (`quiet`), and with all replicas complete (`whole`).
     quiet: u8,
     whole: u8,
 }
@@ -60,43 +62,45 @@ pub struct Return {
 /// The result of a round of questions, with this node's own state after it.
 #[derive(Clone, Debug, Default)]
 pub struct Round {
-    /// Whether all nodes have answered, none is busy, and no session is on its way or waits for an origin that can be reached.
+    /// Whether all nodes have answered, none is busy, and no session is on its way or waits for an origin that can be
+    /// reached.
     pub is_quiet: bool,
-    /// Whether all that each node answers for is in two places.
+    /// Whether every node has a complete replica of all state that it is responsible for.
     pub is_whole: bool,
     /// The number of nodes that this one reaches.
     pub reached: usize,
-    /// The highest such number of a peer.
+    /// The largest number of nodes that any peer reaches.
     pub peers_reach: usize,
-    /// The origins that sessions have named.
+    /// The origins whose messages to this node some session still needs.
     pub needs: BTreeSet<u64>,
-    /// The same for each other node that has answered, and is not busy.
+    /// For each peer that has answered and is not busy with a takeover, the origins whose messages its sessions need.
     pub told: BTreeMap<NodeName, BTreeSet<u64>>,
-    /// The members, also those that are away.
+    /// The members, also those that are unreachable.
     pub members: BTreeSet<NodeName>,
     /// The origins that cannot be reached.
     pub away: BTreeSet<u64>,
-    /// Whether a member is away that [may have a copy](Return::may_have_copy).
+    /// Whether an unreachable member [may have a replica](Return::may_have_copy) of an earlier incarnation.
     pub awaits_keeper: bool,
     /// Whether a session here belongs to a node that does not answer. It may be one from the disk.
     pub has_stranded: bool,
 }
 
-/// The next thing to do.
+/// An action that is due in the recovery of a restarted node.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum ReturnStep {
-    /// The keepers have said what they took from their copies. The rest of what the disk had counts.
+    /// Resumes the remaining state from the disk, now that the keepers have said what they took over from their
+    /// replicas.
     Resume,
-    /// Tells all nodes that the routes and claims of the earlier starts may go. It comes once.
+    /// Tells all nodes that the routes and claims of the earlier incarnations may be removed. This step is returned
+    /// once.
     Settle,
-    /// Another node could be stopped now, so clients may come in.
+    /// Lets clients connect: all replicas are complete, so another node could safely be stopped now.
     Admit,
-    /// Lets all origins forget their forwards, except these.
+    /// Lets all origins, except the listed ones, delete the forwarded messages that they kept for this node's recovery.
     Release(BTreeSet<u64>),
 }
 
 impl Return {
-    /// Begins the rounds.
     pub fn new(now: Instant) -> Return {
         Return {
             settlement: Settlement::Asking,
@@ -118,27 +122,29 @@ impl Return {
         keepers.into_iter().for_each(|keepers| self.keepers.get_or_insert_default().extend(keepers));
     }
 
-    /// Forgets the keepers that were named, once the cluster forgets nodes that are away for so long.
+    /// Stops waiting for the keepers of earlier incarnations after `forget_after`, when the cluster forgets unreachable
+    /// nodes.
     pub fn handle_age(&mut self, forget_after: Duration, now: Instant) {
         self.keepers.iter_mut().filter(|_| now >= self.began + forget_after).for_each(BTreeSet::clear);
     }
 
-    /// Returns how far the rounds are.
+    /// Returns how far the recovery of earlier incarnations is.
     pub fn settlement(&self) -> Settlement {
         self.settlement
     }
 
-    /// Returns whether any node has known an earlier start.
+    /// Returns whether any node has known an earlier incarnation.
     pub fn has_earlier_start(&self) -> bool {
         self.keepers.is_some()
     }
 
-    /// Returns the keepers that were named.
+    /// Returns the keepers of earlier incarnations, as named in the answers so far.
     pub fn keepers(&self) -> impl Iterator<Item = &NodeName> {
         self.keepers.iter().flatten()
     }
 
-    /// Returns the members whose sessions have needed streams to this node when they last answered.
+    /// Returns the members whose sessions, at their last answer, still needed messages that were addressed to this
+    /// node.
     pub fn needing(&self) -> BTreeSet<NodeName> {
         self.told
             .iter()
@@ -147,8 +153,8 @@ impl Return {
             .collect_set()
     }
 
-    /// Returns whether a member may have a copy that is not accounted for. `is_likely` decides if no node knows an
-    /// earlier start.
+    /// Returns whether a member may have a replica of an earlier incarnation that it has not taken over or retired yet.
+    /// If no node knows an earlier incarnation, `is_likely` says whether to treat the member as a keeper.
     pub fn may_have_copy(&self, member: &NodeName, is_likely: bool) -> bool {
         self.keepers.as_ref().map_or(is_likely, |keepers| keepers.contains(member))
             && self.heard.get(member) != Some(&false)
@@ -156,16 +162,18 @@ impl Return {
 
     /// Handles a round, after [`Return::handle_answers`]. Returns what is to be done, in order.
     pub fn handle_round(&mut self, round: Round, now: Instant) -> Vec<ReturnStep> {
-        // A session that moves, or whose node restarts, is in no answer. Its need ends only when the origin is back.
+        // A session that moves, or whose node restarts, is in no answer. So an origin stays needed while it is
+        // unreachable.
         self.needs.retain(|origin| round.away.contains(origin));
-        // Nor does it end by the silence of its node, which may be cut off just when the origin returns.
+        // A silent member's last needs still count: the member may become unreachable just when the origin returns.
         self.told.extend(round.told);
         self.told.retain(|member, _| round.members.contains(member));
         self.needs.extend(round.needs.iter().chain(self.told.values().flatten()));
         let has_met_more = round.reached > std::mem::replace(&mut self.reached, round.reached);
         let count = |rounds: u8, holds: bool| if holds { (rounds + 1).min(QUIET_ROUNDS) } else { 0 };
         self.quiet = count(if has_met_more { 0 } else { self.quiet }, round.is_quiet);
-        // The entries that a peer has adopted before one answer are here with the next.
+        // Two rounds are needed: entries that a peer has adopted before one answer have arrived here by its next
+        // answer.
         self.whole = count(self.whole, round.is_whole);
         if round.awaits_keeper && self.settlement == Settlement::Asking {
             self.since = now;

@@ -8,22 +8,23 @@ use rumormq_gossip::{NodeName, ReplicaId};
 
 use crate::thin::ThinCollect;
 
-/// The longest time for the answers to one question, beside four round trips.
+/// The longest wait for other nodes' answers to one question. Four round trips are added.
 const ANSWER_MAX: Duration = Duration::from_secs(2);
-/// The time after which a question is first repeated, beside two round trips.
+/// The time after which an unanswered question is first repeated. Two round trips are added.
 const REPEAT_AFTER: Duration = Duration::from_millis(100);
 /// The time between two checks whether an awaited node has fallen silent.
 const CHECK_EVERY: Duration = Duration::from_millis(20);
 
-/// The shortest and the longest pause between two rounds. It is an eighth of the time since the last news.
+/// The shortest and the longest pause between two rounds of questions. Within these bounds, the pause is an eighth of
+/// the time since the last relevant change.
 #[derive(Clone, Debug)]
 pub struct Pace(RangeInclusive<Duration>);
 
-/// The rounds of one asker. `A` is an answer.
+/// Schedules repeated questions to other nodes, and collects their answers of type `A`.
 #[derive(Debug)]
 pub struct Rounds<A> {
     pace: Pace,
-    /// The time that a full network adds to each pause.
+    /// The time that is added to each pause between rounds while the network is congested.
     pub congestion_pause: Duration,
     news_at: Instant,
     /// When the last round has begun, or its last question has ended.
@@ -40,12 +41,13 @@ struct OpenQuestion<A> {
     repeat: (Instant, Duration),
 }
 
-/// The way to a node that is asked.
+/// How a question travels to another node. It decides whether the question has to be repeated.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Way {
-    /// A link, with numbers that change when it is replaced. Only then does it lose a message.
+    /// A direct link, identified by numbers that change when it is replaced. A link loses messages only when it is
+    /// replaced.
     Link(u64, u64),
-    /// A line or a third node, which may not know the receiver yet.
+    /// A WAN link or a relay, which may not know the receiver yet and so may drop the question.
     Indirect,
     /// The node does not answer.
     Silent,
@@ -54,11 +56,11 @@ pub enum Way {
 /// The next thing to do for a question.
 #[derive(Debug)]
 pub enum RoundStep<A> {
-    /// Sends it to these nodes again.
+    /// Sends the question to these nodes again.
     Repeat(Vec<ReplicaId>),
     /// Waits for an answer, at most until then.
     Wait(Instant),
-    /// It is over.
+    /// The question is finished: all responsive nodes have answered, or the deadline has passed.
     Done(Answers<A>),
 }
 
@@ -67,16 +69,16 @@ pub enum RoundStep<A> {
 pub struct Answers<A> {
     /// The nodes that were asked.
     pub asked: Vec<ReplicaId>,
-    /// The answers of those that have given one.
+    /// The answers of the other nodes, by node.
     pub others: BTreeMap<ReplicaId, A>,
     /// This node's own answer, if it has asked itself.
     pub own: Option<A>,
 }
 
 impl Pace {
-    /// For rounds that a start, a stop or an operator waits for.
+    /// Short pauses, for questions that a node's startup, its stop or an operator waits for.
     pub const PROMPT: Pace = Pace(Duration::from_millis(10)..=Duration::from_secs(1));
-    /// For rounds that only free space.
+    /// Long pauses, for questions that only serve to free space.
     pub const SLOW: Pace = Pace(Duration::from_millis(500)..=Duration::from_secs(60));
 
     /// Returns the longest time from one question to the next.
@@ -96,7 +98,7 @@ impl<A> Rounds<A> {
         self.news_at = now;
     }
 
-    /// Returns the end of the present pause. If there is none, the next round begins.
+    /// Returns when the pause before the next round of questions ends. `None` means that the round begins now.
     pub fn poll_pause(&mut self, now: Instant) -> Option<Instant> {
         let (least, most) = self.pace.0.clone().into_inner();
         let end = |at: Instant| {
@@ -109,7 +111,7 @@ impl<A> Rounds<A> {
         end
     }
 
-    /// Notes that a question was sent on these ways.
+    /// Notes that a question was sent to the `asked` nodes, and starts the timers for its repetition and its deadline.
     pub fn handle_asked(&mut self, asked: BTreeMap<ReplicaId, Way>, round_trip: Duration, now: Instant) {
         let (deadline, again) = (now + ANSWER_MAX + 4 * round_trip, REPEAT_AFTER + 2 * round_trip);
         let open = OpenQuestion { asked, answers: BTreeMap::new(), deadline, repeat: (now + again, again) };
@@ -161,7 +163,7 @@ impl<A> Answers<A> {
         self.others.len() == self.asked.len()
     }
 
-    /// Returns whether all these members have answered. One that stops still answers pings, but is not asked.
+    /// Returns whether all these members have answered. A stopping member still answers pings, but is not asked.
     pub fn are_from(&self, members: &BTreeSet<NodeName>) -> bool {
         let heard: BTreeSet<_> = self.others.keys().map(|from| &from.name).collect_set();
         members.iter().all(|member| heard.contains(member))

@@ -1,13 +1,13 @@
-//! Decides when no session needs a stream whose destination cannot say so: it has left, or does not know what its earlier
-//! starts have handed on. All other members say it in its place, in rounds of questions. They also say in this way that an
-//! origin which has ended has no further heir.
+//! Decides when an origin may delete its messages for a node that cannot release them itself: that node has left, or
+//! does not know which sessions its earlier incarnations handed on. All other members are asked instead, in rounds.
+//! Such rounds also establish that no further node has taken over the messages of an origin that has ended.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::QUIET_ROUNDS;
 use crate::thin::ThinCollect;
 
-/// The streams to one node that wait for the word of all members, by origin, each with its quiet rounds in succession.
+/// For each origin with messages kept for one node: in how many successive rounds of questions no member needed them.
 #[derive(Debug, Default)]
 pub struct Successors(BTreeMap<u64, u8>);
 

@@ -1,30 +1,33 @@
-//! The parts of a received stream that are only in this node's memory.
+//! Tracks the ranges (*parts*) of an origin's forwarded messages that are only in this node's memory.
 //!
-//! A part is settled when the stored sessions that got its messages have acknowledged them, or when the messages are
-//! written. The origin is told nothing beyond the first part that is not settled, so its publishers go on waiting.
+//! A part is settled when the persistent sessions that got its messages have acknowledged them, or when the messages
+//! are written. The origin is told nothing beyond the first part that is not settled, so its publishers go on waiting.
 
 use std::collections::VecDeque;
 
-/// The unsettled parts of one stream, oldest first. Each is known by its first forward, and has the position `P` before
-/// that. The origin's window limits their number.
+/// The ranges of one origin's forwarded messages that are neither saved nor acknowledged by their subscribers, oldest
+/// first. Each has its first sequence number, and the stream position `P` before it. The origin's window limits their
+/// number.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Unsettled<P>(VecDeque<(u64, P)>);
 
 impl<P: Copy> Unsettled<P> {
-    /// Notes that a part begins with the forward `sequence`.
+    /// Notes that a range of unsaved forwarded messages begins at `sequence`. `before` is the stream position before
+    /// it.
     pub fn handle_begun(&mut self, sequence: u64, before: P) {
         assert!(self.0.back().is_none_or(|(last, _)| *last < sequence), "a forward is delivered twice");
         self.0.push_back((sequence, before));
     }
 
-    /// Notes that the part which begins with this forward is settled. Returns whether it was the first.
+    /// Removes the range of messages that begins at `sequence`, which is now saved or acknowledged by its subscribers.
+    /// Returns whether it was the oldest range.
     pub fn handle_settled(&mut self, sequence: u64) -> bool {
         let at = self.0.binary_search_by_key(&sequence, |(first, _)| *first).ok();
         at.and_then(|at| self.0.remove(at));
         at == Some(0)
     }
 
-    /// Returns the position before the first unsettled part, if there is one.
+    /// Returns the highest position that may be acknowledged to the origin, if unsaved messages limit that.
     #[inline]
     pub fn limit(&self) -> Option<P> {
         self.0.front().map(|(_, before)| *before)

@@ -1,7 +1,8 @@
-//! Notices that a node's process has stood still, and decides when it reads from its clients again.
+//! Notices that a node's process was suspended, and decides when it reads from its clients again.
 //!
-//! Its clients may have gone on at other nodes meanwhile. The input that waits in their old connections is then older than what
-//! they have published since, and their sessions are elsewhere. So the node first learns all claims of its peers.
+//! Its clients may have gone on at other nodes meanwhile. The input that waits in their old connections is then older
+//! than what they have published since, and their sessions are elsewhere. So the node first learns all claims of its
+//! peers.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::{Duration, Instant};
@@ -10,30 +11,31 @@ use rumormq_gossip::{NodeName, ReplicaId, Stamp};
 
 use super::{Answers, ClaimsAnswer};
 
-/// The shortest standstill after which a peer may count this node as silent, and continue its sessions from their copies.
+/// The shortest suspension of this process after which a peer may count the node as silent, and continue its sessions
+/// from the replica.
 const STANDSTILL: Duration = Duration::from_millis(700);
-/// The longest wait for peers. After it, the node serves its clients as one side of a split.
+/// The longest wait for peers after a suspension. Then the node serves its clients as one side of a partition.
 const WAIT_MAX: Duration = Duration::from_secs(5);
 
-/// The signs of life of a process.
+/// Detects that the process was suspended, by a gap between periodic beats.
 #[derive(Debug, Default)]
 pub struct Pulse {
-    /// The last one, unless the node has reached no peer then.
+    /// The time of the last beat. `None` if the node reached no peer at that beat.
     last: Option<Instant>,
     peers: BTreeSet<NodeName>,
 }
 
-/// The wait of a node that runs again.
+/// The wait of a node that was suspended: it learns its peers' session claims before it reads from clients again.
 #[derive(Debug)]
 pub struct Waking {
     deadline: Instant,
     /// The peers that have not answered yet.
     awaited: BTreeSet<NodeName>,
-    /// The last claim of each peer at its first answer.
+    /// For each peer, the number of its last change to the session claims at its first answer.
     claims: BTreeMap<ReplicaId, u64>,
 }
 
-/// A standstill that is over. The connections that have waited through it are still being accepted.
+/// A suspension of the process that has just ended. Connections that queued up during it are still being accepted.
 #[derive(Clone, Copy, Debug)]
 pub struct Standstill {
     began: Stamp,
@@ -41,35 +43,38 @@ pub struct Standstill {
 }
 
 impl Standstill {
-    /// Returns a standstill that ends now, unless it was shorter than the `patience` of clients. It is recent for that long.
+    /// Describes a suspension of the process that ends now. Returns `None` if it was shorter than `patience`, the time
+    /// that clients wait for a connection. The suspension counts as recent for another `patience`.
     pub fn new(length: Duration, patience: Duration, wall_ms: u64, now: Instant) -> Option<Standstill> {
         let began = Stamp::at_ms(wall_ms.saturating_sub(length.as_millis() as u64));
         (length >= patience).then_some(Standstill { began, recent_until: now + patience })
     }
 
-    /// Returns whether a CONNECT that is read now may have waited through it.
+    /// Returns whether a CONNECT that is read now may have been waiting since the process was suspended.
     pub fn is_recent(&self, now: Instant) -> bool {
         now < self.recent_until
     }
 
-    /// Returns its beginning.
+    /// Returns when the process was suspended.
     pub fn began(&self) -> Stamp {
         self.began
     }
 
-    /// Returns whether such a CONNECT may be older than the client's connection with this claim.
+    /// Returns whether a CONNECT that waited through the suspension may be older than the connection that the client
+    /// made to another node at `connected`.
     pub fn may_precede(&self, connected: Stamp) -> bool {
         connected >= self.began
     }
 }
 
 impl Pulse {
-    /// Handles a sign of life, with the peers that the node reaches. Returns the wait that begins, if it has stood still.
+    /// Handles a periodic beat, with the reachable peers. If the gap since the last beat shows that the process was
+    /// suspended, returns the wait for those peers' claims.
     pub fn handle_beat(&mut self, peers: BTreeSet<NodeName>, now: Instant) -> Option<Waking> {
         let last = std::mem::replace(&mut self.last, (!peers.is_empty()).then_some(now));
         let awaited = std::mem::replace(&mut self.peers, peers);
         let standstill = now.saturating_duration_since(last?);
-        // Links outlast a short standstill, so their answers come at once.
+        // Links survive a short suspension, so peers answer at once, and a short deadline is enough.
         (standstill > STANDSTILL).then(|| Waking {
             deadline: now + standstill.min(WAIT_MAX),
             awaited,
@@ -77,24 +82,25 @@ impl Pulse {
         })
     }
 
-    /// Returns the last sign of life at which the node has reached a peer.
+    /// Returns the time of the last periodic beat, unless the node reached no peer then.
     pub fn last_beat(&self) -> Option<Instant> {
         self.last
     }
 
-    /// Returns until when input is read without a further sign of life. `None` is for ever.
+    /// Returns until when client input may be read without another beat to show that the process was not suspended.
+    /// `None` means no limit.
     pub fn trusted_until(&self) -> Option<Instant> {
         self.last.map(|last| last + STANDSTILL)
     }
 }
 
 impl Waking {
-    /// Returns whether a peer that was reached before the standstill has not answered since.
+    /// Returns whether a peer that was reachable before this process was suspended has not answered since.
     pub fn misses(&self, peer: &NodeName) -> bool {
         self.awaited.contains(peer)
     }
 
-    /// Handles a round of answers.
+    /// Notes which peers have answered after the suspension, and up to which change this node needs their claims.
     pub fn handle_round(&mut self, answers: Answers<ClaimsAnswer>) {
         let new = answers.asked.into_iter().filter(|peer| !self.claims.contains_key(peer));
         self.awaited.extend(new.map(|peer| peer.name));
@@ -104,13 +110,14 @@ impl Waking {
         }
     }
 
-    /// Returns whether the time for the peers is over.
+    /// Returns whether the wait for the peers' answers has timed out.
     pub fn is_overdue(&self, now: Instant) -> bool {
         now >= self.deadline
     }
 
-    /// Returns whether the wait is over. `has_claims` says whether this node has a peer's claims up to one, and `has_acted`
-    /// whether it has closed the connections that these end.
+    /// Returns whether the node may read from its clients again after a suspension. `has_claims` says whether it has a
+    /// peer's claims up to a given change. `has_acted` says whether it has closed the connections that those claims
+    /// supersede.
     pub fn is_over(
         &self,
         has_claims: impl Fn(&ReplicaId, u64) -> bool,

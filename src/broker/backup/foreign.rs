@@ -24,15 +24,14 @@ const WINDOW_MAX: usize = 16_384;
 pub struct ForeignSession {
     /// The client identifier.
     pub id: String,
-    /// The user that it belongs to.
+    /// The user that the session belongs to.
     pub username: Option<String>,
-    /// Whether it is that of a bridge.
+    /// Whether the session belongs to a bridge.
     pub is_node: bool,
-    /// The listener of its last connection.
+    /// The listener of the session's last connection.
     pub scope: Option<ListenerScope>,
-    /// How long it waits for its client.
+    /// How long the session is kept while its client is offline.
     pub expiry: Duration,
-    /// Its filters.
     pub subscriptions: Vec<(String, MatchOptions)>,
     /// The messages that were not sent yet.
     pub queue: Vec<QueuedMessage>,
@@ -60,8 +59,8 @@ impl ForeignSession {
         }
     }
 
-    /// Adds an exchange that has begun, so that it goes on with its packet identifier. A message whose identifier does not
-    /// follow the earlier ones is sent anew.
+    /// Adds an unfinished QoS 1 or 2 delivery, so that it resumes with its packet identifier. A message whose
+    /// identifier does not follow the earlier ones is queued to be sent anew.
     pub fn add_in_flight(&mut self, id: PacketId, entry: InFlight) {
         self.first = if self.window.is_empty() { id } else { self.first };
         let ids = usize::from(u16::MAX);
@@ -133,7 +132,7 @@ impl SessionsBackup {
     }
 }
 
-/// Returns the entry for a message that is retained now.
+/// Encodes a retained message as a backup entry, with the current time as its timestamp.
 pub fn retained_backup(message: &Message) -> Option<Vec<u8>> {
     let clocks = Clocks::read();
     let value = message.with_application(|application| value::write(application, clocks.now))?;

@@ -1,5 +1,5 @@
-//! The backlogs of shared subscriptions in backups. Each part is a [`SavedPart`] whose client is a NUL and the node that
-//! has had the messages, and in which a message has its key in the place of a number.
+//! The backlogs of shared subscriptions in backups. Each chunk is a [`SavedPart`]. Its client identifier is a NUL
+//! followed by the node that held the messages, and each message has its key instead of a number.
 
 use std::collections::HashSet;
 use std::time::Duration;
@@ -21,18 +21,18 @@ use crate::topic::SubscriptionFilter;
 /// An imported backlog waits this long for the sessions of its members, which may be further down in the backup.
 const MEMBERS_FOLLOW: Duration = Duration::from_secs(24 * 3600);
 
-/// The groups and parts that were imported since the start of the node, so that a second import adds nothing.
+/// The groups and backlog chunks that were imported since the node started, so that a second import adds nothing.
 #[derive(Debug, Default)]
 pub(in crate::broker) struct ImportedGroups {
-    /// The groups that did not exist before, or have got a member.
+    /// The groups that accept imported messages: they did not exist before the import, or got a member from it.
     pub groups: HashSet<SubscriptionFilter>,
-    /// The node and the first place of each part.
+    /// The imported backlog chunks, each identified by its source node and the number of its first message.
     parts: HashSet<(String, u64)>,
 }
 
 impl SessionsBackup {
-    /// Adds the backlogs of groups from this group and place on, until the backup is about as large as a part. Returns
-    /// where the rest begins. The records of histories are added in their place if `from` is a key of those.
+    /// Adds the groups' backlogs, starting at the group and message number `from`, until the backup has about
+    /// `PART_BYTES`. Returns where to continue. If `from` is the key of history records, adds those records instead.
     pub fn add_groups(
         &mut self,
         cluster: &Cluster,
@@ -98,7 +98,8 @@ impl SessionsBackup {
 }
 
 impl Imports {
-    /// Appends a part of a group's backlog, unless the group is older than the import or has got this part.
+    /// Appends a chunk from a backup to a group's backlog, unless the group predates the import or already has the
+    /// chunk.
     pub(super) fn restore_group_part(
         &self,
         name: (String, u64),
@@ -114,14 +115,16 @@ impl Imports {
                 .with_backlogs(|it| pages.for_each(|(page, last)| it.import_page(&part, page, last)));
         }
         let mut imported = self.groups.lock();
-        // A queue is there before its first message, so nothing tells whether it has had these.
+        // A queue always accepts the import: it exists before its first job, so its existence does not show that it had
+        // these.
         if share.queue().is_some() || self.shares.group(&share).is_none() {
             imported.groups.insert(SubscriptionFilter::clone(&share));
         }
         if imported.groups.contains(&*share) && imported.parts.insert(name) {
             cluster.shared.with_backlogs(|waiting| {
                 messages.for_each(|(key, it)| {
-                    // The publish with its former name may have been delivered long ago.
+                    // Remove the old publish identifier: a publish with that identifier may have been delivered long
+                    // ago.
                     let message = std::sync::Arc::unwrap_or_clone(it.message).named(None);
                     waiting.insert(SharedMessage::new(message.into(), share.clone(), key));
                 });

@@ -1,9 +1,10 @@
-//! Backups: sessions and retained messages in a form that a node takes back later, or that another cluster takes over.
+//! Exports and imports backups of sessions and retained messages. For example, node A exports the session of the client
+//! `pump` with its waiting publishes to `farm/pump`. Node B of another cluster imports it, and `pump` resumes there.
 //!
-//! Sessions are written as to the disk, but without their wills: these would be published when the backup is taken
-//! back. Messages that several sessions have are written once for each [`SessionsBackup`]. A long backlog goes on in
-//! further ones, as entries without a client identifier. The backlogs of shared subscriptions follow the last session,
-//! also as such entries.
+//! Sessions are encoded as on the disk, but without their wills, which an import would publish. A message that several
+//! sessions have is written once for each [`SessionsBackup`]. A long backlog continues in further such chunks, as
+//! entries without a client identifier. The backlogs of shared subscriptions follow the last session, also as such
+//! entries.
 
 mod foreign;
 mod groups;
@@ -34,22 +35,24 @@ use crate::topic::discouraged_character;
 pub use foreign::{ForeignSession, retained_backup};
 use groups::ImportedGroups;
 
-/// A session's record, its progress, and its messages. If its backlog goes on, the number of the next message follows.
+/// A session in a backup: its encoded record, its delivery progress, and its messages. If the backlog continues in
+/// another chunk, the number of the next message is encoded after this tuple.
 type SavedSession = (Vec<u8>, MessageProgress, SavedMessages);
-/// A further part of a backlog: the client, the number of its first message, its messages, and that of the next part.
+/// A further chunk of a backlog in a backup: the client, the first message's number, the messages, and the number at
+/// which the next chunk begins.
 pub(super) type SavedPart = (String, u64, SavedMessages, Option<u64>);
-/// Messages, each with its number in the session, its index in the backup, and how the session has it.
+/// A session's messages in a backup: each one's number in the session, its body's index, and its delivery options.
 pub(super) type SavedMessages = Vec<(u64, usize, SavedQueued)>;
 
-/// The bytes of runs after which a part of a backlog ends.
+/// The bytes of stored messages after which a backlog continues in the next chunk of the backup.
 pub(super) const PART_BYTES: usize = 4 << 20;
 
-/// Some sessions, with the messages that they have.
+/// One chunk of a backup: some encoded sessions, and their messages.
 #[derive(Default)]
 pub struct SessionsBackup {
     /// The sessions by client identifier.
     pub sessions: Vec<(String, Vec<u8>)>,
-    /// The messages.
+    /// The encoded messages, which the sessions refer to by index.
     pub messages: Vec<Vec<u8>>,
     /// The index of each message in `messages`. The references keep the addresses from being used again.
     places: HashMap<*const Message, (usize, Arc<Message>)>,
@@ -188,7 +191,8 @@ pub struct Imports {
     /// The clients whose backlogs go on in further parts, each with the number at which its next part begins.
     next_parts: Mutex<HashMap<String, u64>>,
     groups: Mutex<ImportedGroups>,
-    /// The topics whose retained messages differ from those in a backup. Its sessions have missed the changes.
+    /// The topics whose current retained message differs from the backup's. Imported sessions have missed those
+    /// changes.
     changed_topics: Mutex<BTreeSet<String>>,
 }
 
@@ -251,7 +255,7 @@ impl Imports {
         Ok(())
     }
 
-    /// Appends a further part of a backlog from a backup, if its session was taken from there and lacks this part.
+    /// Appends a further chunk of a backlog from a backup, if its session was imported and expects this chunk next.
     ///
     /// # Errors
     /// The part cannot be read, or its session has moved or ended.
@@ -314,7 +318,8 @@ impl Imports {
     }
 }
 
-/// Returns the moment at which a session in a backup began, if that is known. A session keeps it through moves and imports.
+/// Returns the moment at which a session in a backup began, if that is known. A session keeps it through moves and
+/// imports.
 pub fn session_beginning(session: &[u8]) -> Option<Option<u64>> {
     let (record, _): (&[u8], _) = postcard::take_from_bytes(session).ok()?;
     Some(PortableRecord::read(record).ok()?.lineage.0)

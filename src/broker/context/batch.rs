@@ -1,5 +1,5 @@
-//! The collected effects of one turn of a task: the clients to flush, and counts for the metrics. The clock is read
-//! once in a turn.
+//! The collected effects of one *turn*, the work that a task does before it yields: the clients to flush, and counts
+//! for the metrics. The clock is read once in a turn.
 
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -14,30 +14,33 @@ use crate::codec::packet::QoS;
 use crate::observation::trace::{Happening, TraceEvent};
 use crate::session::{Delivered, DropReason, Sent};
 
-/// The current turn of a connection, a link or a timer.
+/// Collects the clients to flush and the metric counts during one turn: the work that the task of a connection, a link
+/// or a timer does before it yields.
 #[derive(Debug)]
 pub struct Batch {
     /// When the turn began.
     pub now: Instant,
-    /// While it runs, tasks that wait for publishes with the current routes wait for this turn.
+    /// Held while this task may route publishes. Other tasks wait for it to know that all publishes matched with the
+    /// current routes are finished.
     reader: Option<GraceGuard>,
     /// Clients with new output that this task has to flush.
     pub touched: Vec<Arc<Client>>,
     /// Clients to flush when other tasks that are ready have run, see [`Client::flush`].
     pub postponed: Vec<Arc<Client>>,
-    /// The connection whose packets this turn handles, if it may postpone output.
+    /// The connection whose packets are being handled, if the output that they cause may be postponed.
     source: OutputSource,
-    /// The work of this turn, in packets. Expensive packets count several times.
+    /// The work done since the task last yielded, in packets. Expensive packets count several times.
     work: usize,
     /// Whether to note clients that are connected and cannot take their messages at once.
     pub notes_crowd: bool,
-    /// The noted clients.
+    /// The connected clients that could not take their messages at once.
     pub crowd: Vec<Arc<Client>>,
-    /// Whether a queue was sealed, so that publishers may have to wait for the disk.
+    /// Whether a session's queued messages were moved into blocks, so that publishers may have to wait for the disk.
     pub has_sealed: bool,
-    /// The position in its stream of the forward that is being delivered.
+    /// The position of the forwarded message being delivered, in its origin's stream to this node.
     pub sequence: u64,
-    /// Whether a session has passed over the publish of this node that is being delivered.
+    /// Whether a session has skipped the local publish being delivered, to read it later. The node then has to keep the
+    /// publish.
     pub keeps_own: bool,
     /// Bytes that were read from the client.
     pub bytes_in: u64,
@@ -51,9 +54,10 @@ pub struct Batch {
     /// Set after this turn has changed stored state. The output of clients that reports the change must then wait for
     /// the disk.
     unsaved: Option<Arc<DurabilityGate>>,
-    /// The kind of the waiter for the deliveries that follow. A turn has at most one publisher or origin.
+    /// Whether a local publisher or an origin node waits until the following deliveries are safe. There is at most one
+    /// such waiter until the task yields.
     pub waiter: Option<WaiterKind>,
-    /// The deliveries to stored sessions for which that one waits.
+    /// The deliveries to persistent sessions that the publisher or origin waits for before it gets its acknowledgement.
     turn: Option<RunningTurn>,
     /// Whether to measure the delivery time of this turn's messages.
     timed: bool,
@@ -66,24 +70,25 @@ const DROP_REASONS: [DropReason; 4] =
 
 /// The work after which a connection lets other tasks run. It takes about a tenth of a millisecond.
 const WORK_A_TURN: usize = 384;
-/// The work of changing a subscription or a retained message.
+/// The cost of changing a subscription or a retained message, counted in ordinary packets.
 const WORK_A_CHANGE: usize = 12;
-/// The number of such changes that use up a turn.
+/// The number of changes to subscriptions or retained messages after which a task lets other tasks run.
 pub(crate) const CHANGES_A_TURN: usize = WORK_A_TURN.div_ceil(WORK_A_CHANGE);
-/// A publisher waits for a job as for this many deliveries. The job's way is longer, and publishers that are answered before it
-/// is done get ahead of the workers, so that all further jobs are stored, too.
+/// A queue's job counts as this many deliveries in the time that it gets to finish before it is saved. A job takes
+/// longer, and publishers that are answered before it is done get ahead of the workers, so that all further jobs are
+/// stored, too.
 const DELIVERIES_A_JOB: u32 = 5;
 /// Number of sockets that one turn writes to before other tasks get a chance to run.
 const FLUSHES_A_TURN: usize = 64;
 
 impl Batch {
-    /// Creates the batch of a turn that begins at `now`.
+    /// Creates a batch for the work that a task does from `now` until it yields.
     pub fn new(now: Instant) -> Batch {
         let timed = delivery_time::is_due(now);
         Batch { reader: Some(GraceGuard::begin()), timed, ..Batch::between_turns(now) }
     }
 
-    /// Creates an empty batch for a task that uses it for several turns.
+    /// Creates an inactive batch for a task to reuse. The task calls `begin_turn` each time that it resumes work.
     pub fn between_turns(now: Instant) -> Batch {
         Batch {
             now,
@@ -113,7 +118,7 @@ impl Batch {
         }
     }
 
-    /// Begins another turn.
+    /// Prepares the batch for the work that its task does from `now` until it yields.
     pub fn begin_turn(&mut self, now: Instant) {
         self.now = now;
         self.timed = delivery_time::is_due(now);
@@ -128,7 +133,7 @@ impl Batch {
         self.touched = touched;
     }
 
-    /// Ends the turn.
+    /// Marks the batch as inactive before its task yields, so that other tasks stop waiting for its publishes.
     pub fn end_turn(&mut self) {
         self.reader = None;
         self.unsaved = None;
@@ -143,8 +148,8 @@ impl Batch {
         }
     }
 
-    /// Notes that a session was given a QoS 1 or 2 message, which may have to be stored. `state` is the locked state of its
-    /// client. `is_new` says that the message was published just now, and joins the end of the session's messages.
+    /// Notes that a session was given a QoS 1 or 2 message, which may have to be stored. `state` is the locked state of
+    /// its client. `is_new` says that the message was published just now, and joins the end of the session's messages.
     pub fn note_delivered(
         &mut self,
         state: &mut ClientState,
@@ -167,7 +172,7 @@ impl Batch {
         }
         match (delivered, qos) {
             (Delivered::Sent, QoS::ExactlyOnce) => drop(state.note_unsaved()),
-            // A message from another source may have released others.
+            // A duplicate, or a message that is not newly published, may have caused other waiting messages to be sent.
             (Delivered::Sent | Delivered::Known, _) => state.note_sent(),
             (Delivered::Queued | Delivered::PassedOver | Delivered::Dropped(_), _) if !is_new => {
                 state.note_sent()
@@ -176,15 +181,16 @@ impl Batch {
         }
     }
 
-    /// Like [`Batch::note_delivered`], for a session that sleeps.
+    /// Notes that a message was queued for a compacted offline session. A waiting publisher is answered only after a
+    /// save.
     pub fn note_queued(&mut self, gate: &Arc<DurabilityGate>) {
         if let Some(turn) = self.wait_at(gate) {
             turn.needs_batch = true;
         }
     }
 
-    /// Notes that a queue has got a job. Returns the turn of its publisher if that waits, and if `may_be_done_soon`: then the job
-    /// need not be stored if it is done in time.
+    /// Notes that a queue has got a job. If a publisher waits for it and the job `may_be_done_soon`, returns the handle
+    /// of that wait: the job then need not be saved if a worker finishes it in time.
     pub fn note_job(
         &mut self,
         gate: &Arc<DurabilityGate>,
@@ -196,7 +202,8 @@ impl Batch {
         (!turn.needs_batch).then_some(&turn.shared)
     }
 
-    /// Returns the turn of the publisher or origin that waits for a delivery. Without one, output waits at the gate.
+    /// Returns the record of the deliveries that the publisher or origin waits for. If neither waits, returns `None`,
+    /// and has `gate` hold back client output until the changes are saved.
     #[inline(always)]
     fn wait_at(&mut self, gate: &Arc<DurabilityGate>) -> Option<&mut RunningTurn> {
         let waiter = self.waiter.filter(|kind| match kind {
@@ -210,14 +217,15 @@ impl Batch {
         Some(self.turn.get_or_insert_with(|| RunningTurn::new(kind, gate.clone(), self.now)))
     }
 
-    /// Returns the deliveries to stored sessions, if there are any and their waiter is not known yet.
+    /// Returns the pending deliveries to persistent sessions, if no publisher or origin is registered to wait for them
+    /// yet.
     #[inline]
     pub fn turn_without_waiter(&mut self) -> Option<&mut RunningTurn> {
         self.turn.as_mut().filter(|turn| !turn.has_waiter())
     }
 
-    /// Notes that the turn changes stored state that belongs to no session. Unless it is `only_here`, other nodes
-    /// have it anyway, and only a disk is waited for.
+    /// Makes client output wait until a change outside of sessions is saved. Unless the state is `only_here`, other
+    /// nodes have it anyway, so output waits only if this node has a working disk.
     pub fn note_change(&mut self, gate: &Arc<DurabilityGate>, only_here: bool) {
         if gate.disk_works() || only_here && gate.is_on() {
             self.unsaved = Some(gate.clone());
@@ -293,7 +301,8 @@ impl Batch {
         }
     }
 
-    /// Returns the numbers of copies that were delivered and dropped in this turn and are not reported yet.
+    /// Returns how many messages to subscribers were delivered and dropped since the counts were last added to the
+    /// metrics.
     pub fn outcome(&self) -> (u64, u64) {
         (self.delivered.iter().sum(), self.dropped.iter().sum())
     }
@@ -303,7 +312,7 @@ impl Batch {
         self.source = source;
     }
 
-    /// Flushes a limited number of the touched clients, or postpones that. Returns `true` when none is left.
+    /// Flushes a limited number of the clients with new output, or postpones that. Returns `true` when none is left.
     pub fn flush_some(&mut self) -> bool {
         let from = self.touched.len().saturating_sub(FLUSHES_A_TURN);
         let timed = self.timed && self.delivered != [0; 3];
@@ -333,20 +342,20 @@ impl Batch {
         count(written, &mut self.bytes_out, &mut self.packets_out, &mut self.delay);
     }
 
-    /// Flushes all touched clients.
+    /// Flushes all clients with new output, including the postponed ones.
     pub fn flush(&mut self) {
         self.source = OutputSource::NONE;
         self.touched.append(&mut self.postponed);
         while !self.flush_some() {}
     }
 
-    /// Flushes all touched clients, and adds the counts to the node's metrics.
+    /// Flushes all clients with new output, and adds the counts to the node's metrics.
     pub fn finish(&mut self, metrics: &Metrics) {
         self.flush();
         self.report(metrics);
     }
 
-    /// Ends the deliveries, and adds the counts to the node's metrics.
+    /// Closes the set of deliveries that the publisher waits for, and adds the counts to the node's metrics.
     pub fn report(&mut self, metrics: &Metrics) {
         self.turn = None;
         take_into(&mut self.bytes_in, &metrics.bytes_in);

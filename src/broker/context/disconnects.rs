@@ -17,15 +17,15 @@ pub enum DisconnectReason {
     ConnectionClosed,
     /// The connection ended before a CONNECT was accepted or refused: the client was silent, or did not speak MQTT.
     NotConnected,
-    /// Its CONNECT was refused.
+    /// The client's CONNECT was refused.
     Refused,
     /// The client was silent for longer than its Keep Alive allows.
     KeepAliveTimeout,
-    /// Another connection has its client identifier.
+    /// Another connection has taken over the client identifier.
     TakenOver,
-    /// An operator ended it.
+    /// An operator ended the connection.
     Kicked,
-    /// The rules do not allow a subscription of the client any more.
+    /// The access rules no longer allow one of the client's subscriptions.
     NotAuthorized,
     /// The client's token has expired.
     TokenExpired,
@@ -35,7 +35,7 @@ pub enum DisconnectReason {
     Banned,
     /// The client's user was disabled.
     Disabled,
-    /// Another client has its exclusive subscription.
+    /// Another client has taken over this client's exclusive subscription.
     ExclusiveLost,
     /// The client has not acknowledged a job within the `ack_wait` of its queue.
     AckWait,
@@ -221,7 +221,6 @@ impl DisconnectReason {
 
 /// The end of a client's connection.
 pub struct Disconnected<'a> {
-    /// The reason.
     pub reason: DisconnectReason,
     /// The client identifier.
     pub client: &'a str,

@@ -7,9 +7,9 @@ use std::hash::{BuildHasher, RandomState};
 use crate::machine::clock;
 use parking_lot::Mutex;
 
-/// The number of incidents that a node keeps of all clients together, and returns of one.
+/// The most incidents that a node keeps for all clients together, and the most that it returns for one client.
 const KEPT: (usize, usize) = (32_768, 10);
-/// The longest text, in bytes.
+/// The length in bytes at which the reason of an incident is cut off.
 const TEXT_MAX: usize = 200;
 
 /// The kind of an incident.

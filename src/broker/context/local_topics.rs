@@ -13,8 +13,9 @@ impl BrokerContext {
         self.cluster.get().is_some_and(|cluster| cluster.context.site().is_local(topic))
     }
 
-    /// Removes those messages from the image of a session with these filters, and such a will. Returns the
-    /// messages, or `None` if a block has still to be fetched.
+    /// Removes the messages and the will that match `local_topics` from the snapshot of a session that goes to another
+    /// site. `filters` are its subscriptions. Returns the removed messages, or `None` if stored bodies still have to be
+    /// fetched.
     pub(in crate::broker) fn leave_local_behind(
         &self,
         head: &mut SessionHead,
@@ -23,7 +24,7 @@ impl BrokerContext {
     ) -> Option<Publishes> {
         head.will.take_if(|will| self.is_local(will.topic()));
         let local = &self.cluster.get()?.context.site().local_topics;
-        // Runs are only read if they are likely to have any.
+        // Read the stored message bodies only if a subscription overlaps `local_topics`. Otherwise a match is unlikely.
         let is_subscribed = local.iter().any(|local| filters.iter().any(|filter| filter.overlaps(local)));
         let spared = if is_subscribed { Vec::new() } else { std::mem::take(&mut body.runs) };
         let gone = body.retain_topics(|topic| !self.is_local(topic), &self.blocks, Clocks::read());

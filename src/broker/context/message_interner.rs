@@ -1,5 +1,5 @@
-//! Messages that several sessions have. Each session arrives with copies of its own, and loads its own from a block. They
-//! need the memory, and their place on the disk, only once.
+//! Deduplicates messages that several sessions have. Each session arrives or is loaded with its own copies, which
+//! should take memory and disk space only once.
 
 use std::collections::HashMap;
 use std::hash::{BuildHasher, RandomState};
@@ -12,7 +12,7 @@ use crate::backlog::Run;
 use crate::message::{DeliveryToken, Message, PortableToken};
 use crate::session::image::Accept;
 
-/// Messages of sessions, by the hash of their names or their content.
+/// Lets sessions share equal messages. It finds them by the hash of their publish identifier, or else of their content.
 #[derive(Debug, Default)]
 pub(crate) struct MessageInterner {
     hasher: RandomState,

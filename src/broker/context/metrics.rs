@@ -7,7 +7,7 @@ use super::disconnects::DisconnectReason;
 use crate::access::Denial;
 use crate::backlog::LossReason;
 
-/// The metrics of the broker. Frequent counters are updated once a turn, not once a message.
+/// The metrics of the broker. Tasks update frequent counters once before they yield, not for each message.
 #[derive(Debug)]
 pub struct Metrics {
     /// The registry of all these metrics.
@@ -26,9 +26,9 @@ pub struct Metrics {
     pub authentications: IntCounterVec,
     /// Publishes received, by QoS.
     pub messages_received: [IntCounter; 3],
-    /// Copies delivered to subscribers, by QoS.
+    /// Messages delivered, counted for each subscriber, by QoS.
     pub messages_delivered: [IntCounter; 3],
-    /// Copies dropped, by reason.
+    /// Messages dropped, counted for each subscriber, by reason.
     pub messages_dropped: IntCounterVec,
     /// Acknowledged messages that were lost, by reason.
     pub messages_lost: IntCounterVec,
@@ -150,7 +150,7 @@ impl Metrics {
 
     /// Returns the number of packets that were read from clients, of all types.
     pub fn packets_received(&self) -> u64 {
-        // All invalid ones have one counter.
+        // All invalid packet types share one counter, which must be added only once.
         let distinct = |at: &usize| *at == 0 || PACKETS_IN[*at] != PACKETS_IN[0];
         (0..PACKETS_IN.len()).filter(distinct).map(|at| self.packets_in[at].get()).sum()
     }

@@ -1,4 +1,7 @@
 //! The limits, the cluster, the metrics and the traces, which all parts of the broker use.
+//!
+//! For example, the client `sensor` publishes to `farm/pump` on node A. Its task notes the subscribers with new output
+//! in a `Batch`, flushes them, and adds its counts to A's metrics.
 
 mod batch;
 mod disconnects;
@@ -37,7 +40,8 @@ pub use metrics::Metrics;
 use paging::LoadRequests;
 pub(crate) use traces::TracedPublish;
 
-/// How long a holding from a copy is fresh. In this time, its origins still have the routes of the copy's node.
+/// For this long after a session was restored from a replica, origins are assumed to still have the replicated node's
+/// routes, and so to keep the session's new messages.
 const FRESH_FOR: Duration = Duration::from_secs(10);
 
 /// The limits, the cluster, the metrics and the traces.
@@ -47,9 +51,8 @@ pub struct BrokerContext {
     cluster: OnceLock<Arc<Cluster>>,
     /// The limits for clients that connect from now on.
     limits: RwLock<Arc<Limits>>,
-    /// Those for the clients of listeners with limits of their own, by the name of the listener.
+    /// The limits of the listeners that override the node's limits, by listener name.
     listener_limits: RwLock<HashMap<Arc<str>, Arc<Limits>>>,
-    /// The metrics.
     pub metrics: Metrics,
     /// Traces of clients and topics.
     pub tracer: Tracer,
@@ -63,7 +66,7 @@ pub struct BrokerContext {
     pub blocks: Arc<Blocks>,
     /// Wakes the periodic tasks of the node.
     pub activity: Arc<Activity>,
-    /// The runs that clients wait for.
+    /// The requests to load stored backlog messages that clients are waiting for.
     pub loads: LoadRequests,
     pub(super) message_interner: MessageInterner,
 }
@@ -151,13 +154,13 @@ impl BrokerContext {
         self.cluster.get()
     }
 
-    /// Returns whether the session's owner gets from their origins all messages that a holding has got since it came
-    /// from a disk or a copy.
+    /// Returns whether the origins still keep all messages that a session has received since it was restored from a
+    /// disk or a replica. If so, the session's owner gets those messages from the origins.
     pub(super) fn is_fresh(&self, fresh: &Fresh, now: Instant) -> bool {
         let Some(cluster) = self.cluster.get() else { return false };
         match fresh.restored_on {
             Some(_) => cluster.streams.are_held(),
-            // Origins drop what they have kept for the copy's node when that has ended.
+            // Origins drop the messages that they kept for the replicated node once that node's incarnation has ended.
             None => {
                 fresh.since.is_some_and(|since| now < since + FRESH_FOR && !cluster.sets.has_any_ended(since))
             }

@@ -12,7 +12,7 @@ use crate::cluster::shared::NamedBacklogs;
 use crate::machine::clock::Clocks;
 use crate::topic::SubscriptionFilter;
 
-/// The runs that clients wait for. Each client has one here at most.
+/// The requests to load runs (stored groups of backlog messages) that clients wait for. A client has at most one.
 #[derive(Debug, Default)]
 pub struct LoadRequests {
     requests: Mutex<Vec<(Weak<Client>, Run)>>,
@@ -32,7 +32,7 @@ impl BrokerContext {
         self.cluster.get().map(|cluster| cluster.shared.with_backlogs(work)).unwrap_or_default()
     }
 
-    /// Gives a group's backlog the messages of a run that it has asked for.
+    /// Gives a group's backlog the messages that were loaded from blocks for it, and reports unreadable ones as lost.
     pub fn handle_group_loaded(&self, share: &Arc<SubscriptionFilter>, loaded: &LoadedRun) {
         let Some(cluster) = self.cluster.get() else { return };
         let (entries, lost) = loaded.entries(Clocks::read());
@@ -42,11 +42,13 @@ impl BrokerContext {
         cluster.shared.note_room(share);
     }
 
-    /// Seals the queue of `client`, whose lock this is, if it is long, and asks for the run that it needs next. Call this
-    /// when the queue has grown or shrunk. Returns whether a run was sealed.
+    /// Moves messages of a client's long queue into blocks, and requests the stored messages that the client needs
+    /// next. `state` is the client's locked state. Call this when the queue has grown or shrunk. Returns whether
+    /// messages were moved.
     pub(crate) fn page_backlog(&self, client: &Arc<Client>, state: &mut ClientState) -> bool {
         let blocks = &self.blocks;
-        // The messages of publishers that still wait are sealed when they are saved.
+        // While publishers wait for this session's messages, those stay in memory. They move into blocks when they are
+        // saved.
         let seals = state.session.has_run_to_seal(blocks)
             && !state.is_awaited()
             && self.seal(blocks.budget().window_bytes(), state);
@@ -63,9 +65,11 @@ impl BrokerContext {
         seals
     }
 
-    /// Seals the queue but for `window` bytes. Returns `false` if it has to stay in memory for now.
+    /// Moves a session's queue into blocks, except the next `window` bytes. Returns `false` if it has to stay in memory
+    /// for now.
     pub(crate) fn seal(&self, window: usize, state: &mut ClientState) -> bool {
-        // A session without an epoch only collects messages for one that is moving here.
+        // A session with epoch 0 is a placeholder that only collects messages for a session that is moving to this
+        // node.
         let may_seal = state.epoch > 0;
         if may_seal {
             state.session.seal(window, &self.blocks, state.is_stored(), Clocks::read());

@@ -21,7 +21,7 @@ const NAMES_MAX: usize = 20;
 /// A publish with a traced topic, while it is being routed.
 pub(crate) struct TracedPublish {
     traces: Vec<Arc<Trace>>,
-    /// Number of copies that the turn had delivered and dropped before.
+    /// The batch's counts of delivered and dropped messages before this publish was routed.
     before: (u64, u64),
     /// The results of the rules, if any has run.
     pub rules: Option<String>,

@@ -5,7 +5,8 @@ use crate::cluster::shared::StoredPage;
 use crate::history::{Answer, LOST, NextPage, Page, Part, Query, scan};
 
 impl Histories {
-    /// Answers a query. `is_far` says whether its reader is in another site. It reads the disk, and blocks.
+    /// Answers a query from this node's history records. `is_far` means that the reader is in another site, so
+    /// `local_topics` are withheld. Blocks the thread to read the disk.
     pub fn answer(&self, query: &Query, is_far: bool) -> Answer {
         let now = self.now();
         let keys: Vec<_> = self.context.with_groups(|backlogs| {
@@ -24,7 +25,7 @@ impl Histories {
         scan(query, &keys, now, page_after, is_far.then_some(&stays as &dyn Fn(&str) -> bool))
     }
 
-    /// Reads the first page of a part that ends above this stamp. It blocks.
+    /// Reads the first page (group of history records) in `part` that ends after this timestamp. Blocks the thread.
     pub(super) fn read_page_after(&self, part: &Part, stamp: u64) -> NextPage {
         match self.context.with_groups(|it| it.page_after(part, stamp)) {
             None => NextPage::End,

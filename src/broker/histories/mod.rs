@@ -1,5 +1,8 @@
-//! Records this node's publishes in [histories](crate::history), ends old records, and gives records to the sessions that
-//! read them. The folder asks no other node: `node::histories` does that, with a task for each [`Reader`].
+//! Records this node's publishes in [histories](crate::history), deletes old records, and delivers records to sessions.
+//!
+//! For example, node A records the publishes to `farm/#` in the history `farm`. The client `dashboard` subscribes to
+//! `$replay/farm/1h/farm/#`, and gets the last hour's records. This folder asks no other node for records:
+//! `node::histories` does that, with a task for each [`Reader`].
 
 mod answering;
 mod readers;
@@ -27,7 +30,7 @@ use crate::router::Router;
 pub use readers::{Reader, Turn};
 pub use retention::HistorySize;
 
-/// The histories of this node. No other lock is taken under its own.
+/// Records, deletes and replays the history records on this node. No other lock is taken under its own.
 pub struct Histories {
     context: Arc<BrokerContext>,
     router: Arc<Router<Subscriber>>,
@@ -40,7 +43,7 @@ pub struct Histories {
     has_new_readers: Notify,
     /// Notified when histories are declared.
     declared: Notify,
-    /// The damaged blocks whose loss is announced.
+    /// The damaged blocks whose loss was already reported.
     announced: Mutex<BTreeSet<u64>>,
     redating: Mutex<Option<redating::Redating>>,
     reprieves: Mutex<retention::Reprieves>,
@@ -89,7 +92,8 @@ impl Histories {
         }
     }
 
-    /// Returns the time by the fastest clock. So the records of a publisher that moves to another node stay in order.
+    /// Returns the time in microseconds by the cluster's most advanced clock, so that the records of a publisher that
+    /// moves to another node stay in order.
     pub fn now(&self) -> u64 {
         clock::cluster_us() + self.context.cluster().map_or(0, |it| it.context.clock.lead_us())
     }

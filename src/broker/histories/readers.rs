@@ -23,18 +23,18 @@ use crate::session::frames::Frames;
 use crate::session::{Delivered, DropReason};
 use crate::topic::{SubscriptionFilter, Topic, TopicFilter};
 
-/// The number of readers from which a node refuses new subscriptions to histories. Sessions that have one are always served.
+/// With this many readers, a node refuses new subscriptions to histories. Existing subscriptions are always served.
 const READERS_MAX: usize = 500;
-/// The most records of one turn. It takes about a tenth of a millisecond.
+/// The most records that a reader's task delivers before it yields. They take about a tenth of a millisecond.
 const RECORDS_A_TURN: usize = 256;
-/// A position that has only passed unwanted records is stored after this time.
+/// How often a reader's position is saved while the reader only skips records, and delivers none.
 const STORED_EVERY: Duration = Duration::from_secs(10);
 
 /// A subscription to a history, for as long as one connection of its client lasts.
 pub struct Reader {
     /// The name of the history.
     pub history: String,
-    /// The whole filter of the topics that are wanted.
+    /// The filter of the topics to replay, including the client's mountpoint.
     pub filter: TopicFilter,
     /// Notified when the session has room again.
     pub room: Arc<Notify>,
@@ -53,12 +53,12 @@ pub struct Reader {
     stored_at: Instant,
 }
 
-/// The reason why a turn of deliveries has ended.
+/// The reason why the delivery of history records to a session has paused or ended.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Turn {
     /// There is no further record.
     Done,
-    /// Other tasks are to run first.
+    /// The task has delivered enough records for now, and has to yield before it continues.
     UsedUp,
     /// The session has no room. [`Reader::room`] tells when it has.
     Full,
@@ -67,17 +67,17 @@ pub enum Turn {
 }
 
 impl Reader {
-    /// Returns the identifier of its client.
     pub fn client_id(&self) -> &str {
         self.client.id()
     }
 
-    /// Calls `work` with its reading, unless it has ended.
+    /// Calls `work` with the subscription's replay state. Returns `None` if the subscription or the connection has
+    /// ended.
     pub fn with_reading<T>(&self, work: impl FnOnce(&mut Reading) -> T) -> Option<T> {
         self.reading(&mut *self.client.lock_as_it_is().ok()?).map(work)
     }
 
-    /// Returns its position, without the tracks that have ended by `now`.
+    /// Returns which records the reader has received, after forgetting the recordings that have expired by `now`.
     pub fn position(&self, max_age: u64, now: u64) -> Option<Position> {
         self.with_reading(|reading| {
             reading.position.forget_through(now.saturating_sub(max_age + 2 * AFTERLIFE));
@@ -94,7 +94,8 @@ impl Reader {
 }
 
 impl Histories {
-    /// Checks a subscription to a history, which has this `stream-offset`. Returns its start.
+    /// Validates a subscription to a history. `offset` is its `stream-offset` property. Returns where the replay
+    /// starts.
     ///
     /// # Errors
     /// The reason code and the reason for the client.
@@ -127,7 +128,8 @@ impl Histories {
         }
     }
 
-    /// Tells the readers of a session that it has room, and begins those that have no task.
+    /// Tells a session's history readers that it has room for messages, and requests a task for each reader without
+    /// one.
     pub(in crate::broker) fn wake_readers(&self, client: &Arc<Client>, state: &mut ClientState) {
         let ClientState { record, epoch, wakes_readers, .. } = state;
         let (record, epoch) = (&mut **record, *epoch);
@@ -187,7 +189,7 @@ impl Histories {
         !matches!(access, StoredAccess::Unknown | StoredAccess::Unanswered)
     }
 
-    /// Gives a reader's session the records from `next`, for one turn.
+    /// Delivers a limited number of records from `next` to the reader's session. Returns why it stopped.
     pub fn deliver(
         &self,
         reader: &mut Reader,
@@ -207,7 +209,8 @@ impl Histories {
                 turn = Turn::Ended;
                 break;
             };
-            // Writing the earlier records of this turn may make room.
+            // The session counts as full only if this call has handled no record yet, because flushing those may make
+            // room.
             if !has_room && count == 0 {
                 (state.wakes_readers, turn) = (true, Turn::Full);
                 break;
@@ -219,7 +222,8 @@ impl Histories {
             };
             let (is_new, began) =
                 (reading.awaits_last || reading.position.wants(track, stamp), reading.began);
-            // Records that have ended early are a hole, unless the client has asked for the first or the last that there are.
+            // Records deleted before `max_age` are a gap, unless the replay is just starting at the first or last
+            // available record.
             let is_hole =
                 stamp > oldest && (reader.has_begun || !matches!(reading.start, Start::At(0) | Start::Last));
             let is_missed = |ended: u64| {
@@ -321,7 +325,8 @@ impl Histories {
         );
     }
 
-    /// The position is changed under the same lock, so no stored or moved session has one without the other.
+    /// Delivers a message to a history's reader. The caller has advanced the reader's position under the same lock,
+    /// `state`, so a saved or moved session never has the position without the message.
     fn send(
         &self,
         client: &Arc<Client>,
@@ -331,7 +336,7 @@ impl Histories {
         batch: &mut Batch,
     ) -> Option<Delivered> {
         state.note_record_unsaved();
-        // A record that the client may not read is reported there.
+        // `deliver_stored` itself reports a record that the client may not read.
         self.delivery
             .deliver_stored(
                 client,

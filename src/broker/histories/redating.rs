@@ -1,26 +1,28 @@
-//! Corrects the stamps of records that were made while the time was ahead.
+//! Corrects the timestamps of history records that were made while the clock was ahead.
 //!
-//! For example, a node boots alone with its clock a year ahead, and records until its members correct its time. Those records
-//! would follow all others for a year. So their pages move to a new track, earlier by the step.
+//! For example, a node boots alone with its clock a year ahead, and records until other members correct its time. Those
+//! records would sort after all others for a year. So they move to a new track (sequence of records), with timestamps
+//! that are earlier by the correction.
 
 use std::sync::Arc;
 
 use super::Histories;
 use crate::history::{NextPage, Part};
 
-/// The most pages that are read and written at a time. Other periodic work waits meanwhile.
+/// The most pages (groups of history records) that get corrected timestamps in one call. Other periodic work waits
+/// meanwhile.
 const PAGES_A_TURN: usize = 16;
 
-/// A track whose pages are moving.
+/// The progress of moving history records with timestamps in the future to a new sequence with corrected timestamps.
 pub(super) struct Redating {
     from: Arc<Part>,
     to: Part,
-    /// The stamp in `from` up to which they have moved.
+    /// The timestamp up to which the records in `from` have been moved.
     reached: u64,
 }
 
 impl Histories {
-    /// Moves some pages of misdated tracks. Called periodically.
+    /// Corrects the timestamps of some of the records that were made while the clock was ahead. Called periodically.
     pub(super) fn redate_records(&self) {
         let mut redating = self.redating.lock();
         for _ in 0..PAGES_A_TURN {

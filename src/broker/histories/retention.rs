@@ -1,4 +1,4 @@
-//! Ends the records that are too old or too many, and marks those that are lost.
+//! Deletes the history records that are too old or too many, and marks lost records as gaps.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -10,25 +10,24 @@ use crate::history::{AFTERLIFE, HistoryConfig, LOST, POSSIBLY_LOST, Page, Part};
 use crate::machine::clock;
 use crate::thin::{ThinCollect, ThinSort};
 
-/// The most pages that end at a time. Other periodic work waits meanwhile.
+/// The most pages (groups of history records) that one call deletes. Other periodic work waits meanwhile.
 pub(super) const PAGES_A_TURN: usize = 2000;
 
-/// The records of a history on this node.
+/// The size and the time range of a history's records on this node.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct HistorySize {
-    /// Their bytes.
     pub bytes: usize,
-    /// About the stamp of the oldest, and that of the newest.
+    /// The timestamps of the oldest record (approximately) and of the newest, in microseconds since 1970.
     pub stamps: Option<(u64, u64)>,
 }
 
-/// A part, as of one moment.
+/// The current size and time range of a part: the records that this node holds of one process's recording of a history.
 pub(super) struct SizedPart {
     pub key: Arc<Part>,
     pub bytes: usize,
-    /// The stamp with which its oldest page ends; `None` if it has only a tombstone.
+    /// The last timestamp in the oldest page of records. `None` if only a marker for deleted records is left.
     pub oldest: Option<u64>,
-    /// The stamps between which it has records.
+    /// The timestamps between which the part has records.
     stamps: (u64, u64),
 }
 
@@ -37,12 +36,14 @@ pub(super) struct SizedPart {
 pub(super) struct Reprieves {
     /// Since when this process has had records of each history that is not declared.
     undeclared: BTreeMap<Arc<str>, Instant>,
-    /// A downtime that a wrong clock may have made up, and when it begins to count.
+    /// The node's apparent downtime, which may be due to a wrong clock, and when it begins to count towards records'
+    /// age.
     downtime: Option<(Duration, Instant)>,
 }
 
 impl Histories {
-    /// Returns the limits that apply to a history now. No step of the time counts towards its age.
+    /// Returns the retention limits in force for a history. `max_age` is extended by clock jumps and unconfirmed
+    /// downtime.
     fn retention(&self, history: &HistoryConfig) -> Retention {
         let (blocks, now) = (&self.context.blocks, clock::now());
         let limits =
@@ -58,17 +59,18 @@ impl Histories {
         }
     }
 
-    /// Returns by how many microseconds the stamp of a record may be behind the time.
+    /// Returns the age in microseconds, measured by timestamp, at which a record of this history is deleted.
     pub fn max_age_us(&self, history: &HistoryConfig) -> u64 {
         self.retention(history).max_age.as_micros() as u64
     }
 
-    /// Lets a downtime count only after an hour, in which a wrong clock can be corrected.
+    /// Lets the node's downtime count towards the age of records only after an hour, in which a wrong clock can be
+    /// corrected.
     pub fn note_unconfirmed_downtime(&self, downtime: Duration) {
         self.reprieves.lock().downtime = Some((downtime, clock::now() + Retention::UNDO_WITHIN));
     }
 
-    /// Ends all records that a history has on this node. Returns their number. It may take a while.
+    /// Deletes all records that a history has on this node, and returns their number. This may take a while.
     pub fn purge(&self, history: &str) -> u64 {
         let (now, mut records) = (self.now(), 0);
         for SizedPart { key, mut oldest, stamps, .. } in
@@ -95,7 +97,7 @@ impl Histories {
         }
     }
 
-    /// Ends the records beyond `max_age` and `max_bytes`. Called periodically, once the configuration is known.
+    /// Deletes the records beyond `max_age` and `max_bytes`. Called periodically, once the configuration is known.
     pub(in crate::broker) fn end_old_records(&self) {
         self.redate_records();
         let (mut parts, now, mut turn) = (self.parts(), self.now(), 0..PAGES_A_TURN);
@@ -105,7 +107,8 @@ impl Histories {
         self.context.with_groups(|it| it.join_pages_of_ended_tracks());
         self.announce_damage();
         parts.thin_sort_by_key(|part| part.oldest);
-        // The records that a node has taken over must not displace its own, or a restart would halve a history.
+        // `max_bytes` applies per recording node. If records taken over displaced a node's own, a restart would halve a
+        // history.
         let mut bytes: BTreeMap<(&str, u64), usize> = BTreeMap::new();
         let named = || parts.iter().map(|sized| (sized, &sized.key));
         named().for_each(|(sized, part)| {
@@ -121,7 +124,7 @@ impl Histories {
             let (max_age, max_bytes) =
                 match self.router.history(&part.history).map(|it| self.retention(&it.config)) {
                     Some(limits) => (limits.max_age.as_micros() as u64, limits.max_bytes),
-                    // It may be declared again, with any `max_age`.
+                    // Keep a removed history's records for a while: it may be declared again, with any `max_age`.
                     None if undeclared_for() < Duration::from_micros(AFTERLIFE) => continue,
                     None => (0, 0),
                 };
@@ -178,13 +181,14 @@ impl Histories {
         })
     }
 
-    /// Returns the bytes that this frees, and the stamp with which the next page ends.
+    /// Deletes the oldest page of records in `key`. Returns the bytes freed, and the last timestamp of the next page.
     pub(super) fn end_oldest_page(&self, key: &Arc<Part>, ended: u64) -> (usize, Option<u64>) {
         self.context
             .with_groups(|it| (it.end_oldest_page(key, ended), it.oldest_page(key).map(|page| page.last)))
     }
 
-    /// A page whose block no node has stays in its place, so that readers learn of the gap.
+    /// Reports the loss of history records whose block no node has, once for each block. Their pages stay listed, so
+    /// that readers learn of the gap.
     fn announce_damage(&self) {
         let lost: BTreeSet<u64> = self.context.blocks.lost().into_iter().collect_set();
         let announced = std::mem::replace(&mut *self.announced.lock(), lost.clone());

@@ -1,8 +1,8 @@
-//! Lets records give way to the messages that are owed, to replicas, and to other programs on the volume.
+//! Deletes history records early to make room for undelivered messages, replicas, and other programs on the volume.
 //!
-//! For example, a node has room for 10 GB of records. Its own may take all of that, or half if replicas need the rest. It tells the
-//! node of a replica how much it can hold. That node then deletes two old records for each new one, until its records fit. So a
-//! keeper that is full for a moment costs no history.
+//! For example, a node has room for 10 GB of records. Its own records may take all of that, or half if replicas need
+//! the rest. As a keeper, it tells each replicated node how much it can hold. That node then deletes two old records
+//! for each new one, until its records fit. So a keeper that is full for a moment costs no history.
 
 use std::collections::BTreeMap;
 use std::sync::atomic::AtomicUsize;
@@ -15,9 +15,11 @@ use super::Histories;
 use super::retention::{PAGES_A_TURN, SizedPart};
 use crate::backlog::Usage;
 
-/// The hundredths of a budget from which on records give way. That is before the log warns, or publishes are refused.
+/// The percentage of a budget from which history records are deleted to make room. That is before the log warns, or
+/// publishes are refused.
 const GIVE_WAY_AT: usize = 75;
-/// The time after which new records justify half as many deletions, and replicas are measured although there is room.
+/// The interval at which the allowance for deleting records to fit the keeper is halved, and the records in replicas
+/// are measured even if there is room.
 const AGES_EVERY: Duration = Duration::from_secs(30);
 
 /// The bytes of the records on this node, as last measured.
@@ -25,7 +27,8 @@ const AGES_EVERY: Duration = Duration::from_secs(30);
 pub(super) struct RecordRoom {
     own: AtomicUsize,
     copied: AtomicUsize,
-    /// The bytes that may be deleted for the keeper's sake.
+    /// The bytes of old records that may be deleted to fit the keeper's space. It grows by twice the bytes newly
+    /// recorded.
     deletable: AtomicUsize,
     aged_at: Mutex<Option<Instant>>,
 }
@@ -36,7 +39,7 @@ impl Histories {
         self.room.own.load(Relaxed) + self.room.copied.load(Relaxed)
     }
 
-    /// Returns the bytes of blocks from which on records give way.
+    /// Returns the total size of message blocks above which history records are deleted to make room.
     pub(in crate::broker) fn room_for_blocks(&self) -> usize {
         let blocks = &self.context.blocks;
         let of_budget = blocks.budget().of_blocks(blocks.usage()).0 / 100 * GIVE_WAY_AT;
@@ -44,7 +47,8 @@ impl Histories {
         volume.map_or(of_budget, |it| it.room().min(of_budget))
     }
 
-    /// Frees the bytes of the records that have no room. Returns them, or `None` if there is plenty of room.
+    /// Deletes history records that do not fit on this node or its keeper. Returns the bytes freed, or `None` if there
+    /// is plenty of room.
     pub(in crate::broker) fn make_room(&self, now: Instant) -> Option<usize> {
         let (blocks, cluster, known) = (&self.context.blocks, self.context.cluster()?, &self.room);
         let own: usize = self.parts().iter().map(|part| part.bytes).sum();
@@ -53,7 +57,7 @@ impl Histories {
             *known.aged_at.lock() = Some(now);
         }
         let grown = own.saturating_sub(known.own.swap(own, Relaxed));
-        // The records that the node finds at its start are not new.
+        // Records restored from disk at startup do not count as growth.
         let grown = if self.router.histories().iter().any(|it| it.counts.recorded.load(Relaxed) > 0) {
             grown
         } else {
@@ -74,7 +78,8 @@ impl Histories {
             (copies.iter().map(|it| it.here).sum(), copies.iter().map(|it| it.all).sum());
         known.copied.store(wanted, Relaxed);
         let room = limit.saturating_sub(used.saturating_sub(own + here));
-        // New records keep coming while a node follows this.
+        // Offer each replicated node only 90 % of its share, because new records keep coming while it shrinks to that
+        // size.
         let share = fair_share(copies.iter().map(|it| it.all).collect(), room - own.min(room / 2)) / 10 * 9;
         for copy in copies.iter().filter(|copy| copy.all > share) {
             cluster.copies.tell_room_for_records(&copy.of, share);
@@ -86,8 +91,8 @@ impl Histories {
         Some(freed + declined + self.give_way(excess.saturating_sub(declined)))
     }
 
-    /// Notes whether records fill the memory on their way to the disk. No publisher waits for those with QoS 0, so they are
-    /// dropped meanwhile.
+    /// Notes whether records fill the memory on their way to the disk. No publisher waits for those with QoS 0, so they
+    /// are dropped meanwhile.
     pub(in crate::broker) fn watch_flood(&self, usage: Usage) {
         let budget = self.context.blocks.budget();
         self.is_flooded.store(
@@ -96,8 +101,8 @@ impl Histories {
         );
     }
 
-    /// Ends records until about this many bytes are free, and returns the bytes. Records that only wait for their deletion go
-    /// first, and then the oldest of the largest history.
+    /// Deletes history records until about this many bytes are free, and returns the bytes freed. Records beyond their
+    /// configured limits go first, and then the oldest of the largest history.
     fn give_way(&self, bytes: usize) -> usize {
         if bytes == 0 {
             return 0;

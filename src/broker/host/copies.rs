@@ -1,4 +1,4 @@
-//! Gives the cluster access to the copies of other nodes' states.
+//! Gives the cluster access to the replicas that this node holds of other nodes.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -83,7 +83,8 @@ impl CopyHost for ClusterHost {
 
     fn revive(&self, copied: &Copied, claim: Stamp, client: &str) -> Result<bool, MalformedSession> {
         let revived = self.0.upgrade().ok_or(MalformedSession)?.installer.revive(copied, claim, client);
-        // The session leaves the copy only now, so that each batch has it in one of the two.
+        // Remove the session from the replica only after it is installed, so that each saved batch has it in one of the
+        // two.
         if revived != Ok(false) {
             self.forget_copied(copied.copy, client);
         }

@@ -1,4 +1,7 @@
-//! The broker as the cluster sees it. Each call goes on to the part that does the work.
+//! Implements the traits through which the cluster calls the broker. Each call goes on to the part that does the work.
+//!
+//! For example, the client `pump` subscribes to `farm/pump` on node B. When that route reaches node A, A's cluster
+//! calls `insert_routes`, which adds it to A's router.
 
 mod copies;
 mod readers;
@@ -22,7 +25,7 @@ use crate::message::{LeaseId, ShareOutcome, TokenOrigin};
 use crate::router::{MemberCount, PeerIndex, PeerMembers};
 use crate::topic::{SubscriptionFilter, Topic, TopicFilter};
 
-/// The broker. The reference is weak, so that the cluster does not keep it alive.
+/// The cluster's handle to the broker. The reference is weak, so that the cluster does not keep the broker alive.
 pub struct ClusterHost(pub Weak<Broker>);
 
 impl RouteHost for ClusterHost {

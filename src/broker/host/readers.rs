@@ -1,4 +1,4 @@
-//! The broker's part in reading for sessions that are behind: their positions, and the publishes that they get late.
+//! Tells the cluster which messages moved sessions have missed, and delivers those messages once they are fetched.
 
 use std::sync::Arc;
 
@@ -65,7 +65,7 @@ impl ReaderHost for ClusterHost {
     fn meet_origins(&self, id: &str, origins: &[u64]) {
         let Some(client) = self.client(id) else { return };
         let mut state = client.lock();
-        // A node that has just started hears late of origins that the session is done with.
+        // Skip origins that the session has finished reading: a node that has just started may hear of them late.
         let had_below = &state.record.lineage.ancestry.notes.had_below;
         let new: Vec<u64> =
             origins.iter().copied().filter(|origin| !had_below.contains_key(origin)).collect();
@@ -83,7 +83,7 @@ impl ReaderHost for ClusterHost {
     fn needs(&self, id: &str, former: &str, claim: u64, origin: Option<u64>) -> Option<bool> {
         let client = self.client(id)?;
         let state = client.lock();
-        // A stale session that is not merged yet may need it.
+        // An older version of the session, which is not merged yet, may still need the messages kept under this claim.
         let is_undecided = state.session.expects_stale_session()
             && !SessionPart::is_passed_over(claim)
             && !state.record.lineage.ancestry.version.has_moved_from(claim);
@@ -96,8 +96,8 @@ impl ReaderHost for ClusterHost {
     }
 }
 
-/// Gives a session the entries of a reply. Its position moves with each, under the same lock. Returns `None` if it does not
-/// take all of them.
+/// Delivers the missed messages in a reply to a session, advancing its position with each under the same lock. Returns
+/// `None` if the session does not take all of them.
 fn take_entries(
     delivery: &Deliverer,
     client: &Arc<Client>,
@@ -128,14 +128,16 @@ fn take_entries(
     Some(())
 }
 
-/// Moves a session on to the end of a reply whose entries it has taken. Returns `None` if the reply does not count any more.
+/// Advances a session to the end of a reply whose missed messages it has taken, and decides whether it has caught up.
+/// Returns `None` if the reply is no longer valid for the session.
 fn end_step(state: &mut ClientState, step: &StepReply<'_>) -> Option<(Progress, Vec<NotNeeded>)> {
     let (origin, reply) = (step.read.origin, step.reply);
     let is_last = reply.is_end && step.is_last_source;
     let catches_up = state.session.with_positions(|positions| {
         positions.is_reading(origin).then(|| {
             reply.complete_below.inspect(|number| positions.pass_all_below(origin, *number));
-            // Nothing overtakes the reply of an heir: it has read all that it sends.
+            // Without `complete_below`, the reply is from a node that stands in for the origin. No publish overtakes
+            // such a reply, because the reply covers all that this node sends.
             is_last && (reply.complete_below.is_none() || positions.remembers_rest(origin))
         })
     });

@@ -40,7 +40,7 @@ pub struct Census {
     pub session_copies: usize,
 }
 
-/// Counts what the parts of the broker have.
+/// Counts the broker's current sessions, subscriptions and messages.
 pub struct CensusTaker {
     context: Arc<BrokerContext>,
     router: Arc<Router<Subscriber>>,
@@ -64,7 +64,7 @@ impl CensusTaker {
         CensusTaker { context, router, sessions, permissions, retained, delayed, storage }
     }
 
-    /// Returns the current numbers. It locks each session that is awake, so call it where that delays nothing.
+    /// Returns the current numbers. It locks every session except the compacted offline ones, so avoid it on hot paths.
     pub fn take(&self) -> Census {
         let cluster = self.context.cluster().filter(|cluster| !cluster.copies.has_declined_blocks());
         let copy = cluster.and_then(|cluster| cluster.copies.copy_of(&cluster.context.me()));

@@ -24,7 +24,7 @@ pub struct SystemCounts {
 }
 
 impl SystemTopics {
-    /// Returns the numbers. It does not look at sessions.
+    /// Returns the counters behind the `$SYS` topics, without visiting any session.
     pub(super) fn counts(&self) -> SystemCounts {
         let metrics = &self.context.metrics;
         let all = |counters: &[prometheus::IntCounter]| counters.iter().map(|counter| counter.get()).sum();

@@ -132,7 +132,7 @@ impl SystemTopics {
     }
 }
 
-/// Returns the fields that both events have: the client and its connection.
+/// Returns the JSON fields that the `connected` and `disconnected` events share.
 fn describe(client_id: &str, identity: &Identity, connection: Option<&ConnectionRecord>) -> Value {
     let protocol = connection.map(|connection| protocol(connection.version));
     json!({

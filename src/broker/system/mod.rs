@@ -1,4 +1,5 @@
-//! The broker's own topics, below `$SYS`.
+//! Publishes the broker's own topics, below `$SYS`. For example, the client `monitor` on node A subscribes to
+//! `$SYS/broker/clients/connected`, and periodically gets the number of A's clients.
 //!
 //! `$SYS/broker/...` has Mosquitto's names and the values of this node. Only subscribers of this node get them.
 //! `$SYS/brokers/NODE/...` has EMQX's names, which contain the node's name. These topics are published like any other
@@ -7,7 +8,8 @@
 //!
 //! `$SYS/sites/NAME/state` has this node's view of another site, for its own subscribers.
 //!
-//! Clients may publish to only one of these topics, `$SYS/broker/connection/NAME/state`: see `naming::is_own_bridge_state`.
+//! Clients may publish to only one of these topics, `$SYS/broker/connection/NAME/state`: see
+//! `naming::is_own_bridge_state`.
 
 mod census;
 mod counts;
@@ -54,7 +56,7 @@ pub struct SystemTopics {
     state: Mutex<State>,
 }
 
-/// The topic of another site, and its value.
+/// The topic `$SYS/sites/NAME/state` of another site, and its payload.
 type SiteState = (String, &'static str);
 
 struct State {
@@ -103,12 +105,12 @@ impl SystemTopics {
         }
     }
 
-    /// Returns whether the values are due at this time.
+    /// Returns whether the `$SYS` values have to be published by this time.
     pub(crate) fn is_due(&self, at: Instant) -> bool {
         !self.interval.is_zero() && self.state.lock().next <= at
     }
 
-    /// Publishes the values if it is time.
+    /// Publishes changed site states, and the `$SYS` values if their interval has passed.
     pub(crate) fn publish_system(&self, batch: &mut Batch) {
         self.publish_site_states(batch);
         let mut state = self.state.lock();
@@ -158,7 +160,8 @@ impl SystemTopics {
         }
     }
 
-    /// Returns this node's topics with their values, as its own subscribers get them, or those of other nodes.
+    /// Returns this node's `$SYS` topics with their values: all of them if `is_for_own_subscribers`, and otherwise
+    /// those that subscribers on other nodes get.
     pub(crate) fn system_topics(&self, is_for_own_subscribers: bool, now: Instant) -> Vec<(String, String)> {
         let (values, sites) = self.present_values(now);
         let sites = sites.iter().map(|(topic, state)| (topic.as_str(), *state));
@@ -167,7 +170,8 @@ impl SystemTopics {
         all.map(|(topic, value)| (topic.to_owned(), value.to_owned())).collect()
     }
 
-    /// Returns values that are younger than the interval, unless there are none, and the states of the other sites.
+    /// Returns the `$SYS` values, refreshed if older than the interval or `None` if disabled, and the states of other
+    /// sites.
     fn present_values(&self, now: Instant) -> (Option<Arc<Values>>, Vec<SiteState>) {
         let mut state = self.state.lock();
         let fresh = |at: Instant| now.saturating_duration_since(at) < self.interval;

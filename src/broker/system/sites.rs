@@ -1,4 +1,4 @@
-//! `$SYS/sites/NAME/state`: `1` while another site can be reached, and `0` while it is away.
+//! `$SYS/sites/NAME/state`: `1` while another site can be reached, and `0` while it is unreachable.
 
 use super::SystemTopics;
 use crate::broker::context::Batch;
@@ -7,7 +7,8 @@ use crate::message::ApplicationMessage;
 use crate::topic::Topic;
 
 impl SystemTopics {
-    /// Publishes the states that have changed. A site that is forgotten gets an empty message.
+    /// Publishes `$SYS/sites/NAME/state` for each site whose reachability has changed. A forgotten site's payload is
+    /// empty.
     pub(super) fn publish_site_states(&self, batch: &mut Batch) {
         let Some(cluster) = self.context.cluster().filter(|it| it.context.has_sites()) else { return };
         let statuses = cluster.context.sites.statuses();

@@ -7,7 +7,7 @@ use super::counts::SystemCounts;
 use super::load::Loads;
 use crate::machine::clock;
 
-/// The topics with their values.
+/// The `$SYS` topics with their values at one moment.
 pub struct Values {
     of_node: Vec<(String, String)>,
     of_cluster: Vec<(String, String)>,

@@ -1,4 +1,4 @@
-//! The batches on their way to one keeper.
+//! Sends a node's batches of changes to its keeper, with flow control and retransmission.
 //!
 //! The keeper applies a *part*, which is one or more batches, as a whole. Parts travel in numbered pieces. The keeper
 //! takes these only in order, and answers each with the number that it has. Lost pieces are sent again from there.
@@ -6,117 +6,121 @@
 use std::collections::VecDeque;
 use std::time::{Duration, Instant};
 
-/// The most bytes of a piece.
+/// The most bytes of changes in one frame (a piece) to the keeper.
 const PIECE_MAX: usize = 256 << 10;
-/// The most bytes of a piece on a thin network, where other frames wait behind it.
+/// The most bytes in one frame (a piece) to the keeper on a low-bandwidth network, where other frames wait behind it.
 const THIN_PIECE_MAX: usize = 1200;
-/// The fewest pieces under way on a thin network.
+/// The smallest window of unacknowledged frames to the keeper on a low-bandwidth network.
 const THIN_WINDOW_MIN: u64 = 2;
-/// The further time that a keeper gets on a thin network while it answers.
+/// The extra time that a responsive keeper gets to acknowledge changes on a low-bandwidth network.
 const THIN_SLACK: Duration = Duration::from_secs(10);
-/// The most parts under way while clients wait for the keeper. Otherwise it is one. Further batches share a part.
+/// The most unacknowledged parts (groups of batches) while clients wait for the keeper. Otherwise the limit is one.
+/// Further batches are merged into the next part.
 const PARTS_MAX: usize = 4;
-/// The most bytes of changes that wait for a silent keeper. Beyond that, its copy begins anew.
+/// The most bytes of changes that wait for a silent keeper. Beyond that, its replica begins anew.
 const UNSENT_MAX: usize = 64 << 20;
-/// That limit while a slow way is cut. The changes have each waiting message twice, and a new copy has none that is delivered meanwhile.
+/// The most bytes of changes that wait for an unreachable keeper behind a slow connection, before the replica is begun
+/// anew. That is cheaper: the changes contain each waiting message twice, and a new replica omits delivered messages.
 const SLOW_UNSENT_MAX: usize = 512 << 10;
 /// Pieces that are not acknowledged are sent again after this time and two round trips.
 const RETRY: Duration = Duration::from_millis(500);
-/// How often that time doubles while the keeper takes no piece.
+/// How many times the retransmission timeout doubles while the keeper acknowledges nothing.
 const DOUBLINGS_MAX: u32 = 4;
-/// The most time that is allowed for a part to pass a thin link within the site.
+/// The most transfer time that timeouts allow for a group of batches on a low-bandwidth link within the site.
 const TRANSFER_MAX: Duration = Duration::from_secs(8);
-/// A keeper that does not answer for this time is silent. Clients wait for their acknowledgements meanwhile.
+/// A keeper that does not answer for this long counts as silent. Until then, clients' acknowledgements wait for it.
 const SILENCE_MAX: Duration = Duration::from_millis(1500);
 
-/// The round trips that are added to that time. A link repairs its losses within them, so it gets no piece twice before.
+/// The number of round trips added to the timeouts for a keeper's answer. A link repairs packet loss within that time,
+/// so nothing is sent on it again earlier.
 const ROUND_TRIPS: u32 = 8;
 
-/// The sending end of one copy.
+/// The send window for a node's replica: the changes that the keeper has not acknowledged yet.
 #[derive(Debug)]
 pub struct CopyWindow {
     state: KeeperState,
     last_batch: u64,
-    /// The first batch that is in no part, with the changes from there on.
+    /// The changes that wait for room in the send window: the number of their first batch, and their encoded bytes.
     unsent: Option<(u64, Vec<u8>)>,
     parts: VecDeque<Part>,
-    /// The numbers of pieces that the keeper has, that were sent, and that were made.
+    /// How many pieces (frames of changes) the keeper has acknowledged. The next two fields count those sent and
+    /// created.
     acknowledged: u64,
     sent: u64,
     made: u64,
-    /// When the keeper last took a piece, or began to owe an answer.
+    /// When the keeper last acknowledged changes, or when the wait for its acknowledgement began.
     heard_at: Instant,
     sent_at: Instant,
     /// How often pieces were sent again since the keeper last took one.
     repeats: u32,
     /// The link that the last pieces have taken.
     link: Option<u64>,
-    /// The last batch with older state that the keeper lacked.
+    /// The last batch that carried existing state to fill the replica, and not only new changes.
     last_fill: u64,
     /// Whether the batches so far have all of the node's own state.
     is_filled: bool,
-    /// Whether the last batch has found copies of other nodes that were not passed on completely.
+    /// Whether, at the last batch, this node was still passing other nodes' replicas on to its own keeper.
     is_passing: bool,
     /// Whether the keeper had still to fetch a block at its last answer.
     lacks_blocks: bool,
-    /// The most pieces under way, if the network is thin, and whether it is full at present.
+    /// Set on a low-bandwidth network: the most unacknowledged frames, and whether the network is congested now.
     thin: Option<(u64, bool)>,
-    /// Whether the way was slow when the keeper was last reached.
+    /// Whether the connection to the keeper was slow when the keeper was last reached.
     pub is_slow: bool,
     is_away: bool,
 }
 
-/// The state of a copy.
+/// How complete this node's replica on its keeper is, and whether clients' acknowledgements wait for the keeper.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum KeeperState {
-    /// The keeper lacks older state. No client waits for it.
+    /// The keeper is still receiving the node's existing state. No client waits for the keeper.
     Filling,
     /// Clients wait for the keeper from this batch on. With this batch it has everything.
     Completing(u64),
     /// The keeper has everything, and clients wait for it.
     Awaited,
-    /// The keeper has everything but the last changes. No client waits for wills, nor for another site.
+    /// The keeper has everything but the latest changes. Clients do not wait for it, because it holds only wills or is
+    /// in another site.
     Trailing,
-    /// The keeper does not answer. It may continue from its position.
+    /// The keeper does not answer. If it returns, replication may continue where it stopped.
     Silent,
 }
 
-/// The keeper's share of a batch.
+/// The changes of one batch that are sent to the keeper.
 #[derive(Debug)]
 pub struct ForKeeper {
     /// The changes, encoded.
     pub bytes: Vec<u8>,
     /// Whether the batches so far have all of the node's own state.
     pub is_filled: bool,
-    /// Whether the keeper lacked a part of the copies that are passed on before this batch.
+    /// Whether, before this batch, the keeper lacked some of the other nodes' replicas that this node passes on to it.
     pub is_passing: bool,
 }
 
-/// The way to the keeper at one moment.
+/// The current state of the link or path to the keeper.
 #[derive(Clone, Copy, Debug)]
 pub struct KeeperWay {
-    /// Whether there is a way, and the keeper counts as alive.
+    /// Whether there is a link or path to the keeper, and the keeper counts as alive.
     pub is_reachable: bool,
-    /// Whether the keeper has answered on it lately.
+    /// Whether the keeper has recently answered on this link or path.
     pub answers: bool,
-    /// Whether its queue takes a piece.
+    /// Whether the send queue to the keeper has room for another frame.
     pub has_room: bool,
     /// The round trip, if the keeper is in another site.
     pub line: Option<Duration>,
     /// The round trip, with the time that lost packets take.
     pub round_trip: Duration,
-    /// The number of the link, if the way is direct. A link loses pieces only when it is replaced.
+    /// The number of the link, if the keeper is reached directly. A link loses frames only when it is replaced.
     pub link: Option<u64>,
 }
 
-/// A piece to send.
+/// One frame's worth of encoded changes for the keeper.
 #[derive(Debug, PartialEq, Eq)]
 pub struct CopyPiece<'a> {
-    /// Its number in the copy, starting with 0.
+    /// The piece's sequence number within the replica, starting at 0.
     pub number: u64,
-    /// Its bytes.
     pub bytes: &'a [u8],
-    /// Whether it is the last of its part.
+    /// Whether this piece completes a group of batches, which the keeper then applies as a whole.
     pub is_last: bool,
 }
 
@@ -139,7 +143,7 @@ impl KeeperState {
         matches!(self, KeeperState::Awaited | KeeperState::Trailing)
     }
 
-    /// Returns its name in traces.
+    /// Returns the state's name in traces.
     pub fn name(self) -> &'static str {
         match self {
             KeeperState::Filling => "keeper filling",
@@ -175,7 +179,6 @@ impl CopyWindow {
         }
     }
 
-    /// Returns the state of the copy.
     pub fn state(&self) -> KeeperState {
         self.state
     }
@@ -186,38 +189,40 @@ impl CopyWindow {
         first.or(self.unsent.as_ref().map(|(first, _)| *first)).map_or(self.last_batch, |first| first - 1)
     }
 
-    /// Returns whether the keeper has all that the node answers for, with the copies that are passed on.
+    /// Returns whether the keeper has all of this node's state, and the other nodes' replicas that this node passes on.
     pub fn is_whole(&self) -> bool {
         self.state.is_complete() && !self.is_passing && self.copied() >= self.last_fill
     }
 
-    /// Returns whether the keeper owes an answer.
+    /// Returns whether there are changes that the keeper has not acknowledged yet.
     pub fn is_busy(&self) -> bool {
         !self.parts.is_empty()
     }
 
-    /// Returns whether a piece waits to be sent.
+    /// Returns whether a frame of changes is ready for the keeper, and the send window allows it.
     pub fn has_piece(&self) -> bool {
         self.sent < self.made && self.thin.is_none_or(|(window, _)| self.sent < self.acknowledged + window)
     }
 
-    /// Handles the state of the network. On a thin one, small pieces follow the acknowledgements, so that its queue stays short.
+    /// Notes whether the network has low bandwidth (`is_thin`) and is congested (`is_full`). With low bandwidth, frames
+    /// are small and paced by acknowledgements, so that the network's queue stays short.
     pub fn handle_network(&mut self, is_thin: bool, is_full: bool) {
         self.thin = is_thin.then(|| (self.thin.map_or(THIN_WINDOW_MIN, |(window, _)| window), is_full));
     }
 
-    /// Returns whether so much waits for a silent keeper that the copy has to begin anew.
+    /// Returns whether so much waits for a silent keeper that the replica has to begin anew.
     pub fn is_overflown(&self) -> bool {
         let most = if self.is_slow && self.is_away { SLOW_UNSENT_MAX } else { UNSENT_MAX };
         self.state == KeeperState::Silent && self.unsent.as_ref().is_some_and(|it| it.1.len() > most)
     }
 
-    /// Returns whether the next batch is to have a further portion of the older state. One is under way at a time.
+    /// Returns whether the next batch may carry more existing state to fill the replica. One portion is in flight at a
+    /// time.
     pub fn may_fill(&self) -> bool {
         self.state != KeeperState::Silent && self.copied() >= self.last_fill
     }
 
-    /// Returns whether the copy needs a batch to get on, even if nothing has changed.
+    /// Returns whether the replica needs a batch to get on, even if nothing has changed.
     pub fn wants_batch(&self) -> bool {
         matches!(self.state, KeeperState::Completing(first) if self.last_batch < first)
             || self.may_fill() && (!self.is_filled || self.is_passing)
@@ -238,7 +243,7 @@ impl CopyWindow {
             self.last_fill = batch;
         }
         (self.last_batch, self.is_filled, self.is_passing) = (batch, is_filled, is_passing);
-        // The answer to an empty part shows whether the keeper has everything.
+        // Even a batch without changes may be sent, because the answer shows whether the keeper has everything.
         let is_needed =
             !bytes.is_empty() || !self.state.is_complete() || self.lacks_blocks || self.last_fill == batch;
         match &mut self.unsent {
@@ -249,7 +254,8 @@ impl CopyWindow {
         self.make_part(now);
     }
 
-    /// Handles the answer that the keeper has this many pieces. `may_await` says whether clients may wait for it.
+    /// Handles the keeper's acknowledgement of the first `pieces` frames. `may_await` says whether clients'
+    /// acknowledgements may be made to wait for this keeper.
     pub fn handle_ack(&mut self, pieces: u64, lacks_blocks: bool, may_await: bool, now: Instant) {
         if !(self.acknowledged + 1..=self.made).contains(&pieces) {
             return;
@@ -282,18 +288,20 @@ impl CopyWindow {
         self.state = KeeperState::Silent;
     }
 
-    /// Handles the passing of time. Call this periodically while the keeper [owes an answer](CopyWindow::is_busy).
+    /// Checks the timeouts: marks the keeper as silent, or schedules a retransmission. Call this periodically while the
+    /// keeper [owes an answer](CopyWindow::is_busy).
     pub fn handle_way(&mut self, way: KeeperWay, now: Instant) {
         self.is_away = !way.is_reachable;
         let Some(oldest) = self.parts.front() else { return };
         if way.answers && !way.has_room && self.has_piece() {
             self.heard_at = now;
         }
-        // No client waits for a keeper in another site, and a thin line must not carry a part twice.
+        // Allow much time for a keeper in another site: no client waits for it, and a slow WAN link must not carry data
+        // twice.
         let transfer = Duration::from_millis(oldest.bytes.len() as u64 / 4);
         let crossing = way.line.map(|round_trip| 10 * RETRY + 8 * round_trip + transfer);
         let transfer = way.link.map_or(Duration::ZERO, |_| transfer.min(TRANSFER_MAX));
-        // The next keeper would need all of the state, on a network that is already slow.
+        // Wait longer on a low-bandwidth network, because a replacement keeper would need all of the state again.
         let thin = self.thin.map_or(Duration::ZERO, |_| THIN_SLACK);
         let slack = thin
             + ROUND_TRIPS * way.round_trip
@@ -309,7 +317,8 @@ impl CopyWindow {
         if std::mem::replace(&mut self.link, way.link) != way.link || !way.is_reachable {
             (self.sent, self.repeats) = (self.acknowledged, 0);
         } else if self.sent > self.acknowledged && now >= self.heard_at.max(self.sent_at) + retry {
-            // A route may lose the first repeat, too, and clients wait until the keeper counts as silent.
+            // Over relays, back off only once the keeper counts as silent: a path may lose the first retransmission,
+            // too, and clients are waiting until then.
             let backs_off = way.link.is_some() || self.state == KeeperState::Silent;
             (self.sent, self.repeats) =
                 (self.acknowledged, DOUBLINGS_MAX.min(self.repeats + u32::from(backs_off)));
@@ -336,6 +345,7 @@ impl CopyWindow {
             let pieces = self.made..self.made + bytes.len().div_ceil(piece_len).max(1) as u64;
             self.made = pieces.end;
             self.parts.push_back(Part { first_batch, pieces, piece_len, bytes });
+            debug_assert!(self.parts.len() <= PARTS_MAX, "too many parts are unacknowledged");
         }
         assert!([self.acknowledged, self.sent, self.made].is_sorted(), "pieces are counted wrongly");
     }

@@ -6,7 +6,7 @@ use std::time::{Duration, Instant};
 /// as the failed attempt took, because it takes seconds to open a large file again.
 const RETRY_AFTER: Duration = Duration::from_secs(1);
 
-/// The batches that the disk lacks. Each stage is known by its first batch with changes.
+/// Schedules the writes and syncs of batches of changes. Each stage stores the number of its oldest non-empty batch.
 #[derive(Debug, Default)]
 pub struct DiskQueue {
     state: DiskState,
@@ -28,12 +28,12 @@ pub enum DiskState {
     Failing(Instant),
 }
 
-/// Work that blocks a thread.
+/// A disk operation that blocks its thread.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum DiskJob {
     /// Gives the kernel the changes of all batches so far.
     Write,
-    /// Does that, and waits until the disk has all that was ever written.
+    /// Writes the changes of all batches so far, and waits until everything ever written is synced to the disk.
     WriteAndSync,
     /// Waits until the disk has all that is written, and does upkeep.
     Sync,
@@ -46,7 +46,7 @@ struct Running {
 }
 
 impl DiskState {
-    /// Returns its name in traces.
+    /// Returns the state's name in traces.
     pub fn name(self) -> &'static str {
         match self {
             DiskState::Working => "disk working",
@@ -83,7 +83,8 @@ impl DiskQueue {
         self.queued.get_or_insert(batch);
     }
 
-    /// Asks for a sync as soon as this batch is written. With `has_upkeep`, the job runs even if the disk has all.
+    /// Asks for a sync as soon as this batch is written. With `has_upkeep`, the job runs even if everything is synced,
+    /// because it also does the store's maintenance.
     pub fn request_sync(&mut self, batch: u64, has_upkeep: bool) {
         if has_upkeep || self.unsynced.or(self.first_unwritten()).is_some() {
             self.sync_after = Some((self.sync_after.map_or(batch, |(first, _)| first), batch));
@@ -116,7 +117,7 @@ impl DiskQueue {
         Some(DiskJob::Sync)
     }
 
-    /// Handles the end of a job. The changes of a write that has failed belong to the next one.
+    /// Handles the end of a disk job. If a write has failed, the next write includes its changes.
     pub fn handle_done(&mut self, job: DiskJob, has_succeeded: bool, now: Instant) {
         let running = if job == DiskJob::Sync { self.syncing.take() } else { self.writing.take() };
         let Running { first, began } = running.expect("the job was started");

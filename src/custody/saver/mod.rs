@@ -1,4 +1,7 @@
-//! The way of numbered batches of changes to the disk and to the keeper. The next batch does not wait for the one before.
+//! Tracks numbered batches of changes on their way to the disk and to the keeper. Several may be under way at once.
+//!
+//! For example, node A queues a publish to `farm/pump` for the offline client `pump` in batch 7. The publisher gets its
+//! PUBACK when A has written batch 7, and A's keeper B has acknowledged it.
 //!
 //! | a batch is | when | and then |
 //! |---|---|---|
@@ -20,38 +23,38 @@ pub use copy_window::{CopyPiece, CopyWindow, ForKeeper, KeeperState, KeeperWay};
 pub use disk_queue::{DiskJob, DiskQueue, DiskState};
 pub use pending::Pending;
 
-/// The batches of one node.
+/// Tracks how far a node's batches of changes are written, replicated and synced.
 #[derive(Debug)]
 pub struct Saver {
     /// The batches on their way to the disk, if there is one.
     pub disk: Option<DiskQueue>,
     /// The batches on their way to the keeper, if there is one.
     pub copy: Option<CopyWindow>,
-    /// The promise to clients.
+    /// How durable a batch has to be on disk before clients get their acknowledgements.
     pub promise: DiskPromise,
     collected: u64,
     progress: Progress,
 }
 
-/// How far a batch has to be on its way to the disk before it is safe.
+/// How durable a batch of changes has to be on disk before clients get their acknowledgements.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum DiskPromise {
-    /// It is written.
+    /// The batch is written to the kernel, but need not be synced.
     Written,
-    /// It is written, and it is synced unless clients wait for a keeper.
+    /// The batch is written. It also has to be synced, unless clients wait until a keeper has it.
     SyncedOrCopied,
-    /// It is synced.
+    /// The batch is synced to the disk.
     Synced,
 }
 
-/// The last batch that has reached each stage. No number ever falls.
+/// The number of the last batch of changes that has reached each stage of durability. No number ever decreases.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Progress {
-    /// The last batch that is written. Nothing waits for a disk that fails.
+    /// The last batch that was written to the kernel. While the disk fails, all batches count as written.
     pub written: u64,
-    /// The last batch that is safe, unless [`Saver::fails_clients`].
+    /// The last batch that is durable enough to be acknowledged to clients, unless [`Saver::fails_clients`].
     pub safe: u64,
-    /// The last batch that is stored.
+    /// The last batch that is synced to the disk, and is on the keeper if clients wait for that.
     pub stored: u64,
 }
 
@@ -79,7 +82,7 @@ impl Saver {
             && self.copy.as_ref().is_none_or(CopyWindow::is_idle)
     }
 
-    /// Returns whether a further batch could leave now. Until then, changes share the next one.
+    /// Returns whether another batch could be written or sent now. Until then, changes accumulate for the next batch.
     pub fn has_room(&self) -> bool {
         match self.disk.as_ref().filter(|disk| disk.works()) {
             Some(disk) => !disk.is_writing(),
@@ -87,7 +90,7 @@ impl Saver {
         }
     }
 
-    /// Begins a copy on a new keeper. It gets the batches from now on.
+    /// Begins a replica on a new keeper. It gets the batches from now on.
     pub fn handle_new_keeper(&mut self, now: Instant) {
         self.copy = Some(CopyWindow::new(self.collected, now));
     }
@@ -117,7 +120,7 @@ impl Saver {
         self.disk.as_mut()?.poll_job(waits_for_sync, now)
     }
 
-    /// Returns how far the batches are.
+    /// Returns how far the batches are written, safe to acknowledge, and synced.
     pub fn poll_progress(&mut self) -> Progress {
         let before = |first: Option<u64>| first.map_or(self.collected, |first| first - 1);
         let working = self.disk.as_ref().filter(|disk| disk.works());

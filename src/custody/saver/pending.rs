@@ -1,11 +1,11 @@
-//! Values that wait until their batches have reached a stage.
+//! Values that wait until their batches of changes are written, replicated or synced.
 
 use std::collections::VecDeque;
 
-/// The most values. A further one joins the last, which then waits for the later batch.
+/// The most values in the queue. A further value is merged into the last one, which then waits for the later batch.
 const VALUES_MAX: usize = 64;
 
-/// Values by the numbers of their batches, oldest first.
+/// A queue of values that each wait until a numbered batch of changes is saved, oldest first.
 #[derive(Debug)]
 pub struct Pending<T> {
     values: VecDeque<(u64, T)>,

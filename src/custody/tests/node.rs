@@ -16,7 +16,7 @@ const TIMES: LifeTimes = LifeTimes {
     forget_after: Duration::from_secs(7 * 86_400),
 };
 
-/// One start of a node, with its disk.
+/// One incarnation of a node, with its disk.
 pub struct Node {
     pub me: ReplicaId,
     pub process: Process,
@@ -27,9 +27,9 @@ pub struct Node {
     pub life: Life,
     pub rounds: Rounds<ReturnAnswer>,
     pub keeper: Keeper,
-    /// The keeper that takes its batches, and the copy there.
+    /// The keeper that takes its batches, and the replica there.
     pub own_copy: Option<(ReplicaId, CopyId)>,
-    /// Whether it keeps its publishes for the sessions of its earlier starts.
+    /// Whether it keeps its publishes for the sessions of its earlier incarnations.
     pub keeps_publishes: bool,
 }
 
@@ -53,7 +53,7 @@ pub struct Disk {
 #[derive(Clone, Default)]
 pub struct State {
     pub messages: BTreeSet<u32>,
-    /// The last batch of each start from which it descends.
+    /// The last batch of each incarnation from which this state descends.
     pub batches: BTreeMap<ReplicaId, u64>,
 }
 

@@ -1,4 +1,4 @@
-//! The nodes of the model, their drivers, and the laws. Gossip takes no time here, and no keeper passes a copy on.
+//! The nodes of the model, their drivers, and the laws. Gossip takes no time here, and no keeper passes a replica on.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::{Duration, Instant};
@@ -15,17 +15,17 @@ pub struct World {
     now: Instant,
     nodes: Vec<Node>,
     cut_off: BTreeSet<usize>,
-    /// The starts whose routes count, with the keepers that they have announced.
+    /// The incarnations whose routes count, with the keepers that they have named.
     routed: BTreeMap<ReplicaId, KeeperNames>,
-    /// The last whole copy of each start.
+    /// The last complete replica of each incarnation.
     whole: BTreeMap<ReplicaId, u64>,
-    /// The starts whose copies were taken over, and those that were found or announced.
+    /// The incarnations whose replicas were taken over, and those that were recovered or reported lost.
     taken: BTreeSet<ReplicaId>,
     accounted: BTreeSet<ReplicaId>,
     /// The acknowledged messages, without those whose only place was destroyed.
     owed: BTreeSet<u32>,
     has_lost_disk: bool,
-    /// The node that is being forgotten, and the start that was told so.
+    /// The node that is being forgotten, and the incarnation that was told so.
     forgetting: Option<(usize, ReplicaId, Takeover)>,
     numbers: u32,
 }
@@ -203,7 +203,7 @@ impl World {
         self.nodes.iter().flat_map(|node| node.disk.copies.values())
     }
 
-    /// Returns the last copy of each start, unless it is taken over.
+    /// Returns the last replica of each incarnation, unless it is taken over.
     fn needed_copies(&self) -> impl Iterator<Item = &Copy> {
         self.copies()
             .filter(|Copy { kept, .. }| kept.is_untaken() && self.whole[&kept.head.of] == kept.head.series)
@@ -363,7 +363,7 @@ impl World {
         }
     }
 
-    /// Asks a round about the node that is being forgotten. The operator tells the last other node, and each of its starts.
+    /// Asks a round about the node that is being forgotten. The operator tells each incarnation of the last other node.
     fn forget(&mut self, at: usize) {
         let (me, last) =
             (self.nodes[at].me.clone(), self.all().rfind(|at| self.nodes[*at].process != Process::Forgotten));
