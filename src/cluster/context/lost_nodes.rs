@@ -8,7 +8,8 @@ use crate::cluster::host::Copied;
 use crate::custody::{DiskEnd, StartEvidence};
 
 impl ClusterContext {
-    /// Reports the possible loss with which a start has ended, if there is one. All that its inventory lacks counts as one message.
+    /// Reports a possible loss if `evidence` and `disk` show that an ended incarnation may have lost data. Each backlog
+    /// in the incarnation's inventory counts with its size, and everything else counts as one message.
     pub(in crate::cluster) fn report_end(&self, start: &ReplicaId, evidence: &StartEvidence, disk: DiskEnd) {
         let (Some(reason), blocks) = (evidence.possible_loss(disk), self.blocks()) else { return };
         tracing::debug!(%start, ?evidence, ?disk, "a start has ended without its disk or a current replica");
@@ -22,7 +23,8 @@ impl ClusterContext {
         }
     }
 
-    /// Returns the newest copy of a client's session whose node does not answer, nor any keeper that has passed it on.
+    /// Returns the newest replicated session of a client, among the replicas here whose node does not answer. A replica
+    /// is skipped if a keeper that has passed it on to this node still answers.
     pub(in crate::cluster) fn copy_of_lost(&self, client: &str) -> Option<Copied> {
         let is_lost = |node: &ReplicaId| !self.answers(node) && *node != self.config.replica;
         let copies = self.host.copied(client).into_iter().filter(|copied| copied.nodes.iter().all(is_lost));
@@ -31,7 +33,8 @@ impl ClusterContext {
         })
     }
 
-    /// Continues a session with this claim. Returns whether it is here now.
+    /// Restores a client's session from a replica, under `claim`. Returns whether this node has the session now. An
+    /// unreadable session is reported as lost.
     pub(crate) fn continue_session(&self, copied: &Copied, claim: Stamp, client: &str) -> bool {
         self.host.revive(copied, claim, client).unwrap_or_else(|_| {
             tracing::warn!(client, "the session is lost, because its replica cannot be used; report it");

@@ -1,4 +1,7 @@
 //! The settings, the broker, the other nodes, the counters and the events, which all parts of the cluster use.
+//!
+//! For example, before node A asks node B for the session of client `car-7`, the context tells A whether B is reachable
+//! and how long to wait for the answer.
 
 mod lost_nodes;
 mod reach;
@@ -34,10 +37,11 @@ pub use site_routes::{LineStatus, SiteStatus};
 /// How many questions of other nodes are answered at the same time. Further questions are ignored.
 const ANSWERS_MAX: usize = 4096;
 
-/// The time for which a step of a move may wait in the buffers of a slow network.
+/// The extra time that a step of a session's move may spend in the buffers of a slow network, such as a busy WAN link.
 pub(super) const BUSY_LINE: Duration = Duration::from_secs(15);
 
-/// The time after its return in which a node that was forgotten merges the sessions that others had taken.
+/// How long a node that the cluster had forgotten counts as recently back. During this time it merges the sessions that
+/// other nodes had taken over.
 const FORGOTTEN_FOR: Duration = Duration::from_secs(120);
 
 /// The settings, the broker, the other nodes, the counters and the events.
@@ -46,20 +50,20 @@ pub struct ClusterContext {
     pub(super) host: Arc<dyn Host>,
     pub(super) members: Members,
     pub(super) peers: Peers,
-    /// Changes of the topology: a member's state or announced keys, a link or a line, a path, whether a link answers,
-    /// this node's addresses, and its readiness.
+    /// Changes of the topology: a member's state or announced keys, a link or a WAN link, a path, whether a link
+    /// answers, this node's addresses, and its readiness.
     pub changes: Changes,
-    /// The use of the node, by clients and by peers.
+    /// Signals that clients or peers use the node. The signal wakes the periodic work.
     pub activity: Arc<Activity>,
-    /// Notified when the topology has changed, and after each message or round about custody.
+    /// Notified when the topology changes, and after each message or round of questions about replicas and takeovers.
     pub(super) custody_news: Condition,
     /// The clocks of this node and of the others.
     pub clock: ClusterClock,
     /// When this node last went on as a new incarnation.
     reborn_at: Mutex<Option<Instant>>,
-    /// The lines, and the routes to other sites.
+    /// The WAN links, and the routes to other sites.
     pub sites: SiteRoutes,
-    /// The number of this node's name, for groups that choose a member by it.
+    /// A number derived from this node's name. Shared subscriptions use it when they choose a member by hash.
     pub(super) identity: u64,
     /// The counters for the metrics.
     pub counters: ClusterCounters,
@@ -70,17 +74,20 @@ pub struct ClusterContext {
     /// Counts the questions of other nodes that are being answered.
     answers: Arc<()>,
     numbers: AtomicU64,
-    /// The longest time for an answer within the site, in milliseconds.
+    /// The longest round trip to a node of this site, in milliseconds.
     longest_delay_ms: AtomicU64,
     queueing_ms: AtomicU64,
     /// The [`Phase`] of the node's life, for paths that take no lock.
     phase: AtomicU8,
-    /// The milliseconds after `created` until which the process is known not to have stood still.
+    /// A deadline in milliseconds after `created`, which a periodic task keeps extending. If it passes, the process was
+    /// probably suspended. `u64::MAX` means no deadline.
     trusted_ms: AtomicU64,
     created: Instant,
-    /// The last standstill for which a client may have given up, and whether all peers have told their claims after it.
+    /// The last suspension of this process that was long enough for a client to give up, and whether the session claims
+    /// of all peers have arrived after it.
     standstill: Mutex<Option<(Standstill, bool)>>,
-    /// The incarnation of the sets, for tasks that must not wait for a large merge.
+    /// This node's current incarnation. It is cached here, because the replicated sets stay locked during a large
+    /// merge.
     me: Mutex<ReplicaId>,
 }
 
@@ -165,12 +172,12 @@ impl ClusterContext {
         self.site().wait_for == WaitFor::Cluster || !self.is_far(name)
     }
 
-    /// Returns the links and the lines that are up.
+    /// Returns the links and the WAN links that are up.
     pub(super) fn connections(&self) -> impl Iterator<Item = Arc<Link>> {
         self.peers.links().chain(self.sites.lines().into_iter().map(|line| line.link.clone()))
     }
 
-    /// Returns whether any link or line is up.
+    /// Returns whether any link or WAN link is up.
     pub(super) fn has_links(&self) -> bool {
         self.connections().next().is_some()
     }
@@ -185,7 +192,7 @@ impl ClusterContext {
         self.peers.find(name)
     }
 
-    /// Returns all known peers.
+    /// Returns all peers, including those that are down or unreachable.
     pub fn peers(&self) -> Vec<Arc<Peer>> {
         self.peers.all()
     }
@@ -205,7 +212,8 @@ impl ClusterContext {
         self.config.takeover_timeout + 8 * self.round_trip()
     }
 
-    /// Returns that time for a move from or to this node. A busy line is slow, and says by itself when it is dead.
+    /// Returns the timeout for moving a session from or to the node `other`. It is longer if `other` is in another
+    /// site: a busy WAN link is slow, and detects its own failure.
     pub(super) fn move_timeout_with(&self, other: Option<&ReplicaId>) -> Duration {
         let is_far = other.is_some_and(|other| self.is_far(&other.name));
         self.move_timeout() + if is_far { BUSY_LINE } else { Duration::ZERO }
@@ -217,14 +225,16 @@ impl ClusterContext {
         Phase::ALL[usize::from(self.phase.load(Ordering::Acquire))]
     }
 
-    /// Returns whether the process has stood still, and has still to learn which sessions have moved meanwhile.
+    /// Returns whether this process was suspended, and has yet to learn which sessions have moved to other nodes
+    /// meanwhile.
     #[inline]
     pub fn is_waking(&self) -> bool {
         let until = self.trusted_ms.load(Ordering::Acquire);
         until < u64::MAX && clock::since(self.created).as_millis() as u64 >= until
     }
 
-    /// Notes that the node reads from its clients again, after it has not for this long.
+    /// Records that the node reads from its clients again after a suspension of `length`. `is_informed` says whether
+    /// the peers' session claims have arrived since.
     pub(super) fn note_standstill(&self, length: Duration, is_informed: bool) {
         if let Some(standstill) =
             Standstill::new(length, self.move_timeout(), clock::cluster_ms(), clock::now())
@@ -233,12 +243,14 @@ impl ClusterContext {
         }
     }
 
-    /// Returns the standstill through which a CONNECT that is read now may have waited.
+    /// Returns the last suspension of this process, if a CONNECT that is read now may have waited in its socket since
+    /// then.
     pub(super) fn recent_standstill(&self) -> Option<Standstill> {
         self.standstill.lock().map(|(it, _)| it).filter(|it| it.is_recent(clock::now()))
     }
 
-    /// Returns the beginning of a standstill if input that is read now may be that old, and its client may have gone on elsewhere.
+    /// Returns when a recent suspension of this process began, unless the peers' claims have arrived since. Input that
+    /// is read now may be that old, and its client may have reconnected to another node.
     pub fn stale_input_since(&self, now: Instant) -> Option<rumormq_gossip::Stamp> {
         self.standstill
             .lock()
@@ -246,7 +258,8 @@ impl ClusterContext {
             .map(|(it, _)| it.began())
     }
 
-    /// See [`Pulse::trusted_until`](crate::custody::Pulse::trusted_until).
+    /// Sets the time after which the node assumes that it was suspended, and stops reading from clients. See
+    /// [`Pulse::trusted_until`](crate::custody::Pulse::trusted_until).
     pub(super) fn trust_input_until(&self, until: Option<Instant>) {
         self.trusted_ms.store(
             until.map_or(u64::MAX, |until| (until - self.created).as_millis() as u64),
@@ -266,20 +279,23 @@ impl ClusterContext {
         }
     }
 
-    /// Shows all tasks the phase that the node's life has reached.
+    /// Publishes the node's lifecycle phase to all tasks, and signals a change of the topology if the phase is new.
     pub(super) fn show_phase(&self, phase: Phase) {
         if self.phase.swap(phase as u8, Ordering::AcqRel) != phase as u8 {
             self.changes.note();
         }
     }
 
-    /// Returns whether this node has lately gone on as a new incarnation. Origins had then dropped its routes, and
-    /// their messages are only in the stale sessions.
+    /// Returns whether this node has recently become a new incarnation because the cluster had forgotten it. Other
+    /// nodes had dropped its routes, so their messages from that time are only in the sessions that were taken over
+    /// elsewhere.
     pub fn was_forgotten_lately(&self) -> bool {
         self.reborn_at.lock().is_some_and(|at| clock::since(at) < FORGOTTEN_FOR)
     }
 
-    /// Returns the [awaited](LongWork::awaited) work of the site, for a [`Patience`](crate::custody::Patience).
+    /// Returns the [awaited](LongWork::awaited) work that is left on this node and each reachable one, in thousands of
+    /// sessions, by node and kind of work. A [`Patience`](crate::custody::Patience) keeps waiting while that work
+    /// progresses.
     pub fn work_left(&self) -> impl Iterator<Item = ((NodeName, usize), u64)> {
         let others =
             self.reachable().into_iter().map(|it| (self.members.published_by(&it).work_left, it.name));

@@ -1,4 +1,4 @@
-//! Says which other nodes can be reached, and what they understand.
+//! Tells which other nodes are reachable, and which protocol version they speak.
 
 use std::sync::Arc;
 use std::time::Instant;
@@ -13,7 +13,8 @@ use crate::cluster::wire::origin_of;
 use crate::router::PeerIndex;
 
 impl ClusterContext {
-    /// Returns this node and those that count as alive, by their numbers in the names of publishes.
+    /// Returns the origin numbers of this node and all reachable nodes. Such a number stands for an incarnation in
+    /// publish IDs.
     pub fn live_origins(&self) -> Vec<u64> {
         self.reachable().iter().chain([&self.config.replica]).map(origin_of).collect()
     }
@@ -46,22 +47,23 @@ impl ClusterContext {
 
     /// Returns whether a peer is known to have a protocol in common with this node.
     pub(crate) fn is_understood(&self, replica: &ReplicaId) -> bool {
-        // Announcements come in datagrams, which may not get here. A path within the site is proof enough.
+        // A peer gossips its protocol version in datagrams, which may not arrive. A working path within the site proves
+        // a common version, too.
         self.protocol_of(replica).is_some()
             || self.peers.find(&replica.name).is_some_and(|peer| !peer.is_far() && peer.way().is_some())
     }
 
-    /// Returns whether there is a reliable way to the replica, and it counts as alive.
+    /// Returns whether this incarnation of a peer counts as alive, and a reliable link or path leads to it.
     pub(crate) fn is_reachable(&self, replica: &ReplicaId) -> bool {
         self.peers.find(&replica.name).is_some_and(|peer| peer.is_reachable_as(replica))
     }
 
-    /// Returns whether there is a way to the replica, over a link or through a third node.
+    /// Returns whether a direct link or a path through other nodes leads to this incarnation of a peer.
     pub(crate) fn has_way_to(&self, replica: &ReplicaId) -> bool {
         self.peers.find(&replica.name).is_some_and(|peer| peer.has_way_to(replica))
     }
 
-    /// Returns whether there is a way to the replica, and it has answered on that way lately.
+    /// Returns whether this incarnation of a peer has recently answered on its current link or path.
     pub(crate) fn answers(&self, replica: &ReplicaId) -> bool {
         self.peers.find(&replica.name).is_some_and(|peer| peer.answers(replica))
     }
@@ -72,17 +74,17 @@ impl ClusterContext {
         self.identity
     }
 
-    /// Returns the replica that an index in a match stands for, with its peer, if it can be reached now.
+    /// Returns the incarnation and the peer behind an index from the router, if that incarnation is reachable now.
     pub fn reached(&self, index: PeerIndex) -> Option<(ReplicaId, Arc<Peer>)> {
         self.peers.entry(index).filter(|(replica, peer)| peer.is_reachable_as(replica))
     }
 
-    /// Returns whether an index in a match stands for a node that is known to be in this site.
+    /// Returns whether an index from the router stands for a node that is known to be in this site.
     pub fn is_near(&self, index: PeerIndex) -> bool {
         self.peers.entry(index).is_some_and(|(_, peer)| peer.is_near())
     }
 
-    /// Returns whether [`ClusterContext::reached`] would return a replica.
+    /// Returns whether the node behind an index from the router is reachable now.
     pub fn reaches(&self, index: PeerIndex) -> bool {
         self.peers.reaches(index)
     }
@@ -103,7 +105,8 @@ impl ClusterContext {
         all.max_by_key(|(_, bottleneck)| bottleneck.delay)
     }
 
-    /// Returns whether the present link to a member has worked again since another one was dialled.
+    /// Returns whether the current link to a member has answered after `since`, the time at which a replacement was
+    /// dialled.
     pub(crate) fn is_answered(&self, name: &NodeName, since: Instant) -> bool {
         let link = self.peers.link_to(name);
         link.is_some_and(|link| link.answered() > since)

@@ -1,10 +1,10 @@
-//! Passes frames on towards a node to which their origin has no link, and tells of the ways to other nodes.
+//! Passes frames on towards a node to which their origin has no link, and reports the paths to other nodes.
 //!
 //! ```text
 //! A1  {from A1, to B2}  A2  {from A1, to B2}  A3  ==== line ====  B1  {from A1, to B2}  B2
 //! ```
-//! Each hop sends the frames on the first link of its own way to their destination, without reading them. It drops those for
-//! which it has no way or no room. The two ends take care of order, acknowledgements and repetition.
+//! Each hop sends the frames on the first link of its own path to their destination, without reading them. It drops
+//! those for which it has no path or no room. The two ends take care of order, acknowledgements and repetition.
 
 use std::sync::atomic::Ordering;
 use std::time::{Duration, Instant};
@@ -26,7 +26,8 @@ impl ClusterContext {
             Some(route) => self.link_towards(&route.holder),
             None => self.link_towards(&head.to),
         };
-        // The node before this one has yet to hear of a change, and would only send the frames here again.
+        // Drops the frames if their hops are used up, or the next link is missing or leads back. The previous node
+        // would only send them here again, because it has not heard of a change of paths yet.
         let Some((hops, next)) = head.hops.checked_sub(1).zip(next.filter(|next| next.id != from.id)) else {
             match self.peers.find(&head.to.name) {
                 Some(peer) if head.hops > 0 => peer.counters.passed_no_link.inc(),
@@ -44,7 +45,7 @@ impl ClusterContext {
         }
     }
 
-    /// Returns the link on which a node of this site is reached: its own, or that of a node in between.
+    /// Returns the first link on the path to a node of this site: the direct link, or the link to a relay.
     pub(crate) fn link_towards(&self, near: &ReplicaId) -> Option<std::sync::Arc<Link>> {
         self.peers.find(&near.name).filter(|peer| !peer.is_far())?.first_link_to(near)
     }
@@ -54,12 +55,13 @@ impl ClusterContext {
         self.round_trip_in_site() + self.sites.round_trip()
     }
 
-    /// Returns that time for one member.
+    /// Returns the time that the network takes for a question to one member and its answer. It is zero for an unknown
+    /// member.
     pub(crate) fn round_trip_to(&self, replica: &ReplicaId) -> Duration {
         self.peers.find(&replica.name).map_or(Duration::ZERO, |peer| peer.delay().total())
     }
 
-    /// Returns the longest such time within the site.
+    /// Returns the longest round trip to a member of this site.
     pub fn round_trip_in_site(&self) -> Duration {
         Duration::from_millis(self.longest_delay_ms.load(Ordering::Relaxed))
     }
@@ -75,7 +77,7 @@ impl ClusterContext {
         self.longest_delay_ms.store(delay.as_millis() as u64, Ordering::Relaxed);
     }
 
-    /// Returns the way to a member, if there is one that works.
+    /// Returns the path to a member, if a working one exists.
     pub fn path_to(&self, replica: &ReplicaId) -> Option<PathStatus> {
         self.peers.find(&replica.name)?.path_to(replica)
     }

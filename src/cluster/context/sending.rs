@@ -1,4 +1,4 @@
-//! Sends messages, and long ones in pieces.
+//! Sends protocol messages to other nodes, and splits large payloads into pieces.
 
 use rumormq_gossip::ReplicaId;
 use serde::Serialize;
@@ -10,12 +10,12 @@ use crate::cluster::wire::handover::{HandoverMessage, OfferMessage};
 use crate::cluster::wire::kind;
 use crate::machine::clock;
 
-/// The maximum size of a piece in bytes.
+/// The maximum size in bytes of one piece of a session that is sent to another node.
 const PIECE_MAX: usize = 256 << 10;
 /// The maximum size of a moving session in bytes. A larger one exceeds the limits of this cluster's nodes and is not
 /// accepted.
 pub(in crate::cluster) const SESSION_MAX: usize = 256 << 20;
-/// While more bytes than this are in a link's queue, it gets no further piece.
+/// While a link's send queue holds more bytes than this, no further piece of a session or replica is added.
 const QUEUE_MAX: usize = 1 << 20;
 
 impl ClusterContext {
@@ -39,12 +39,13 @@ impl ClusterContext {
         true
     }
 
-    /// Sends a message of a handover, if there is a way to the replica.
+    /// Sends a message of the protocol that moves sessions. Does nothing if no link or path leads to `to`.
     pub(in crate::cluster) fn send(&self, to: &ReplicaId, message: &HandoverMessage) {
         self.send_letter(to, |out| append_small(out, kind::HANDOVER, message));
     }
 
-    /// Sends one frame, if there is a way to the replica. Within the site, it is sent again if that way loses it.
+    /// Sends one frame, if a link or path leads to `to`. Within the site, the frame is repeated on each new path until
+    /// the peer confirms it.
     pub(in crate::cluster) fn send_letter(&self, to: &ReplicaId, append: impl FnOnce(&mut Vec<u8>)) {
         let Some(peer) = self.peers.find(&to.name) else { return };
         if peer.is_far() || !self.is_understood(to) {
@@ -55,26 +56,28 @@ impl ClusterContext {
         peer.send_letter(to, frame, clock::now());
     }
 
-    /// Sends a message about a copy or about custody, if there is a way to the replica. Its protocol repeats what is lost.
+    /// Sends a message about replicas without retries, if a link or path leads to `to`. The caller repeats lost
+    /// messages.
     pub(in crate::cluster) fn send_once(&self, to: &ReplicaId, message: &impl Serialize) {
         if let Some(peer) = self.peers.find(&to.name) {
             peer.send(to, |out| append_small(out, kind::HANDOVER, message));
         }
     }
 
-    /// Returns numbers that change with the way to a replica. A link or a line that is replaced may lose messages.
+    /// Returns an identifier of the current link or path to a node. When the identifier changes, messages in flight may
+    /// have been lost.
     pub(in crate::cluster) fn way_to(&self, to: &ReplicaId) -> Option<(u64, u64)> {
         self.peers.find(&to.name)?.way()
     }
 
-    /// Waits until the queue of the way to a replica has room.
+    /// Waits until the send queue towards a node has room.
     pub(in crate::cluster) async fn wait_for_room(&self, to: &ReplicaId) {
         if let Some(peer) = self.peers.find(&to.name) {
             peer.progress.wait_until(|| self.has_room(to)).await;
         }
     }
 
-    /// Returns whether the queue of the way to a replica takes a piece.
+    /// Returns whether the send queue towards a node has room for another piece of a session or replica.
     pub(in crate::cluster) fn has_room(&self, to: &ReplicaId) -> bool {
         self.peers.find(&to.name).is_none_or(|peer| peer.queue_len() <= QUEUE_MAX)
     }
@@ -86,19 +89,20 @@ fn pieces_of(bytes: &[u8]) -> u32 {
 }
 
 impl ClusterContext {
-    /// Sends a message about custody, if there is a way to the replica.
+    /// Sends a message of the custody protocol (replicas and takeovers) once, if `to` has a path and a compatible
+    /// version.
     pub(in crate::cluster) fn tell(&self, to: &ReplicaId, message: &CustodyMessage) {
         if self.is_understood(to) {
             self.send_once(to, &(CUSTODY, message));
         }
     }
 
-    /// Sends a message about custody to all peers.
+    /// Sends a message of the custody protocol (replicas and takeovers) to all peers.
     pub(crate) fn tell_all(&self, message: &CustodyMessage) {
         self.peers.all().iter().filter_map(|peer| peer.destination()).for_each(|to| self.tell(&to, message));
     }
 
-    /// Sends a step of a handover.
+    /// Sends one message about the move of client `id`'s session. `offer` identifies the attempt.
     pub(crate) fn send_step(&self, to: &ReplicaId, id: &str, offer: u64, step: OfferMessage) {
         self.send(to, &HandoverMessage::Session { id: id.into(), offer, step });
     }

@@ -1,4 +1,4 @@
-//! This node's lines, and its routes to other sites.
+//! This node's WAN links, and its routes to other sites.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -14,7 +14,7 @@ use crate::cluster::line::{Line, LineCounters};
 use crate::cluster::mesh::Gauge;
 use crate::cluster::sites::{Route, SiteName};
 
-/// Nodes of one site with a longer round trip would be better off in two.
+/// Two nodes of one site whose round trip is longer than this should be in separate sites.
 const DISTANT_FROM: Duration = Duration::from_millis(20);
 
 /// The time after which a link's round trip is known.
@@ -23,46 +23,46 @@ const MEASURED_AFTER: Duration = Duration::from_secs(5);
 /// Another site, as this node sees it.
 #[derive(Clone, Debug, Default)]
 pub struct SiteStatus {
-    /// Its name.
+    /// The name of the site.
     pub name: SiteName,
-    /// Its members, and how many of them are alive.
+    /// The names of the site's members.
     pub members: Vec<NodeName>,
-    /// See `members`.
+    /// How many of the site's members are alive.
     pub live: usize,
-    /// The first line on the way to it. `None` while it is away.
+    /// The first WAN link on the path to the site. `None` while the site is unreachable.
     pub line: Option<LineStatus>,
-    /// This node's messages that wait for it. A message counts once, however many of its nodes want it.
+    /// This node's messages that wait for the site. A message counts once, however many nodes there want it.
     pub backlog: BacklogSize,
-    /// The time in which that backlog is gone at its present pace, if it shrinks.
+    /// The estimated time until the backlog for the site is empty. `None` unless the backlog shrinks.
     pub catches_up_in: Option<Duration>,
-    /// The counters of the lines that this node has held to it.
+    /// The counters of all WAN links that this node has held to the site.
     pub counters: Option<Arc<LineCounters>>,
 }
 
-/// The first line on the way to a site.
+/// The first WAN link on the way to a site.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct LineStatus {
-    /// The node that holds it here.
+    /// The node at this site's end of the WAN link.
     pub holder: NodeName,
-    /// The node that holds it there.
+    /// The node at the other end of the WAN link.
     pub far_end: NodeName,
-    /// The site to which it leads, if that is a third one.
+    /// The site at the other end of the WAN link, if that site only relays to the destination.
     pub through: Option<SiteName>,
     /// The round trip to the site, with the time for which frames are gathered.
     pub round_trip: Duration,
 }
 
-/// This node's lines, and its routes to other sites. No other lock is taken under these.
+/// This node's WAN links, and its routes to other sites. No other lock is taken under these.
 #[derive(Default)]
 pub struct SiteRoutes {
-    /// The lines that this node holds, by their other ends.
+    /// The WAN links that this node holds, by their other ends.
     lines: RwLock<BTreeMap<ReplicaId, Arc<Line>>>,
     routes: RwLock<BTreeMap<ReplicaId, Route>>,
-    /// The longest round trip of those routes, in milliseconds.
+    /// The longest round trip to a member of another site, in milliseconds.
     round_trip_ms: AtomicU64,
     counters: Mutex<BTreeMap<SiteName, Arc<LineCounters>>>,
     gauges: Mutex<BTreeMap<SiteName, Arc<Mutex<Gauge>>>>,
-    /// The sites as of the last review.
+    /// The status of each other site, as of the last periodic update.
     statuses: Mutex<Arc<[SiteStatus]>>,
 }
 
@@ -77,34 +77,34 @@ impl SiteRoutes {
         self.routes.read().get(replica).cloned()
     }
 
-    /// Returns the line to this node, if this one holds it.
+    /// Returns this node's own WAN link to the given incarnation, if there is one.
     pub(crate) fn line_to(&self, replica: &ReplicaId) -> Option<Arc<Line>> {
         self.lines.read().get(replica).cloned()
     }
 
-    /// Returns the lines that this node holds.
+    /// Returns the WAN links that this node holds.
     pub(crate) fn lines(&self) -> Vec<Arc<Line>> {
         self.lines.read().values().cloned().collect()
     }
 
-    /// Adds a line, and returns the one that it replaces.
+    /// Adds a WAN link, and returns the one that it replaces.
     pub(crate) fn insert_line(&self, line: Arc<Line>) -> Option<Arc<Line>> {
         self.lines.write().insert(line.link.replica.clone(), line)
     }
 
-    /// Removes a line. Returns `false` if it has been replaced.
+    /// Removes a WAN link. Returns `false` if it has been replaced.
     pub(crate) fn remove_line(&self, line: &Arc<Line>) -> bool {
         let mut lines = self.lines.write();
         lines.get(&line.link.replica).is_some_and(|it| Arc::ptr_eq(it, line))
             && lines.remove(&line.link.replica).is_some()
     }
 
-    /// Returns the counters of all lines that this node has held to a site.
+    /// Returns the counters of all WAN links that this node has held to a site.
     pub(crate) fn counters_of(&self, site: &SiteName) -> Arc<LineCounters> {
         self.counters.lock().entry(site.clone()).or_default().clone()
     }
 
-    /// Returns the gauge of the lines to a site.
+    /// Returns the estimator of round trip and loss that all WAN links to a site share.
     pub(crate) fn gauge_of(&self, site: &SiteName) -> Arc<Mutex<Gauge>> {
         self.gauges.lock().entry(site.clone()).or_default().clone()
     }
@@ -122,7 +122,7 @@ impl SiteRoutes {
         longest
     }
 
-    /// Replaces the statuses, and adds the counters of their lines.
+    /// Replaces the statuses, and adds the counters of their WAN links.
     pub(crate) fn set_statuses(&self, statuses: impl Iterator<Item = SiteStatus>) {
         let counted =
             statuses.map(|it| SiteStatus { counters: self.counters.lock().get(&it.name).cloned(), ..it });

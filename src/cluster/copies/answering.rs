@@ -1,4 +1,5 @@
-//! Answers the questions of custody, and does what they ask for. The asker may be this node.
+//! Answers questions about replicas, takeovers and blocks, and carries out what they request. The asker may be this
+//! node.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -24,7 +25,8 @@ use crate::machine::{clock, spawn};
 pub(super) struct OpenAnswers(Mutex<BTreeSet<(ReplicaId, u64)>>);
 
 impl Copies {
-    /// Answers a peer's question. The link does not wait while the sessions are searched for their needs.
+    /// Answers a peer's question. An answer that needs a search through the sessions runs in its own task, so that the
+    /// link is not blocked.
     pub(super) fn handle_question(
         self: &Arc<Self>,
         from: &ReplicaId,
@@ -32,7 +34,7 @@ impl Copies {
         question: CustodyQuestion,
     ) {
         let (this, open) = (self.clone(), (from.clone(), number));
-        // A question is repeated while its answer is missing.
+        // The peer repeats a question until it has the answer. Repeats are ignored while the answer is being computed.
         if !self.answers.0.lock().insert(open.clone()) {
             return;
         }
@@ -76,7 +78,8 @@ impl Copies {
                 self.context.tell(asker, &CustodyMessage::LastStarts(starts));
             }
         }
-        // The copies that the disk covers are dropped next.
+        // The evidence is sent first, because the loop below drops the replicas whose contents the asker has on its
+        // disk.
         self.tell_evidence(asker, &asker.name, disk);
         let mut is_busy = self.handovers.hands_back_to(asker);
         for copy in self.copies_of(&asker.name).iter().filter(|copy| copy.head.of != *asker) {
@@ -103,7 +106,8 @@ impl Copies {
                     Some(names.filter(|it| context.site_of(it) == context.site_of(asker)).collect());
             }
         }
-        // Lines carry no routes back to their site.
+        // WAN links never send a site its own routes, so the asker cannot get those of its site's absent members from
+        // here.
         if context.is_far(asker) {
             let absent = self.sets.absent_members_near(asker);
             answer.groups.extend(absent.iter().flat_map(|it| self.sets.groups_of(&it.name)));
@@ -112,7 +116,8 @@ impl Copies {
     }
 
     fn answer_stop(&self, asker: &ReplicaId) -> StopAnswer {
-        // Without a further member this node cannot settle, so only its reads and moves count then.
+        // Without another reachable member, this node cannot finish the recovery after its restart. Then it makes the
+        // asker wait only for sessions that are catching up or moving.
         let may_need =
             || !self.context.reachable().is_empty() || !self.readers.is_empty() || self.handovers.has_moves();
         let is_returning =
@@ -134,7 +139,8 @@ impl Copies {
 
     fn answer_forget(&self, name: &NodeName) -> Forgotten {
         if self.sets.member_answers(name) == Some(false) {
-            // After a restart, a copy may tell of a later start. Without any start, the name has left.
+            // After this node has restarted, a replica may name a later incarnation than the replicated sets do. If no
+            // incarnation is known, a placeholder marks the name as left.
             let copied = self.copies_of(name).into_iter().map(|copy| copy.head.of).max();
             let any = || ReplicaId { name: name.clone(), incarnation: Incarnation(1) };
             let replica = self.sets.last_starts_of([name]).pop().max(copied).unwrap_or_else(any);
@@ -154,7 +160,8 @@ impl Copies {
 
     async fn answer_needs(&self, asker: &ReplicaId, former: &NodeName) -> NeedsAnswer {
         self.readers.meet_origins([origin_of(asker)]);
-        // A session of a node that starts may be only in its copy.
+        // The answer is not final while a node is unreachable or starting: one of its sessions may exist only in its
+        // replica.
         let is_busy = !self.context.reaches_all()
             || self.sets.has_returning()
             || self.copies_of(former).iter().any(KeptCopy::is_untaken) && !self.passes_on();
@@ -190,14 +197,14 @@ impl Copies {
         ClaimsAnswer { last: self.sets.last_change(SESSIONS), reaches_asker }
     }
 
-    /// Returns the copies of a node for which this one answers.
+    /// Returns the replicas of the node `name` for which this node is the responsible keeper.
     fn copies_of(&self, name: &NodeName) -> Vec<KeptCopy> {
         let mut copies = self.context.host.copies();
         copies.retain(|copy| copy.head.of.name == *name && self.answers_for(copy));
         copies
     }
 
-    /// Returns whether this node stops, and leaves its copies to its own keeper.
+    /// Returns whether this node is stopping, and leaves the replicas that it holds to its own keeper.
     fn passes_on(&self) -> bool {
         self.is_stopping() && self.is_whole()
     }

@@ -1,4 +1,5 @@
-//! Custody of [blocks](crate::backlog). Runs move and are copied at once, and their blocks follow.
+//! Fetches and deletes [blocks](crate::backlog), which hold the message bodies of long backlogs. A *run* lists messages
+//! without their bodies. Runs move and are replicated at once, and their blocks follow.
 //!
 //! | message | from, to |
 //! |---|---|
@@ -6,8 +7,8 @@
 //! | `BlockLater` | a node whose slow link is carrying the block's messages anyway puts the request off |
 //! | the question `Blocks` | a node to which no run with these blocks is left asks all others, before it deletes them |
 //!
-//! So the former owner of a session and its keeper have the blocks until the new owner and its keeper have them. A damaged
-//! block is fetched in the same way. A keeper without room declines blocks, and announces whose they are.
+//! So the former owner of a session and its keeper have the blocks until the new owner and its keeper have them. A
+//! damaged block is fetched in the same way. A keeper without room declines blocks, and announces whose they are.
 
 use std::collections::{BTreeSet, HashMap};
 use std::sync::Arc;
@@ -31,24 +32,25 @@ use crate::thin::{ThinCollect, ThinSort};
 
 /// The time between two checks whether the asked node still answers.
 const CHECK_EVERY: Duration = Duration::from_millis(200);
-/// The time after which a request is first repeated.
+/// The time after which a request for a block is first repeated.
 const ASK_AGAIN: Duration = Duration::from_millis(500);
 /// The longest time for a block to arrive.
 const ARRIVES_WITHIN: Duration = Duration::from_secs(30);
-/// The bytes a second that a slow way carries at least. Both times grow by the time for a block, and for those before it, at this rate.
+/// The lowest assumed rate of a slow path, in bytes a second. The timeouts of a request for a block grow by the time to
+/// transfer that block, and those queued before it, at this rate.
 const SLOW_RATE: usize = 2000;
 /// A block is lost if all members have said for this time that they do not have it.
 const LOST_AFTER: Duration = Duration::from_secs(5);
 /// The time between two searches for unused blocks.
 const COLLECT_EVERY: Duration = Duration::from_millis(500);
-/// The least time between two questions about blocks in a cluster with sites. They cross the lines.
+/// The least time between two questions about unused blocks in a cluster with sites, where they load the WAN links.
 const ASK_SITES_EVERY: Duration = Duration::from_secs(5);
 /// No further block is asked for while this many blocks or bytes are on their way.
 const WINDOW: (usize, usize) = (32, 192 << 10);
 /// The most blocks in one question.
 const QUESTION_MAX: usize = 32_768;
 
-/// The blocks that are on their way. No other lock is taken under this one.
+/// The state of block transfers from and to other nodes. No other lock is taken under this one.
 #[derive(Debug, Default)]
 pub(super) struct BlockExchange(Mutex<Exchange>);
 
@@ -58,7 +60,8 @@ struct Exchange {
     asked: HashMap<(u64, ReplicaId), oneshot::Sender<()>>,
     /// When another node last got a block from this one.
     served_at: Option<Instant>,
-    /// The blocks that were lately at the front of a slow stream, each with that time.
+    /// The blocks whose messages were recently next to be forwarded over a slow link, each with the time when that was
+    /// seen.
     forwarded: HashMap<u64, Instant>,
 }
 
@@ -114,20 +117,20 @@ pub(in crate::cluster) async fn fetch_blocks(copies: Arc<Copies>) {
 #[derive(PartialEq)]
 enum Found {
     At(ReplicaId),
-    /// All members have said that they do not have it.
+    /// All members have said that they do not have the block.
     Nowhere,
-    /// A member has not answered.
+    /// The block was not found, but not all members have answered.
     NotYet,
 }
 
 /// Asks one node after the other for a block, `first` before the others.
 async fn search(copies: Arc<Copies>, name: u64, first: Option<ReplicaId>) -> (u64, Found) {
-    // A node that has announced its end still serves its blocks.
+    // A node that has announced its stop still serves its blocks.
     let mut nodes: Vec<_> = copies.context.peers.all().iter().filter_map(|peer| peer.destination()).collect();
     nodes.retain(|node| copies.context.answers(node));
     nodes.thin_sort_by_key(|node| (Some(node) != first.as_ref(), copies.context.is_far(&node.name)));
-    // A node that has just started has all its blocks, and its return may wait for this one.
-    // So may `forget`, which is why a member that is to be forgotten is not awaited.
+    // A node that has just started counts, because it has all its blocks, and its recovery may wait for this search.
+    // `forget` may wait for the search, too, so a member that is being forgotten need not answer.
     let is_given_up = |name: &NodeName| copies.given_up.lock().get(name, clock::now()).is_some();
     let mut have_all_answered = copies.reaches_all_members(is_given_up);
     for node in nodes {
@@ -153,7 +156,8 @@ pub(in crate::cluster) async fn collect_blocks(copies: Arc<Copies>) {
             continue;
         }
         asked_at = clock::now();
-        // A member that is away, or has just started, may have a run, and lack its block.
+        // A member that is unreachable, or has just started, may have a backlog that refers to a block which it has yet
+        // to fetch.
         let reaches_all = copies.reaches_all_members(|_| false) && !copies.sets.has_returning();
         shared.retain(|block| reaches_all || !block.is_lent);
         for part in shared.chunks(QUESTION_MAX) {
@@ -187,12 +191,14 @@ impl Copies {
         asked.into_iter().for_each(|answered| _ = answered.send(()));
     }
 
-    /// Handles that a node has put the request for a block off.
+    /// Handles a node's answer that it will not send a block now. The request ends as unanswered, and is repeated
+    /// later.
     pub(super) fn handle_block_later(&self, from: &ReplicaId, name: u64) {
         self.blocks.0.lock().asked.remove(&(name, from.clone()));
     }
 
-    /// Returns whether the node is past its start, and every member answers, `except` for these.
+    /// Returns whether this node is ready, and every other member answers. Members for which `except` holds are
+    /// ignored.
     fn reaches_all_members(&self, except: impl Fn(&NodeName) -> bool) -> bool {
         let is_there = |name| except(name) || self.sets.member_answers(name) != Some(false);
         self.transport.is_ready() && self.sets.other_members().iter().all(is_there)
@@ -211,7 +217,8 @@ impl Copies {
             && self.context.answers(node)
             && clock::since(began) < ARRIVES_WITHIN + transfer
         {
-            // A link that is replaced loses the request or its answer. A slow line must not carry the block many times.
+            // Repeats the request when the path changes, which loses the request or its answer. Otherwise the pauses
+            // grow, so that a slow link does not carry the block many times.
             if std::mem::replace(&mut way, self.context.way_to(node)) != way || clock::since(began) >= due {
                 self.context.tell(node, &CustodyMessage::WantBlock(name));
                 due = (4 * due).max(ASK_AGAIN + transfer + 4 * self.context.round_trip_to(node));
@@ -229,13 +236,14 @@ impl Copies {
         let (copies, to) = (self.clone(), to.clone());
         spawn(async move {
             if copies.is_forwarded(&to.name, name, clock::now()) {
-                // The pause keeps the requests rare.
+                // Delays the answer, so that the other node does not ask again at once.
                 sleep(4 * ASK_AGAIN).await;
                 return copies.context.tell(&to, &CustodyMessage::BlockLater(name));
             }
             let blocks = copies.context.blocks();
             let bytes = blocks.read_here(name).await;
-            // Silence says that the block is here, and cannot be read just now.
+            // If the block is here but cannot be read now, no answer is sent. An empty answer would mean that it is not
+            // here.
             if bytes.is_some() || !blocks.has(name) {
                 copies.context.wait_for_room(&to).await;
                 bytes.iter().for_each(|_| copies.blocks.0.lock().served_at = Some(clock::now()));
@@ -245,7 +253,8 @@ impl Copies {
         });
     }
 
-    /// Returns whether a slow link carries a block's messages to a node anyway. That node learns only later that a run is gone.
+    /// Returns whether a block's messages are being forwarded to the node `to` over a slow link anyway. Then `to` will
+    /// not need the block, but learns that only later.
     fn is_forwarded(&self, to: &NodeName, name: u64, now: Instant) -> bool {
         let blocks = self.context.peer(to).map(|peer| peer.forwarded_blocks(now)).unwrap_or_default();
         let forwarded = &mut self.blocks.0.lock().forwarded;
@@ -254,13 +263,13 @@ impl Copies {
         !blocks.is_empty() && (blocks.contains(&name) || forwarded.contains_key(&name))
     }
 
-    /// Returns those of these blocks that are not safe here yet.
+    /// Returns those of the named blocks that this node needs and has not safely stored yet.
     pub(super) fn needed_blocks(&self, names: &[u64]) -> BTreeSet<u64> {
         names.iter().copied().filter(|name| self.context.blocks().is_unsafe(*name)).collect_set()
     }
 
-    /// Waits until no node needs a block of this one, which ends, or none has fetched one for long. With a `deadline`, it
-    /// waits at most until then.
+    /// Waits, before this node stops, until no other node needs any of its blocks. Gives up at `deadline`, or without
+    /// one when no block has been fetched for `ARRIVES_WITHIN`.
     pub async fn await_fetches(&self, deadline: Option<Instant>) {
         let began = clock::now();
         for part in self.context.blocks().names().chunks(QUESTION_MAX) {
@@ -278,7 +287,7 @@ impl Copies {
         }
     }
 
-    /// Tells all nodes of which ones this keeper has declined blocks.
+    /// Gossips the names of the nodes whose blocks this keeper has declined for lack of room.
     pub(super) fn announce_declined(&self, copies: &[KeptCopy]) {
         let nodes = copies.iter().filter(|copy| copy.has_declined).filter_map(|copy| copy.nodes.last());
         let names = Vec::from_iter(nodes.map(|node| node.name.as_str()).collect_set()).join(" ");
@@ -287,7 +296,7 @@ impl Copies {
         }
     }
 
-    /// Returns whether this node's keeper has declined any of its blocks.
+    /// Returns whether this node's keeper has declined any of this node's blocks for lack of room.
     pub fn has_declined_blocks(&self) -> bool {
         let declined = self.whole_keeper().map(|keeper| self.context.members.published_by(&keeper).declined);
         declined.is_some_and(|names| names.iter().any(|name| name == self.context.name_of_node().as_str()))

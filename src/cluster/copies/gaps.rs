@@ -1,4 +1,5 @@
-//! Collects the [evidence](StartEvidence) about the earlier starts of a node, and reports those that have left a gap.
+//! Collects [evidence](StartEvidence) of how a node's earlier incarnations have ended, and reports a possible loss for
+//! those whose last state is neither on a disk nor in a replica.
 
 use std::collections::BTreeMap;
 use std::time::Instant;
@@ -12,29 +13,32 @@ use crate::cluster::wire::custody::CustodyMessage;
 use crate::custody::{CopyEnd, CopyEvidence, DiskEnd, FoundState, StartEnd, StartEvidence};
 use crate::machine::{self, clock};
 
-/// The most starts about which evidence is kept. A peer can name any.
+/// The most incarnations about which evidence is kept. The limit is needed because peers can name any number of them.
 const STARTS_MAX: usize = 4096;
 
-/// This node's knowledge of gaps in the states of members.
+/// This node's knowledge of members' incarnations whose last state may be lost.
 #[derive(Default)]
 pub(super) struct Gaps {
-    /// The evidence about the starts of the members that this node has asked about.
+    /// For each incarnation of the members that this node has asked about: how it has ended, and how current its
+    /// replica was.
     evidence: Mutex<BTreeMap<ReplicaId, StartEvidence>>,
-    /// The last copy that each member was told of when it came back. That copy may be dropped by the time it asks again.
+    /// For each restarted member, the last of its replicas that this node has told it about. That replica may be
+    /// dropped by the time the member asks again.
     told: Mutex<BTreeMap<NodeName, CopyEvidence>>,
-    /// The last start of each member that is known to be lost.
+    /// The last incarnation of each member that is known to be lost.
     lost: Mutex<BTreeMap<NodeName, Incarnation>>,
 }
 
 impl Gaps {
-    /// Notes the lost starts of a member, in order. Returns whether the last one is new.
+    /// Records the newest of a member's lost incarnations, which `lost` lists oldest first. Returns whether it differs
+    /// from the one recorded before.
     pub fn is_news(&self, lost: &[ReplicaId]) -> bool {
         lost.last().is_some_and(|it| {
             self.lost.lock().insert(it.name.clone(), it.incarnation) != Some(it.incarnation)
         })
     }
 
-    /// Returns whether any node has told of a copy of a member.
+    /// Returns whether any node has told of a replica of a member.
     pub fn knows_copy_of(&self, name: &NodeName) -> bool {
         self.evidence.lock().iter().any(|(start, it)| start.name == *name && it.copy.is_some())
     }
@@ -46,7 +50,8 @@ impl Gaps {
         }
     }
 
-    /// Adds what a member was told before about the copy of a start, because that answer may have been lost with its link.
+    /// Adds what a member was told before about the replica of an incarnation, because that answer may have been lost
+    /// with its link.
     fn repeat_told(&self, of: &ReplicaId, evidence: &mut StartEvidence) {
         let (mut told, start) = (self.told.lock(), of.incarnation);
         let before = told.get(&of.name).copied();
@@ -58,7 +63,7 @@ impl Gaps {
         }
     }
 
-    /// Like [`Gaps::note`], for a peer with protocol 7.
+    /// Records how the replica of an incarnation has ended, from the older message that peers with protocol 7 send.
     pub fn note_copy(&self, name: NodeName, CopyEvidence { start, series, end }: CopyEvidence) {
         self.note(
             ReplicaId { name, incarnation: start },
@@ -68,7 +73,8 @@ impl Gaps {
 }
 
 impl Copies {
-    /// Tells a node, which may be this one, what is known here of the ended starts of `about`, whose disk has this state.
+    /// Tells `asker`, which may be this node, how the earlier incarnations of the node `about` and their replicas have
+    /// ended. `disk` is the state that `about` has found on its disk.
     pub(super) fn tell_evidence(&self, asker: &ReplicaId, about: &NodeName, disk: &FoundState) {
         for (start, mut evidence) in
             self.evidence_about(about).into_iter().filter(|(start, _)| start != asker)
@@ -93,19 +99,21 @@ impl Copies {
         }
     }
 
-    /// Keeps the evidence about a start whose copy this node has taken over.
+    /// Writes to the replicated sets that this node has taken over an incarnation's replica, with how that incarnation
+    /// ended.
     pub(super) fn note_taken(&self, start: &ReplicaId, now: Instant) {
         if let Some(evidence) = self.evidence_about(&start.name).get(start).filter(|_| self.have_sessions()) {
             self.sets.write_receipt(start, evidence, now);
         }
     }
 
-    /// Reports the starts of a forgotten member that have ended without a current replica.
+    /// Reports a possible loss for each incarnation of a forgotten member that has ended without a current replica.
     pub(super) fn report_forgotten_starts(&self, name: &NodeName) {
         self.report_starts(name, |_| DiskEnd::Missing);
     }
 
-    /// Reports the earlier starts of this node that have ended without their disk or a current replica.
+    /// Reports a possible loss for each earlier incarnation of this node that neither the disk nor a current replica
+    /// covers.
     pub(super) fn report_own_starts(&self) {
         let (config, disk, me) = (&self.context.config, self.disk_state(), self.context.me());
         let last = &config.last_run;
@@ -116,7 +124,8 @@ impl Copies {
             }
             _ => DiskEnd::Running,
         };
-        // An identity without a state has nothing.
+        // The identity file names the last incarnation, but that counts only if its state was restored from the disk,
+        // too.
         let last_start = last
             .start
             .filter(|_| disk.is_restored)
@@ -129,7 +138,8 @@ impl Copies {
         });
     }
 
-    /// A start that is neither the last one nor in the replicated sets was accounted for by a later one.
+    /// Reports the possible losses of a node's incarnations, and drops the evidence about them. An incarnation that is
+    /// neither the last one nor in the replicated sets is skipped, because a later one has accounted for it.
     fn report_starts(&self, name: &NodeName, on_disk: impl Fn(&ReplicaId) -> DiskEnd) {
         let all = Vec::from_iter(self.gaps.evidence.lock().extract_if(.., |start, _| start.name == *name));
         for (_, (start, evidence)) in
@@ -148,7 +158,8 @@ impl Copies {
             let (Some(known), head) = (all.get_mut(&copy.head.of), &copy.head) else { continue };
             let is_complete =
                 head.is_complete || self.context.members.published_by(&head.of).copied >= Some(head.series);
-            // No client waits for a keeper in another site.
+            // Acknowledgements to clients do not wait for a keeper in another site, so its replica may lag unless the
+            // node has stopped cleanly.
             let is_awaited = !self.context.is_far(name) || known.end >= StartEnd::Stopped;
             let end = if copy.has_followed && is_complete && is_awaited {
                 CopyEnd::NodeSilent

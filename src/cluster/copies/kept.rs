@@ -1,4 +1,5 @@
-//! Shows the [`Keeper`](crate::custody::Keeper) the copies on this node, and carries out its steps.
+//! Drives the [`Keeper`](crate::custody::Keeper) state machine: reports the replicas on this node to it, and carries
+//! out its steps.
 
 use std::time::Instant;
 
@@ -13,24 +14,26 @@ use crate::custody::{CopyId, CopyStage, Duty, FoundState, KeeperStep, KeptCopy, 
 use crate::machine::clock;
 
 impl Copies {
-    /// Notes that a start has settled. Returns whether the routes of its earlier starts may go now.
+    /// Notes that a restarted node has recovered the sessions of its earlier incarnations. Returns whether the routes
+    /// of those incarnations may be removed now.
     pub(in crate::cluster) fn admit_settled(&self, start: &ReplicaId) -> bool {
         let copies = self.context.host.copies();
         self.keeper.lock().handle_settled(start, &copies)
     }
 
-    /// Returns whether a client that was last heard at this time has fallen silent together with most other nodes. Then
-    /// this node has probably lost its network, and its keeper publishes the client's will.
+    /// Returns whether a client, last heard at `heard`, has fallen silent together with most other nodes. Then this
+    /// node has probably lost its network, and this node's keeper publishes the client's will.
     pub fn is_cut_off_from(&self, heard: Instant, now: Instant) -> bool {
         self.separation.lock().is_cut_off_after(heard, now)
     }
 
-    /// Returns whether a copy was compared with the disk of its node's next start.
+    /// Returns whether a replica was compared with the state that its node has found on disk after a restart.
     pub(in crate::cluster) fn is_judged(&self, copy: CopyId) -> bool {
         self.keeper.lock().is_judged(copy)
     }
 
-    /// Handles the copies on this node.
+    /// Does the periodic work for the replicas on this node: passes them on, publishes their wills, takes them over or
+    /// drops them.
     pub(in crate::cluster) fn handle_tick(&self, now: Instant) {
         let copies = self.context.host.copies();
         self.end_published_wills(now);
@@ -75,7 +78,7 @@ impl Copies {
                 .single_copy_seconds
                 .inc_by(now.saturating_duration_since(since).as_secs_f64());
         }
-        // Other tasks get a turn before the takeover goes on.
+        // A takeover that has used up its time resumes after a short pause, so that other tasks can run.
         *self.resumes_at.lock() = is_cut_short.then(|| clock::now() + ROUND / 20);
     }
 
@@ -92,7 +95,8 @@ impl Copies {
         earliest([resumes_at, stands_in.then(|| next_round(now)), waits.then(|| next_slow_round(now))])
     }
 
-    /// Returns whether a keeper may be about to say that it has taken over this node's state: after a start, or a long split.
+    /// Returns whether a keeper may be about to say that it has taken over this node's state. That happens after a
+    /// restart or a long partition.
     pub fn awaits_notice(&self, now: Instant) -> bool {
         let was_apart = self.separation.lock().was_long(now);
         self.context.phase() == Phase::Restored || was_apart && self.sets.has_met_lately(now)
@@ -106,7 +110,9 @@ impl Copies {
         2 * (seen + 1) < others.len() + 1
     }
 
-    /// Returns whether this node answers for a copy: no keeper that has passed it on does. A keeper that stops does not.
+    /// Returns whether this node is the responsible keeper of another node's replica. It is, unless the replica is
+    /// still arriving, or an earlier keeper that passed it on is still reachable. A stopping keeper counts as
+    /// unreachable.
     pub(super) fn answers_for(&self, copy: &KeptCopy) -> bool {
         let me = self.context.me();
         let is_away = |node: &ReplicaId| {
@@ -115,17 +121,20 @@ impl Copies {
         !copy.head.is_arriving && copy.head.of != me && copy.nodes.iter().skip(1).all(is_away)
     }
 
-    /// Handles the state that a later start of a copy's node has found.
+    /// Compares a replica with the state that its node has found on disk after restarting as `start`, and acts on the
+    /// result.
     pub(super) fn handle_disk(&self, copy: &KeptCopy, start: Incarnation, disk: &FoundState, now: Instant) {
         let steps = self.keeper.lock().handle_disk(copy, start, disk);
         steps.into_iter().for_each(|step| _ = self.keep(copy, step, now));
     }
 
-    /// Gives this node's own keeper a copy that is in no other place.
+    /// Passes a replica on to this node's own keeper while the node that sent it is unreachable, so that two nodes have
+    /// it.
     fn pass_on_if_alone(&self, copy: &KeptCopy) {
         let is_alone =
             !copy.head.is_arriving && copy.nodes.last().is_some_and(|node| !self.context.is_reachable(node));
-        // A node that stops takes no further batch, and ends its links.
+        // A stopping keeper refuses further changes and closes its links, so it cannot conclude that the other node is
+        // silent.
         if !self.is_stopping() {
             self.context.host.note_silent(copy.id, is_alone);
         }
@@ -152,7 +161,8 @@ impl Copies {
         }
     }
 
-    /// Carries out a step. Returns whether it has run out of time.
+    /// Carries out one step of the keeper for a replica. Returns `true` if the step is a takeover that has run out of
+    /// time.
     fn keep(&self, copy: &KeptCopy, step: KeeperStep, now: Instant) -> bool {
         let (context, host, id) = (&self.context, &self.context.host, copy.id);
         match step {

@@ -1,4 +1,5 @@
-//! Announces the sessions that have ended with all their places. Only their claims still tell of them.
+//! Reports the sessions that are lost because no disk and no replica has them. Only their claims show that they
+//! existed.
 
 use std::collections::BTreeMap;
 
@@ -15,7 +16,7 @@ use crate::thin::ThinCollect;
 /// The most claims in one message.
 const CLAIMS_MAX: usize = 100;
 
-/// Announces the sessions of the starts before this one that are not accounted for.
+/// Reports as lost the sessions of a node's incarnations before `start` that no disk or replica in `found` covers.
 pub(super) fn announce_before(context: &ClusterContext, sets: &Sets, start: &ReplicaId, found: &Accounted) {
     let mut lost = sets.starts_of(&start.name);
     lost.retain(|it| it < start && found.lacks(it));
@@ -24,8 +25,8 @@ pub(super) fn announce_before(context: &ClusterContext, sets: &Sets, start: &Rep
     tell_owners(context, sets, &lost);
 }
 
-/// Announces the sessions of a peer's [skipped](Accounted::skips) starts that no other start has claimed. The peer cannot do
-/// that itself, because a node keeps no claims of its own earlier starts.
+/// Reports as lost the sessions of a peer's [skipped](Accounted::skips) incarnations, unless they were claimed again.
+/// The peer cannot do that itself, because a node keeps no claims of its own earlier incarnations.
 pub(super) fn announce_skipped(
     context: &ClusterContext,
     sets: &Sets,
@@ -44,9 +45,9 @@ pub(super) fn announce_skipped(
     }
 }
 
-/// Announces the lasting sessions that these starts of a node have claimed, unless another node has claimed them since. No
-/// disk and no copy has these starts. Each session counts as one message, because no node knows how many it had.
-/// Returns whether there is any.
+/// Reports as lost the persistent sessions of `starts`, incarnations of one node that no disk or replica covers.
+/// Sessions that another node has claimed since are skipped. Each session counts as one message, because no node knows
+/// how many it had. Returns whether any was reported.
 pub(super) fn announce(context: &ClusterContext, sets: &Sets, starts: &[ReplicaId]) -> bool {
     let mut lost = claims_of(sets, starts);
     lost.retain(|client, _| sets.session_node(client).is_some_and(|owner| owner == starts[0].name));
@@ -54,7 +55,8 @@ pub(super) fn announce(context: &ClusterContext, sets: &Sets, starts: &[ReplicaI
     !lost.is_empty()
 }
 
-/// Has all nodes announce the messages that they have kept for a node whose sessions are lost.
+/// Tells all reachable nodes, and this one, to report as lost the messages that they keep for `of`, whose sessions are
+/// lost.
 pub(super) fn tell_origins(context: &ClusterContext, sets: &Sets, streams: &Streams, of: &NodeName) {
     for origin in &context.reachable() {
         context.tell(origin, &CustodyMessage::SessionsLost(of.clone()));
@@ -62,7 +64,8 @@ pub(super) fn tell_origins(context: &ClusterContext, sets: &Sets, streams: &Stre
     announce_kept(sets, streams, of, &context.me());
 }
 
-/// Announces the messages for such a node, if no start of it is known, or one other than `teller` has had a lasting session.
+/// Reports as lost the messages kept here for the node `of`, whose sessions are lost. Does so only if no incarnation of
+/// `of` is known, or one other than `teller` has had a persistent session.
 pub(super) fn announce_kept(sets: &Sets, streams: &Streams, of: &NodeName, teller: &ReplicaId) {
     let had_session = |start: &ReplicaId| start != teller && !sets.lasting_sessions_of(start).is_empty();
     if sets.unheard_members().contains(of) || sets.starts_of(of).iter().any(had_session) {
@@ -70,8 +73,8 @@ pub(super) fn announce_kept(sets: &Sets, streams: &Streams, of: &NodeName, telle
     }
 }
 
-/// Tells the nodes that have claimed such sessions since. Only they know whether they have got them. Returns whether
-/// this node has announced any.
+/// Tells the nodes that have since claimed sessions of the lost incarnations `starts`. Only those owners know whether
+/// they have received the old sessions. Returns whether this node, as such an owner, has reported a loss.
 pub(super) fn tell_owners(context: &ClusterContext, sets: &Sets, starts: &[ReplicaId]) -> bool {
     let mut by_owner = BTreeMap::<ReplicaId, Vec<_>>::new();
     for (client, lost) in claims_of(sets, starts) {
@@ -91,7 +94,8 @@ pub(super) fn tell_owners(context: &ClusterContext, sets: &Sets, starts: &[Repli
     announce_replaced(context, &own)
 }
 
-/// Like [`announce`], for the sessions with these lost claims whose clients have had to begin new ones, which are here.
+/// Reports a lost session for each of these clients that has had to begin a new session on this node. `claims` has the
+/// claims of the lost sessions. Returns whether any was reported.
 pub(super) fn announce_replaced(context: &ClusterContext, claims: &[(String, Stamp)]) -> bool {
     let replaced: Vec<_> =
         claims.iter().filter(|(client, lost)| context.host.has_begun_without(client, *lost)).collect();

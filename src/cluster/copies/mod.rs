@@ -1,21 +1,27 @@
-//! Custody: all that a node answers for is also on a second node, its keeper, so that it outlives the machine.
+//! Replicates a node's sessions, wills and waiting messages to a second node, its keeper, so that they outlive the
+//! machine. The code calls this protocol *custody*.
 //!
-//! State goes only on a receipt from the node that has it now. Silence only ever makes more copies.
+//! For example, node A queues a message on `cmd/car-7` for the offline client `car-7`, and sends the change to its
+//! keeper B. If A dies, B continues the session from the replica, and `car-7` still gets the message.
+//!
+//! A node deletes state only on a receipt from the node that has that state now. Silence only ever leads to more
+//! replicas.
 //!
 //! | when | who does what | file |
 //! |---|---|---|
 //! | always | a node sends its keeper its state, and then each batch of changes. Clients are told what follows from a batch when the keeper has it | `own`, `receiving` |
-//! | a new copy is complete | keepers drop the copies with lower numbers | `kept` |
-//! | the node cannot be reached | its keeper passes the copy on to its own keeper, delivers its streams, and continues a session whose client connects elsewhere | `kept` |
-//! | it stays away | the keeper publishes its wills and takes over the rest, unless the keeper is in a minority | `kept`, `takeover` |
-//! | its process has stood still | it reads from no client until it knows which sessions have moved | `waking` |
+//! | a new replica is complete | keepers drop the replicas with lower numbers | `kept` |
+//! | the node cannot be reached | its keeper passes the replica on to its own keeper, delivers its streams, and continues a session whose client connects elsewhere | `kept` |
+//! | the node stays unreachable | the keeper publishes its wills and takes over the rest, unless the keeper is in a minority | `kept`, `takeover` |
+//! | its process was suspended | it reads from no client until it knows which sessions have moved | `waking` |
 //! | it starts again | it tells all nodes what its disk has. Keepers drop what that covers, and offer it the rest. Until then its old routes count, and origins keep their forwards | `returning` |
-//! | no disk and no copy has a start that ends | a peer of its next start, or the node that forgets it, announces its sessions as lost | `lost_sessions` |
-//! | neither its disk nor a current copy has it | its next start, or the node that forgets it, announces a loss | `gaps` |
+//! | no disk and no replica has an incarnation that ends | a peer of its next incarnation, or the node that forgets it, reports its sessions as lost | `lost_sessions` |
+//! | neither its disk nor a current replica has it | its next incarnation, or the node that forgets it, reports a loss | `gaps` |
 //! | a run is on a node that lacks its block | that node fetches the block from any other. No node deletes a block that another one has still to fetch | `blocks` |
-//! | it stops or leaves | it waits until its copy and those that it keeps are in two places again, or are taken over | `parting` |
+//! | it stops or leaves | it waits until its replica and those that it keeps are in two places again, or are taken over | `parting` |
 //!
-//! All of this is asked in rounds (`questions`), and answered in `answering`. The machines of [`custody`](crate::custody) decide.
+//! Nodes ask each other in rounds (`questions`), and answer in `answering`. The state machines of
+//! [`custody`](crate::custody) decide.
 //!
 //! With `session_copies = 1`, the keeper gets only the [wills](CopyScope::Wills) of the connected clients.
 
@@ -67,7 +73,7 @@ pub(super) use waking::watch_pulse;
 /// The most members that are being forgotten at one time. A cluster has fewer.
 const GIVEN_UP_MAX: usize = 1000;
 
-/// The copy of this node's state, and those of other nodes.
+/// Manages the replica of this node on its keeper, and the replicas that this node keeps for other nodes.
 pub struct Copies {
     context: Arc<ClusterContext>,
     transport: Arc<ClusterTransport>,
@@ -79,18 +85,21 @@ pub struct Copies {
     heirs: Arc<Heirs>,
     handovers: Arc<Handovers>,
     own: Mutex<OwnCopy>,
-    /// The last series, and how many of its pieces the keeper has.
+    /// The keeper's last acknowledgement: the number of this node's replica, and how many pieces of it the keeper has.
     acknowledged: watch::Sender<(u64, u64)>,
     incoming: IncomingCopies,
     keeper: Mutex<Keeper>,
     separation: Mutex<Separation>,
-    /// The claim and the delay up to which this node has ended the wills that keepers have published.
+    /// The newest claim and the longest will delay for which keepers have published wills of this node's clients, as
+    /// far as this node has acted on that.
     ended_wills: Mutex<Option<(rumormq_gossip::Stamp, std::time::Duration)>>,
-    /// Whether wills have to be compared with the retained messages of a member that this node has met.
+    /// Whether a long partition has just healed. Then the retained messages must be checked for wills of connected
+    /// clients that the other side has published.
     is_reuniting: std::sync::atomic::AtomicBool,
-    /// The last tick, if the node has lacked a whole copy then.
+    /// The time of the last tick, if this node lacked a complete replica then. It feeds the metric of unreplicated
+    /// time.
     single_at: Mutex<Option<Instant>>,
-    /// When a takeover goes on that has run out of time.
+    /// When to resume a takeover that was paused to let other tasks run.
     resumes_at: Mutex<Option<Instant>>,
     questions: OpenQuestions,
     answers: answering::OpenAnswers,
@@ -98,12 +107,12 @@ pub struct Copies {
     blocks: blocks::BlockExchange,
     /// The members that leave or are to be forgotten, for as long as a node asks about them.
     given_up: Mutex<ExpiringMap<NodeName, ()>>,
-    /// See [`PROCESS`].
+    /// A random number that identifies this process. It is gossiped under the key [`PROCESS`].
     process: u64,
     life: Mutex<Life>,
-    /// Held while steps of the life are carried out.
+    /// Held while steps of the lifecycle state machine are carried out, so that they run in order.
     life_steps: Mutex<()>,
-    /// Notified when the life may need rounds of questions again.
+    /// Notified when the recovery after a restart may have to question the other nodes again.
     has_rounds: Notify,
 }
 
@@ -161,7 +170,7 @@ impl Copies {
         returning.into_iter().chain([(PROCESS.to_owned(), format!("{:016x}", self.process))]).collect()
     }
 
-    /// Returns whether keepers get sessions, as far as this node's settings tell.
+    /// Returns whether replicas contain sessions and not only wills, going by this node's settings.
     fn have_sessions(&self) -> bool {
         self.own.lock().scope != Some(CopyScope::Wills)
     }
@@ -183,7 +192,7 @@ impl Copies {
         }
     }
 
-    /// Handles a peer's message about custody.
+    /// Handles a peer's message of the custody protocol: replicas, takeovers, blocks and recovery after a restart.
     pub(super) fn handle_custody(self: &Arc<Self>, from: &ReplicaId, message: CustodyMessage) {
         let now = clock::now();
         match message {

@@ -1,4 +1,4 @@
-//! The copy of this node's state: the choice of its keeper, and the batches for it.
+//! The replica of this node's state: chooses its keeper, and sends that keeper the batches of changes.
 
 use std::time::{Duration, Instant};
 
@@ -18,25 +18,25 @@ use crate::machine::clock;
 const SILENT_FOR: Duration = Duration::from_secs(10);
 /// The time between two searches for a better keeper than one that works.
 const REVIEW_EVERY: Duration = Duration::from_millis(500);
-/// The number of pieces that stands for a refusal.
+/// The value in place of a count of acknowledged pieces that means that the keeper has refused the replica.
 const REFUSED: u64 = u64::MAX;
 
-/// The copy of this node's state.
+/// This node's record of its own replica: which keeper has it, and how complete it is.
 #[derive(Debug, Default)]
 pub(super) struct OwnCopy {
     keeper: Option<ReplicaId>,
-    /// The number of this copy. It grows with each keeper.
+    /// The number of the current replica. It grows each time a replica is begun from scratch.
     series: u64,
-    /// Whether the keeper has everything, and clients wait for it.
+    /// Whether the replica is complete, so that acknowledgements to clients wait for the keeper.
     is_whole: bool,
-    /// Whether the keeper had still to fetch a block at its last answer.
+    /// Whether the keeper, at its last answer, had yet to fetch a block of message bodies.
     lacks_blocks: bool,
-    /// Whether the keeper can continue the copy after a silence.
+    /// Whether the keeper can continue the replica after a silence.
     may_resume: bool,
     /// The last keeper that did not answer, and when that was last noticed.
     silent: Option<(ReplicaId, Instant)>,
     reviewed_at: Option<Instant>,
-    /// The bytes of records that the keeper has just said that it can hold.
+    /// The bytes of this node's history records for which the keeper has just said that it has room.
     room_for_records: Option<usize>,
     /// Whether the node leaves. Its keeper may then be in another site.
     is_leaving: bool,
@@ -49,7 +49,7 @@ pub(super) struct OwnCopy {
 /// The part of a node's state that its keeper gets.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum CopyScope {
-    /// All that the node answers for.
+    /// Everything: sessions, wills and waiting messages.
     Sessions,
     /// Only the wills.
     Wills,
@@ -65,18 +65,19 @@ impl CopyScope {
     }
 }
 
-/// The state of the node that keeps the copy.
+/// The state of the node that keeps the replica.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum KeeperChoice {
-    /// It is newly chosen and has nothing yet.
+    /// The keeper is newly chosen and has nothing yet.
     New,
-    /// It takes the batches.
+    /// The keeper is receiving this node's changes.
     Working,
-    /// It does not answer, and no other node can take its place. It may continue from its position.
+    /// The keeper does not answer, and no other node can replace it. If it returns, the replica may resume where it
+    /// stopped.
     Silent,
 }
 
-/// One copy of this node's state, as its sender knows it.
+/// The sender's handle to one replica of this node: its keeper, its number, and the keeper's acknowledgements.
 #[derive(Debug)]
 pub struct CopyTarget {
     keeper: ReplicaId,
@@ -87,9 +88,9 @@ pub struct CopyTarget {
 /// The last answer of a keeper.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum CopyAnswer {
-    /// It has this many pieces.
+    /// The keeper has received this many pieces of the replica.
     Pieces(u64),
-    /// It takes no more of this copy.
+    /// The keeper accepts no more pieces of this replica.
     Refused,
 }
 
@@ -112,20 +113,20 @@ impl CopyTarget {
 }
 
 impl Copies {
-    /// Ends the copy. The next one begins with all of the node's state.
+    /// Abandons this node's current replica. The next keeper is sent all of the node's state.
     pub fn begin_copy_anew(&self) {
         let mut own = self.own.lock();
         (own.keeper, own.is_whole) = (None, false);
     }
 
-    /// Returns the present copy, if there is a keeper.
+    /// Returns the present replica, if there is a keeper.
     pub fn target(&self) -> Option<CopyTarget> {
         let own = self.own.lock();
         let (keeper, series) = (own.keeper.clone()?, own.series);
         Some(CopyTarget { keeper, series, acknowledged: self.acknowledged.subscribe() })
     }
 
-    /// Returns the state of the way to a copy's keeper.
+    /// Returns the state of the link or path to a replica's keeper.
     pub fn way_to(&self, CopyTarget { keeper, .. }: &CopyTarget) -> KeeperWay {
         KeeperWay {
             is_reachable: self.context.is_reachable(keeper),
@@ -141,19 +142,19 @@ impl Copies {
         }
     }
 
-    /// Returns the delay of the way to a copy's keeper, if that is in this site.
+    /// Returns the network delay to a replica's keeper, if the keeper is in this site.
     pub fn delay_to(&self, to: &CopyTarget) -> Option<Delay> {
         self.context.peer(&to.keeper.name).filter(|peer| !peer.is_far()).map(|peer| peer.delay())
     }
 
-    /// Sends a piece of a copy. Returns whether the way has room for another one.
+    /// Sends a piece of this node's replica to the keeper. Returns whether the send queue has room for another piece.
     pub fn send_piece(&self, to: &CopyTarget, CopyPiece { number, bytes, is_last }: CopyPiece<'_>) -> bool {
         self.context
             .send_once(&to.keeper, &CopyMessage::Piece(Piece { series: to.series, number, bytes, is_last }));
         self.context.has_room(&to.keeper)
     }
 
-    /// Notes whether a copy's keeper is silent. Then another one is chosen, if there is any.
+    /// Notes whether a replica's keeper is silent. Then another one is chosen, if there is any.
     pub fn note_silent(&self, CopyTarget { keeper, .. }: &CopyTarget, is_silent: bool) {
         let mut own = self.own.lock();
         match is_silent {
@@ -162,24 +163,24 @@ impl Copies {
         }
     }
 
-    /// Notes whether the keeper has everything, and clients wait for it.
+    /// Notes whether this node's replica is complete, so that acknowledgements to clients wait for the keeper.
     pub fn note_whole(&self, is_whole: bool) {
         let mut own = self.own.lock();
         own.is_whole = is_whole && own.keeper.is_some();
     }
 
-    /// Returns whether the keeper is in another site. Then no client waits for it.
+    /// Returns whether the keeper is in another site. Acknowledgements to clients do not wait for such a keeper.
     pub fn is_keeper_far(&self) -> bool {
         let keeper = self.own.lock().keeper.clone();
         keeper.is_some_and(|keeper| self.context.is_far(&keeper.name))
     }
 
-    /// Returns whether the keeper has still to fetch a block of the copy.
+    /// Returns whether the keeper has still to fetch a block of the replica.
     pub fn keeper_lacks_blocks(&self) -> bool {
         self.own.lock().lacks_blocks
     }
 
-    /// Tells a node whose keeper this one is how many bytes of its records fit here.
+    /// Tells a node whose replica is kept here how many bytes of its history records fit on this node.
     pub fn tell_room_for_records(&self, to: &ReplicaId, bytes: usize) {
         if self.context.protocol_of(to) >= Some(QUIET_PROTOCOL) {
             self.context.tell(to, &CustodyMessage::RoomForRecords(bytes as u64));
@@ -193,7 +194,8 @@ impl Copies {
         }
     }
 
-    /// Takes the bytes of records that the keeper can hold, if it has said since the last call that there are more.
+    /// Returns the keeper's limit for this node's history records in bytes, if the keeper has sent one since the last
+    /// call.
     pub fn take_room_for_records(&self) -> Option<usize> {
         self.own.lock().room_for_records.take()
     }
@@ -214,14 +216,15 @@ impl Copies {
     pub(super) fn handle_refused(&self, series: u64) {
         if self.own.lock().series == series {
             self.begin_copy_anew();
-            // A refusal is an answer, so this keeper may have the next copy.
+            // A keeper that refuses is not silent, so it may be chosen again for the next replica.
             self.own.lock().silent = None;
             self.handle_ack(series, REFUSED, false);
             self.context.host.want_batch();
         }
     }
 
-    /// Returns the keeper if it has all that this node answers for: its own state, and the copies of nodes that are away.
+    /// Returns this node's keeper if it is reachable and has everything: this node's own state, and the replicas that
+    /// this node holds of unreachable nodes.
     pub(super) fn whole_keeper(&self) -> Option<ReplicaId> {
         let is_there = |node: &ReplicaId| self.context.answers(node) && self.context.is_reachable(node);
         let keeper = {
@@ -233,8 +236,8 @@ impl Copies {
         (is_there(&keeper) && alone.all(|copy| copy.nodes.last().is_some_and(is_there))).then_some(keeper)
     }
 
-    /// Returns the state of the node that keeps the copy. If that is gone or silent, or another one is better, chooses
-    /// another one. Returns `None` if no other node can keep the copy.
+    /// Returns the state of this node's keeper. Chooses a new keeper if the current one is gone or silent, or another
+    /// node is better suited. Returns `None` if no node can be the keeper.
     pub fn keeper(&self, scope: CopyScope) -> Option<KeeperChoice> {
         let now = clock::now();
         let (present, silent, may_resume) = {
@@ -256,7 +259,8 @@ impl Copies {
         let mut able = self.able_keepers();
         let silent = silent.filter(|(_, since)| now < *since + SILENT_FOR).map(|(silent, _)| silent);
         able.retain(|target| Some(&target.replica) != silent.as_ref());
-        // On a thin network, a keeper that answers is only slow. Another one would need all of the state.
+        // On a low-bandwidth network, a keeper that still answers is only slow. It is not replaced, because a new
+        // keeper would need all of the state.
         if working.is_none()
             && may_resume
             && self.transport.conditions().is_thin
@@ -273,7 +277,7 @@ impl Copies {
         if working.is_some_and(|keeper| able.is_empty() || able.iter().any(|it| it.replica == *keeper)) {
             return Some(KeeperChoice::Working);
         }
-        // A copy is a steady flow, which should burden no other node.
+        // Prefers the keepers with the fewest hops, because replication is steady traffic that would burden the relays.
         let hops_to =
             |target: &DrainTarget| self.context.path_to(&target.replica).map(|path| path.through.len());
         if let Some(fewest) = able.iter().filter_map(hops_to).min() {
@@ -332,12 +336,13 @@ impl Copies {
             .any(|peer| !peer.is_far() && peer.name() != self.context.name_of_node())
     }
 
-    /// Notes that this node leaves. If no other node of its site is there, one of another site gets all that it has.
+    /// Notes that this node leaves. If no node of its site is reachable, a node of another site may become its keeper.
     pub fn note_leaving(&self) {
         self.own.lock().is_leaving = true;
     }
 
-    /// Returns whether this node may leave only when another one has its copy. Those that stay would never learn of a loss.
+    /// Returns whether this node may leave only after a keeper has its replica. The remaining nodes would never learn
+    /// of a loss.
     pub fn must_hand_over(&self) -> bool {
         let peers = &self.context.peers;
         let is_needed = !self.sets.all_others_go()
@@ -346,7 +351,7 @@ impl Copies {
         is_needed && self.own.lock().scope == Some(CopyScope::Sessions)
     }
 
-    /// Returns the nodes that can keep a copy.
+    /// Returns the nodes that can keep a replica.
     fn able_keepers(&self) -> Vec<DrainTarget> {
         let mut able = self.handovers.drain_targets();
         let is_leaving = self.own.lock().is_leaving;
@@ -356,7 +361,7 @@ impl Copies {
         able
     }
 
-    /// Announces the current keeper to all nodes, because it has everything.
+    /// Tells all nodes that this node's replica is complete, and which keeper has it.
     pub fn name_keeper(&self, scope: CopyScope) {
         let (keeper, series) = {
             let own = self.own.lock();
@@ -369,13 +374,13 @@ impl Copies {
         self.transport.announce(scope.key(), keeper.name.to_string());
     }
 
-    /// Returns whether all that this node answers for is in two places, or there is no node to copy it to.
+    /// Returns whether the keeper has everything that this node is responsible for, or no node could be the keeper.
     pub fn is_whole(&self) -> bool {
         self.whole_keeper().is_some()
             || !self.able_keepers().iter().any(|it| self.context.answers(&it.replica))
     }
 
-    /// Returns the name of the node that has a copy of all that `replica` answers for, as far as is known here.
+    /// Returns the name of the keeper that has a complete replica of the given incarnation, as far as is known here.
     pub fn copy_of(&self, replica: &ReplicaId) -> Option<String> {
         if *replica != self.context.me() {
             return self.context.members.published_by(replica).keepers.present;

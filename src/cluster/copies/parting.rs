@@ -12,8 +12,9 @@ use crate::custody::{Forgotten, NeededBlocks, Pace, Stopping, Takeover};
 use crate::machine::clock;
 
 impl Copies {
-    /// Finds the nodes that had fallen silent, unnoticed, before this keeper began to stop. Their copies are not outdated.
-    /// The question follows the announcement of the stop, so a node that goes on without this keeper answers it.
+    /// Checks, while this keeper stops, whether the nodes whose replicas it holds still answer. A node that answers
+    /// goes on without this keeper, because the question follows the announcement of the stop. A node that does not had
+    /// failed unnoticed before, so its replica is not outdated.
     pub(super) async fn probe_copied_nodes(self: Arc<Self>) {
         let (context, mut asker) = (&self.context, Asker::new(&self, Pace::PROMPT));
         let mut copies = context.host.copies();
@@ -32,7 +33,7 @@ impl Copies {
         }
     }
 
-    /// Waits until the other nodes of the site have all that they answer for in two places without this node, which stops.
+    /// Waits until the other nodes of the site have complete replicas without this node, which is stopping.
     pub async fn await_whole(&self) {
         let (mut asker, mut stopping) = (Asker::new(self, Pace::PROMPT), Stopping::new(clock::now()));
         loop {
@@ -47,8 +48,9 @@ impl Copies {
         }
     }
 
-    /// Has the keeper take over what this node still has, because it leaves, and waits until its sessions have all that
-    /// was sent to it. Its routes must count until then. Call this when the keeper has got its last batch.
+    /// Asks the keeper to take over the remaining state of this node, which leaves. Waits until the moved sessions have
+    /// all messages that were sent to this node, whose routes must stay until then. Call this when the keeper has the
+    /// last batch.
     pub async fn hand_over(&self) {
         let question = CustodyQuestion::TakeOver(self.context.name_of_node().clone());
         let (mut asker, mut takeover) = (Asker::new(self, Pace::PROMPT), Takeover::default());
@@ -59,8 +61,8 @@ impl Copies {
         }
     }
 
-    /// Ends the membership of a node that will not come back on all nodes, as if it had left. Its keeper takes over
-    /// first. Any member that is away may be that keeper, so this waits until each is back or is to be forgotten, too.
+    /// Removes a node that will not come back from the cluster, as if it had left. Its keeper takes over first. Any
+    /// unreachable member may be that keeper, so this waits until each is back or is being forgotten, too.
     pub async fn forget(&self, name: &NodeName) {
         if self.possible_keepers(name).iter().any(|it| self.sets.member_answers(it) == Some(false)) {
             tracing::warn!(member = %name, "the member is forgotten only when all other members are back or forgotten, too: bring them back, and run `rumormq forget` again if this node restarts first");
@@ -84,14 +86,16 @@ impl Copies {
         }
     }
 
-    /// Announces what is lost with a member that is forgotten. `had_copy` says whether a keeper has just taken its sessions.
+    /// Reports what is lost with a forgotten member. `had_copy` says whether a keeper has just taken over its sessions.
     fn announce_forgotten(&self, name: &NodeName, had_copy: bool) {
         let Copies { context, sets, .. } = self;
         let starts = sets.starts_of(name);
-        // A keeper that was away lacks the newest sessions. It has claimed all others by now.
+        // A keeper that was unreachable for a time lacks the newest sessions. It has claimed all others by now, so the
+        // lost ones are known once this node has converged.
         let is_known = !had_copy || sets.node().converged();
         let is_any_lost = is_known && lost_sessions::announce(context, sets, &starts);
-        // Otherwise sessions from the copy may still be offered to their owners, and read what was kept.
+        // With a replica, its sessions may still reach their new owners and read the messages kept for them, so these
+        // are not lost.
         if !had_copy {
             let is_any_replaced = lost_sessions::tell_owners(context, sets, &starts);
             let is_unknown = starts.is_empty() && !self.gaps.knows_copy_of(name);
@@ -103,10 +107,10 @@ impl Copies {
         sets.share_losses(clock::now());
     }
 
-    /// Returns the other members that may have a copy of a node, and are not to be forgotten themselves.
+    /// Returns the other members that may have a replica of a node, and are not to be forgotten themselves.
     fn possible_keepers(&self, of: &NodeName) -> BTreeSet<NodeName> {
         let (now, mut members) = (clock::now(), self.sets.other_members());
-        // A keeper is in the site of its node, unless that has named one elsewhere.
+        // A node's keeper is in the same site, unless the node has announced a keeper in another site.
         let starts = self.sets.starts_of(of);
         let named: Vec<_> =
             starts.iter().filter_map(|it| self.context.members.published_by(it).keepers.present).collect();

@@ -17,16 +17,16 @@ use crate::custody::{Answers, Pace, RoundStep, Rounds, Way};
 use crate::machine::clock;
 use crate::thin::ThinCollect;
 
-/// The time between two checks for news.
+/// The time between two checks whether a change should end the pause between rounds of questions early.
 const CHECK_EVERY: Duration = Duration::from_secs(1);
-/// The most answers of one node to one question that wait for their asker. A question is repeated less often.
+/// The room for unread answers to one question, for each asked node. A question is repeated fewer times than this.
 const REPEATS_MAX: usize = 8;
 
 /// The askers that wait for answers, by the numbers of their questions.
 #[derive(Default)]
 pub(super) struct OpenQuestions(Mutex<BTreeMap<u64, mpsc::Sender<(ReplicaId, Held)>>>);
 
-/// A task that asks questions.
+/// Sends questions to other nodes in paced rounds, and collects their answers.
 pub(super) struct Asker<'a> {
     copies: &'a Copies,
     rounds: Rounds<Held>,
@@ -52,7 +52,7 @@ impl<'a> Asker<'a> {
     /// Waits until the next round is due.
     pub async fn next_round(&mut self) {
         while let Some(end) = self.poll_pause() {
-            // The queue may be gone sooner.
+            // Wakes up early to compute the pause again, because the congestion that lengthened it may be over.
             sleep_until(end.min(clock::now() + wakeups::SLOW_ROUND).into()).await;
         }
     }
@@ -75,7 +75,7 @@ impl<'a> Asker<'a> {
         self.ask_with_own(&self.copies.context.reachable(), question).await
     }
 
-    /// Asks these nodes, and then this one.
+    /// Asks `nodes` the question, then answers it on this node, too. Returns all answers.
     pub async fn ask_with_own<A: Answer>(
         &mut self,
         nodes: &[ReplicaId],
@@ -88,7 +88,7 @@ impl<'a> Asker<'a> {
         }
     }
 
-    /// Asks these nodes.
+    /// Sends the question to `nodes`, repeats it where needed, and returns the answers that arrive in this round.
     pub async fn ask<A: Answer>(&mut self, nodes: &[ReplicaId], question: &CustodyQuestion) -> Answers<A> {
         let Copies { context, questions, .. } = self.copies;
         let (number, (sender, mut arrivals)) =
@@ -122,7 +122,7 @@ impl<'a> Asker<'a> {
 }
 
 impl Copies {
-    /// Returns this node and those that a round has asked, as origins.
+    /// Returns the origin numbers (as in publish IDs) of this node and of the nodes that a round has asked.
     pub(super) fn origins_in<A>(&self, answers: &Answers<A>) -> BTreeSet<u64> {
         answers.asked.iter().chain([&self.context.me()]).map(origin_of).collect_set()
     }

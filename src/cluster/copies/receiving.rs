@@ -1,4 +1,4 @@
-//! Puts together the batches of the nodes whose keeper this one is.
+//! The keeper's end of replication: assembles the pieces that other nodes send into batches of changes.
 
 use std::collections::BTreeMap;
 
@@ -9,7 +9,7 @@ use super::Copies;
 use crate::cluster::context::SESSION_MAX;
 use crate::cluster::wire::custody::{CopyMessage, CustodyMessage, Piece};
 
-/// The progress of the copies that nodes send here.
+/// The progress of the replicas that nodes send here.
 #[derive(Default)]
 pub(super) struct IncomingCopies(Mutex<BTreeMap<ReplicaId, IncomingCopy>>);
 
@@ -32,7 +32,7 @@ impl IncomingCopies {
 }
 
 impl Copies {
-    /// Handles a piece of a copy from its node.
+    /// Handles a piece of a replica from its node.
     pub(super) fn handle_piece(&self, from: &ReplicaId, Piece { series, number, bytes, is_last }: Piece<'_>) {
         let mut copies = self.incoming.0.lock();
         let copy = copies.entry(from.clone()).or_default();
@@ -42,7 +42,7 @@ impl Copies {
         if series < copy.series {
             return;
         }
-        // All that a stopping node has confirmed must be in its last batch.
+        // A stopping keeper refuses further pieces, because all that it has confirmed must be in its own last save.
         copy.is_refused |= self.is_stopping() || copy.batch.len() + bytes.len() > SESSION_MAX;
         if number == copy.pieces && !copy.is_refused {
             copy.pieces += 1;
@@ -65,7 +65,7 @@ impl Copies {
         drop(copies);
         match is_refused {
             true => self.context.tell(from, &CustodyMessage::Refused(series)),
-            // If a piece before this one was lost, the batch comes again.
+            // Acknowledges only the pieces that arrived without a gap. If one was lost, the sender repeats the batch.
             false => self.context.send_once(
                 from,
                 &CopyMessage::Ack(series, pieces, self.context.host.lacks_blocks(from, series)),

@@ -1,4 +1,5 @@
-//! Shows this node's [`Life`] the cluster, asks its questions, and carries out its steps.
+//! Drives [`Life`], the state machine of this node's start, recovery and stop: reports the state of the cluster to it,
+//! asks other nodes its questions, and carries out its steps.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -17,7 +18,7 @@ use crate::custody::{
 use crate::machine::clock;
 use crate::topic::TopicFilter;
 
-/// The most keepers that are announced.
+/// The most names that this node gossips of keepers that it waits for.
 const ANNOUNCED_MAX: usize = 4;
 
 impl Copies {
@@ -26,19 +27,22 @@ impl Copies {
         self.note(Life::handle_restored);
     }
 
-    /// Waits until the sessions of this node's earlier starts are accounted for, and all copies are whole again, at most
-    /// for `join_grace` without progress. After that, another node can be stopped. Call this when the node has the state of its peers.
+    /// Waits until the sessions of this node's earlier incarnations are accounted for, and all replicas are whole
+    /// again, at most for `join_grace` without progress. After that, another node can be stopped. Call this when the
+    /// node has the state of its peers.
     pub async fn await_serving(self: &Arc<Self>) {
         let context = &self.context;
         let reaches_any = !context.reachable().is_empty();
         self.note(|life| life.handle_synced(reaches_any, clock::now()));
         self.transport.spawn(run(self.clone()));
         let is_serving = || {
-            // A node that is killed before it knows its cluster's age would take the next one that it meets for its own.
-            // And a peer gets all messages until it has announced that it has its sessions.
+            // Waits for two kinds of gossip. Without the cluster's age, a node that is killed now would take the next
+            // cluster that it meets for its own. And a peer is sent all messages until it has announced that it has its
+            // sessions.
             let are_missing = self.age.awaits_announcement(context)
                 || !context.config.known.is_empty() && context.lacks_announcements();
-            // The unknown members become peers only when the node begins to serve.
+            // Members whose routes are unknown are counted separately, because they become peers only when this node
+            // begins to serve.
             let has_peers =
                 !context.peers.all().is_empty() || !self.sets.unknown_members(clock::now()).is_empty();
             self.poll(|life| life.handle_announcements(are_missing, has_peers, clock::now()));
@@ -56,7 +60,7 @@ impl Copies {
             || self.settlement() == Settlement::Alone && !self.context.reachable().is_empty()
     }
 
-    /// Shows the life what has changed in the cluster.
+    /// Reports changes in the cluster, such as the first reachable peer, to this node's lifecycle state machine.
     pub(in crate::cluster) fn review_life(&self, now: Instant) {
         let was_emptied = self.life.lock().was_emptied();
         self.age.review(was_emptied, &self.context, &self.transport);
@@ -80,12 +84,13 @@ impl Copies {
         self.transport.spawn(self.clone().probe_copied_nodes());
     }
 
-    /// Returns whether sessions of this node's earlier starts may be only on a node that is away.
+    /// Returns whether sessions of this node's earlier incarnations may be only on a node that is unreachable.
     pub fn awaits_keeper(&self) -> bool {
         self.life.lock().awaits_keeper()
     }
 
-    /// Adds a route for all topics if this node waits for a keeper. Call this when any node starts or this one ends.
+    /// Adds a route for all topics while this node waits for a keeper, which may have sessions with unknown
+    /// subscriptions. Call this when any node starts or this one ends.
     pub fn ask_for_all_topics(&self) {
         if self.awaits_keeper() {
             self.advance(Life::handle_routes_in_doubt);
@@ -99,8 +104,8 @@ impl Copies {
             && !self.transport.is_cluster_of_one()
     }
 
-    /// Returns whether clients may count on sessions that this node has had, and knows nothing of. One that has given up its
-    /// CONNECT while the node started must not be told with the next one that its session is present.
+    /// Returns whether this node may have had sessions before its restart that it knows nothing of now. A client that
+    /// has abandoned a CONNECT during the start must then not get Session Present on its next CONNECT.
     pub fn may_lack_sessions(&self, now: Instant) -> bool {
         match self.settlement() {
             Settlement::Done => self.life.lock().has_just_lost_sessions(now),
@@ -108,7 +113,7 @@ impl Copies {
         }
     }
 
-    /// Returns what this node has of its earlier starts.
+    /// Returns which state of its earlier incarnations this node has: the last batch of changes of each.
     pub(super) fn disk_state(&self) -> FoundState {
         let (me, mut batches) = (self.context.me(), self.context.host.restored_batches());
         let earlier = self.own.lock().incarnations.clone().into_iter().filter(|it| *it != me);
@@ -116,15 +121,16 @@ impl Copies {
         FoundState { is_restored: self.life.lock().is_restored(), batches }
     }
 
-    /// Tells a keeper that asks for it what this node has of its earlier starts.
+    /// Tells a keeper that asks for it what this node has of its earlier incarnations.
     pub(super) fn tell_returned(&self, keeper: &ReplicaId) {
         if self.transport.is_ready() {
             self.context.tell(keeper, &CustodyMessage::Ask(0, CustodyQuestion::Returned(self.disk_state())));
         }
     }
 
-    /// Announces the starts of a member after the last one that it has `found`. It has settled out of this node's reach, and
-    /// does not know of them.
+    /// Reports the losses of a member's incarnations between `found`, the last one whose state it has recovered, and
+    /// the current one, `settled`. The member has recovered while it could not reach this node, and does not know of
+    /// them.
     pub(in crate::cluster) fn announce_starts_between(&self, found: Incarnation, settled: &ReplicaId) {
         let mut lost = self.sets.starts_of(&settled.name);
         lost.retain(|it| found < it.incarnation && it < settled);
@@ -132,7 +138,7 @@ impl Copies {
             return;
         }
         let (evidence, mut is_any_lost) = (self.evidence_about(&settled.name), found.0 == 0);
-        // With 0, the member has reported its starts itself.
+        // If `found` is 0, the member has reported its lost incarnations itself.
         for (start, evidence) in evidence.iter().filter(|(start, _)| found.0 > 0 && lost.contains(start)) {
             self.context.report_end(start, evidence, DiskEnd::Missing);
             is_any_lost |= evidence.possible_loss(DiskEnd::Missing).is_some();
@@ -142,7 +148,8 @@ impl Copies {
         }
     }
 
-    /// Changes the life, and carries out the steps that follow. Other tasks see the new phase only after them.
+    /// Applies `change` to the lifecycle state machine, and carries out the resulting steps. Other tasks see the new
+    /// phase only after these steps.
     fn advance(&self, change: impl FnOnce(&mut Life) -> Vec<LifeStep>) {
         let _in_order = self.life_steps.lock();
         let steps = change(&mut self.life.lock());
@@ -151,14 +158,15 @@ impl Copies {
         self.context.show_phase(self.life.lock().phase());
     }
 
-    /// Like [`Copies::advance`], for a caller that comes again. It does not wait for a step that takes long.
+    /// Like [`Copies::advance`], but does nothing while another task carries out lifecycle steps. The caller must try
+    /// again.
     fn poll(&self, change: impl FnOnce(&mut Life) -> Vec<LifeStep>) {
         if !self.life_steps.is_locked() {
             self.advance(change);
         }
     }
 
-    /// Like [`Copies::advance`], for a change without steps.
+    /// Applies a change that results in no steps to the lifecycle state machine.
     fn note(&self, change: impl FnOnce(&mut Life)) {
         self.advance(|life| {
             change(life);
@@ -215,7 +223,8 @@ impl Copies {
         }
     }
 
-    /// Has a peer announce the sessions that no disk and no keeper has brought back, because lines carry no claims back to their site.
+    /// Reports the sessions of this node's earlier incarnations that no disk and no keeper has brought back. A peer is
+    /// asked to do that if possible, because WAN links never send a site its own claims.
     fn announce_lost_sessions(&self, found: Accounted, has_earlier_start: bool) {
         let (me, Copies { context, sets, transport, .. }) = (self.context.me(), self);
         self.report_own_starts();
@@ -242,7 +251,7 @@ impl Copies {
         let Copies { context, sets, .. } = self;
         let (reachable, me) = (context.reachable(), context.me());
         let replicas: Vec<ReplicaId> = sets.node().replicas().cloned().collect();
-        // Gossip may not have told of the keeper yet.
+        // Includes the keepers that the answers name, because gossip may not have listed them as members yet.
         let mut absent: BTreeSet<NodeName> = self.life.lock().named_keepers(answers);
         absent.retain(|name| *name != me.name && !self.transport.has_forgotten(name));
         absent.extend(sets.member_names(now));
@@ -269,7 +278,8 @@ impl Copies {
     }
 }
 
-/// Asks the rounds of the return, until the node stops.
+/// Asks the other nodes in rounds what they have or need of this node's earlier incarnations. Runs until the node
+/// stops.
 async fn run(copies: Arc<Copies>) {
     let mut asker = Asker::new(&copies, Pace::PROMPT);
     loop {
@@ -283,7 +293,7 @@ async fn run(copies: Arc<Copies>) {
         let mut answers =
             asker.ask_all::<ReturnAnswer>(&CustodyQuestion::Returned(copies.disk_state())).await;
         let now = clock::now();
-        // Copies stay within their site.
+        // Replicas stay within their site, so this node does not wait for those of other sites to become complete.
         answers.others.iter_mut().for_each(|(from, it)| it.is_whole |= copies.context.is_far(&from.name));
         copies.sets.note_former_groups(answers.all().flat_map(|it| it.groups.clone()));
         answers.all().for_each(|it| copies.sets.route_to_unknown(&it.unknown, now));

@@ -1,26 +1,28 @@
-//! The last times in which this node was apart from other members of its site.
+//! Remembers when a partition last separated this node from other members of its site.
 
 use std::ops::Range;
 use std::time::{Duration, Instant};
 
 use crate::custody::Keeper;
 
-/// The time after a split in which a keeper has told which wills it has published.
+/// The time after a partition heals within which a keeper says which wills it has published.
 const TOLD_WITHIN: Duration = Duration::from_secs(5);
 
-/// Each time lasts until keepers have reported.
+/// The periods of this node's last partition. Each is extended by the time that keepers need to say what they have
+/// done.
 #[derive(Debug, Default)]
 pub(super) struct Separation {
     /// Since when this node sees fewer than half of the members.
     minority_since: Option<Instant>,
-    /// The last time in which it has assumed that it is itself cut off.
+    /// The last period in which this node was in a minority, and assumed that its own network had failed.
     cut_off: Option<Range<Instant>>,
-    /// The last time in which a member could not be reached.
+    /// The last period in which a member of this site was unreachable.
     apart: Option<Range<Instant>>,
 }
 
 impl Separation {
-    /// Notes whether the node is in a minority. Returns whether it assumes that it is itself cut off, which lasts for `wait`.
+    /// Notes whether this node is in a minority. Returns `true` for the first `wait` of that state, during which the
+    /// node assumes that its own network has failed.
     pub fn handle_minority(&mut self, is_minority: bool, wait: Duration, now: Instant) -> bool {
         self.minority_since = is_minority.then(|| self.minority_since.unwrap_or(now));
         let Some(since) = self.minority_since.filter(|since| now < *since + wait) else { return false };
@@ -34,12 +36,13 @@ impl Separation {
         self.apart = Some(since..now + TOLD_WITHIN);
     }
 
-    /// Returns whether the node is cut off, and was not before this time.
+    /// Returns whether this node counts as cut off from the majority, and became so no earlier than `heard`.
     pub fn is_cut_off_after(&self, heard: Instant, now: Instant) -> bool {
         self.cut_off.as_ref().is_some_and(|time| heard <= time.start && now < time.end)
     }
 
-    /// Returns whether a member was just away for so long that it may have taken over this node's state.
+    /// Returns whether a current or just healed partition has lasted so long that a keeper may have taken over this
+    /// node's state.
     pub fn was_long(&self, now: Instant) -> bool {
         self.apart.as_ref().is_some_and(|time| now < time.end && time.end >= time.start + Keeper::TAKE_AFTER)
     }

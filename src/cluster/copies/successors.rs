@@ -1,11 +1,13 @@
-//! Asks all members whether sessions still need streams for which no destination can speak. See [`Successors`].
+//! Asks all members whether their sessions still need forwarded messages whose original destination has ended. An
+//! *heir* is a node that delivers the messages of an ended origin. See [`Successors`].
 //!
 //! | stream | is kept by | while |
 //! |---|---|---|
-//! | to a node that has left or is forgotten | its origin, or an heir | any member is away, or has a session that reads it |
-//! | from a new origin to a node whose earlier start has handed on sessions | that node's floor | a member that can be reached has such a session |
+//! | to a node that has left or is forgotten | its origin, or an heir | any member is unreachable, or has a session that reads it |
+//! | from a new origin to a node whose earlier incarnation has handed on sessions | its origin, at that node's request | a member that can be reached has such a session |
 //!
-//! It also asks for the heirs of origins that have ended. Sessions and pins wait for such an origin until all are known.
+//! This module also finds the heirs of ended origins. Sessions and their former owners wait for such an origin until
+//! all its heirs are known.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -19,7 +21,8 @@ use crate::cluster::wire::custody::CustodyQuestion;
 use crate::custody::{HeirsAnswer, NeedsAnswer, Pace, ReturnAnswer, Successors};
 use crate::machine::clock;
 
-/// Ends those streams, until the node stops.
+/// Releases the messages kept for departed nodes and earlier incarnations, once no session on any member needs them.
+/// Runs until the node stops.
 pub async fn await_successors(copies: Arc<Copies>) {
     let Copies { context, sets, streams, .. } = &*copies;
     let (asker, me) = (&mut Asker::new(&copies, Pace::SLOW), context.name_of_node());
@@ -66,7 +69,8 @@ pub async fn await_successors(copies: Arc<Copies>) {
     }
 }
 
-/// Asks a round about those origins whose possible heirs can all be asked.
+/// Asks members whether they are heirs of ended origins, that is, hold their undelivered messages. Origins with a
+/// possible heir that cannot be asked are left out of this round.
 async fn ask_for_heirs(copies: &Copies, asker: &mut Asker<'_>, doubts: Doubts, rounds: &mut Successors) {
     let (mut origins, mut members) = (BTreeSet::new(), BTreeSet::new());
     for (origin, node) in &doubts.origins {
@@ -107,8 +111,8 @@ fn handle_round(
 }
 
 impl Copies {
-    /// Returns the members that may have inherited the streams of an origin that has ended: those of its site, unless its
-    /// keeper may have been in another one. Returns `None` if one of them cannot be asked.
+    /// Returns the members that may hold the undelivered messages of an ended origin: those of its site, or all if its
+    /// keeper may have been in another site. Returns `None` if one of these members cannot be asked.
     fn possible_heirs(&self, origin: Option<&NodeName>) -> Option<Vec<ReplicaId>> {
         let mut names = self.sets.member_names(clock::now());
         // After a restart, this node knows neither the site of a former member nor that it has left.

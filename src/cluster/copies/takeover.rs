@@ -1,4 +1,4 @@
-//! Continues what a copy has, and tells its node what was taken.
+//! Takes over the contents of a replica, and later tells the replica's node what was taken.
 
 use std::sync::atomic::Ordering;
 use std::time::{Duration, Instant};
@@ -16,11 +16,12 @@ const TAKE_MAX: usize = 2000;
 /// The maximum time for taking sessions in one round. Other periodic work waits meanwhile, and a node that is late with
 /// it is considered dead.
 const TAKE_TIME: Duration = Duration::from_millis(20);
-/// The most wills in one notice.
+/// The most published wills that a keeper lists in one message to their node.
 const WILLS_MAX: usize = 1000;
 
 impl Copies {
-    /// Notes that a copy's node has got a notice with these wills. `is_whole` says whether it has told of a takeover.
+    /// Handles a node's acknowledgement that it knows of the `wills` published from its replica. `is_whole` says
+    /// whether it also acknowledges the takeover of that replica.
     pub(super) fn handle_told(&self, copy: CopyId, wills: &[u64], is_whole: bool) {
         self.context.host.forget_published(copy, wills);
         if is_whole {
@@ -28,7 +29,8 @@ impl Copies {
         }
     }
 
-    /// Takes over the sessions of a copy, a few at a time, and then the rest of it. Returns whether its time has run out.
+    /// Takes over the sessions of a replica, a few at a time, and then the rest of it. Returns whether its time has run
+    /// out.
     pub(super) fn take_over(&self, copy: &KeptCopy, now: Instant) -> bool {
         if self.sets.awaits_announcements(now) {
             return false;
@@ -45,7 +47,8 @@ impl Copies {
                 host.forget_copied(copy.id, &client);
                 continue;
             }
-            // A node that has the session with this claim or a later one is offered the copy.
+            // If another node has claimed the session with this stamp or a later one, this keeper does not claim it,
+            // but offers the replicated session to that node.
             let is_claimed = self.sets.session_owner(&client).is_some_and(|claim| {
                 claim.stamp > copied.claim || claim.stamp == copied.claim && claim.owner != copy.head.of
             });
@@ -72,7 +75,7 @@ impl Copies {
         false
     }
 
-    /// Tells the present incarnation of a copy's node what was taken from the copy.
+    /// Tells the present incarnation of a replica's node what was taken from the replica.
     pub(super) fn tell_taken(&self, to: &ReplicaId, copy: &KeptCopy, outdates: Outdated) {
         let notice = TakenNotice {
             copy: copy.id,
@@ -101,7 +104,8 @@ impl Copies {
         if let Some((claim, delay)) = published.filter(|_| is_news) {
             self.context.host.end_wills(claim, delay, scope != Some(super::CopyScope::Sessions));
         }
-        // After a long partition, only the retained messages may tell of published wills: the keeper has dropped its replica.
+        // After a long partition, only the retained messages may show which wills were published: the keeper has
+        // dropped the replica.
         if self.sets.has_missed_for_long(now) && self.sets.has_met_lately(now) {
             self.is_reuniting.store(true, Ordering::Relaxed);
         } else if self.is_reuniting.load(Ordering::Relaxed) && self.sets.has_converged() {
@@ -111,7 +115,7 @@ impl Copies {
         }
     }
 
-    /// Drops what a keeper has taken from its copy of this node. Returns the answer.
+    /// Drops what a keeper has taken from its replica of this node. Returns the answer.
     pub(super) fn handle_taken(
         &self,
         TakenNotice { copy, of, wills, whole, positions, shares }: TakenNotice,
@@ -119,9 +123,11 @@ impl Copies {
         let host = &self.context.host;
         wills.iter().for_each(|(_, client, claim)| host.end_will(client, *claim));
         let is_own = self.own.lock().incarnations.contains(&of);
-        // This process still has its publishers, whose next rows must not overtake those that the keeper has.
+        // If the replica was of this running process, rows for sinks are kept. Their publishers are still here, and
+        // their next rows must not overtake those that the keeper has.
         self.shared.with_backlogs(|it| it.remove_places(&shares, |key| is_own && SinkKeys::is_of_rows(key)));
-        // An old disk may still have the streams of an origin that has ended. They must not count a second time.
+        // Skips the forwards that the replica's sessions have already received. An old disk may still have those of an
+        // ended origin, and they must not be delivered twice.
         for (origin, position) in positions.iter().filter(|(origin, _)| !self.context.is_reachable(origin)) {
             self.streams.inbound().stream(origin).lock().skip(position.sequence.min(u64::MAX / 2));
         }

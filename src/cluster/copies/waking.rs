@@ -1,4 +1,5 @@
-//! Feeds this node's [`Pulse`], and asks the questions of its [`Waking`].
+//! Detects with [`Pulse`] that this process was suspended, and then asks the peers which sessions have moved
+//! ([`Waking`]).
 
 use std::sync::Arc;
 
@@ -12,7 +13,8 @@ use crate::cluster::wire::custody::CustodyQuestion;
 use crate::custody::{Pace, Pulse, Waking};
 use crate::machine::clock;
 
-/// Watches for standstills, until the node stops. It is a task of its own, because the periodic work may wait for a large merge.
+/// Watches for suspensions of this process, until the node stops. This is a separate task, because the periodic work
+/// may be blocked by a large merge.
 pub(in crate::cluster) async fn watch_pulse(copies: Arc<Copies>) {
     let (mut pulse, mut activity) = (Pulse::default(), copies.context.activity.watch());
     loop {
@@ -26,13 +28,14 @@ pub(in crate::cluster) async fn watch_pulse(copies: Arc<Copies>) {
         }
         copies.context.trust_input_until(pulse.trusted_until());
         copies.context.host.handle_caught_up();
-        // The beats of a busy node may be late, and that must not look like a standstill.
+        // A busy node checks more often, because its timers may be late, and that must not look like a suspension.
         activity.pause(wakeups::ROUND, wakeups::SLOW_ROUND).await;
     }
 }
 
 impl Copies {
-    /// Waits for the claims of the peers. Returns whether they have come in time.
+    /// Waits, after a suspension, until this node has its peers' latest session claims. Returns whether they have come
+    /// in time.
     async fn wake(&self, mut waking: Waking) -> bool {
         let (mut asker, began) = (Asker::new(self, Pace::PROMPT), clock::now());
         let has_claims = |peer: &ReplicaId, last| {

@@ -85,7 +85,8 @@ impl Streams {
         self.context.members.may_be_full()
     }
 
-    /// Returns whether one of these nodes has.
+    /// Returns whether one of the matched nodes has asked for publishes to be refused, because it has no room for
+    /// backlogs.
     pub fn has_full_peer(&self, matched: &PeerSet) -> bool {
         self.may_have_full_peer()
             && self.context.destinations(matched).iter().any(|peer| self.context.members.is_full(peer.name()))
@@ -138,8 +139,9 @@ impl Streams {
         dropped
     }
 
-    /// Drops the buffer for a node that will not come back, because it has `left` or is forgotten. With `keeps`, its sessions
-    /// may be elsewhere, and `me` keeps the forwards until they have read them. Returns them.
+    /// Drops the forward buffer for a node that has `left` or is forgotten, and returns the publishes that waited in
+    /// it. With `keeps`, that node's sessions may live on elsewhere, so this node (`me`) keeps the messages until they
+    /// have read them.
     pub(crate) fn abandon_buffer(
         &self,
         me: &ReplicaId,
@@ -189,7 +191,8 @@ impl Streams {
             dropped
         });
         for Loss { reason, dropped } in losses {
-            // The broker does not promise to deliver these.
+            // These reasons concern only QoS 0 and expired messages, which the broker need not deliver, so there is no
+            // warning.
             if matches!(reason, "no_link" | "link_full" | "overtaken" | "expired") {
                 tracing::debug!(reason, dropped, "messages for other nodes were dropped");
                 continue;

@@ -1,4 +1,5 @@
-//! The [inherited streams](super::inherited) of this node.
+//! This node as an *heir*: it keeps and delivers the [inherited streams](super::inherited), which are the undelivered
+//! messages of origins that have ended or are unreachable.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::{Duration, Instant};
@@ -17,18 +18,19 @@ use crate::machine::clock;
 use crate::message::PortableMessage;
 use crate::thin::ThinCollect;
 
-/// A way with this round trip may be thin, so it carries no batch twice unless the first one is lost.
+/// A path with at least this round trip may have little bandwidth, so a batch is repeated only if it is known to be
+/// lost.
 const SLOW_FROM: Duration = Duration::from_millis(20);
 
 impl Streams {
-    /// Takes over a stored forward of an origin. Without a forward, its stored entry is deleted. `is_stored` says
-    /// whether it is stored as an inherited one already.
+    /// Takes over one forwarded message of another incarnation, to deliver it in that origin's place. If `forward` is
+    /// `None`, the stored entry is deleted. `is_stored` says whether the entry is already stored as an inherited one.
     pub fn inherit(&self, name: &StreamName, sequence: u64, forward: Option<SavedForward>, is_stored: bool) {
         self.inherited.lock().streams.entry(name.clone()).or_default().insert(sequence, forward, is_stored);
         self.context.activity.note();
     }
 
-    /// Like [`Streams::inherit`], for a run.
+    /// Like [`Streams::inherit`], for a run: a range of messages whose bodies are not in memory.
     pub fn inherit_run(&self, name: &StreamName, run: Run, is_stored: bool) {
         self.inherited.lock().streams.entry(name.clone()).or_default().insert_run(run, is_stored);
         self.context.activity.note();
@@ -45,7 +47,8 @@ impl Streams {
         }
     }
 
-    /// Makes this node the heir of its former incarnation, so that destinations know which forwards they have had.
+    /// Moves all buffered forwards into inherited streams of `former`, this node's previous incarnation. They keep
+    /// their origin and numbers, so that destinations recognise duplicates.
     pub(crate) fn inherit_own(&self, former: &ReplicaId, now: Instant) {
         let mut done = Vec::new();
         for peer in self.context.peers.all().iter().filter(|peer| *peer.name() != former.name) {
@@ -70,7 +73,8 @@ impl Streams {
         streams.for_each(|(_, stream)| dropped.add(&stream.give_up(u64::MAX)));
     }
 
-    /// Announces the own and the inherited forwards that a node has not released, because its sessions are lost.
+    /// Reports as possibly lost all own and inherited forwards that are still kept for the node `to`, whose sessions
+    /// are lost.
     pub(crate) fn announce_kept_for(&self, to: &NodeName) {
         let own = self.context.peers.find(to).map(|peer| peer.stream().stored().publishes(0..=u64::MAX));
         let mut kept = own.unwrap_or_default();
@@ -84,7 +88,7 @@ impl Streams {
         );
     }
 
-    /// Returns the origins whose forwards this node has inherited.
+    /// Returns the origins in whose place this node keeps and delivers forwarded messages.
     pub(crate) fn inherited_origins(&self) -> BTreeSet<ReplicaId> {
         let inherited = self.inherited.lock();
         inherited
@@ -95,12 +99,13 @@ impl Streams {
             .collect_set()
     }
 
-    /// Returns the key and the value with which the node announces these origins.
+    /// Returns the gossip key and value that list the origins in whose place this node delivers forwarded messages.
     pub(crate) fn published_key(&self) -> (String, String) {
         (HEIR_OF.to_owned(), write_origins(self.inherited_origins().iter()))
     }
 
-    /// Returns the forwards that a peer has not acknowledged, of this node and of the origins whose heir it is.
+    /// Returns the size of the backlog that a peer has not acknowledged: this node's own forwards, and those that it
+    /// delivers in place of other origins.
     pub fn backlog(&self, peer: &Peer, now: Instant) -> BacklogSize {
         let (mut backlog, inherited) = (peer.backlog(now), self.inherited.lock());
         let streams = inherited.streams.iter().filter(|(name, _)| name.to == *peer.name());
@@ -108,10 +113,11 @@ impl Streams {
         backlog
     }
 
-    /// Returns what this node has of an origin's stream to the node `to`, after a position. The origin is this node, or one
-    /// whose heir it is.
+    /// Returns the forwards after `position` that this node has of an origin's stream to the node `to`. The origin is
+    /// this node, or one whose streams this node has inherited.
     pub(crate) fn forwards_after(&self, origin: u64, to: &NodeName, position: u64) -> Vec<Forwards> {
-        // A stream is inherited before it is emptied, so it is in one of the two places.
+        // The own stream is read first. Its forwards are added to an inherited stream before it is emptied, so none is
+        // missed.
         let own = self
             .context
             .peers
@@ -135,8 +141,8 @@ impl Streams {
         streams.map(|(_, stream)| stream.log.last_number()).max().unwrap_or_default()
     }
 
-    /// Returns the origins of the streams that only readers can want, by their destination. That has left, or its name is
-    /// that of a new member now.
+    /// Marks the inherited streams whose destination has left, even if a new member has its name now. Only sessions
+    /// that have moved from there can need them. Returns the origins of these streams, by destination.
     pub(crate) fn leftovers(
         &self,
         has_left: impl Fn(&NodeName) -> bool,
@@ -176,12 +182,14 @@ impl Streams {
         self.context.activity.note_if(|| !origins.is_empty());
     }
 
-    /// Returns whether a node lacks forwards of this node's earlier starts.
+    /// Returns whether the stream to `to` is paused, because `to` must first get the forwards of this node's earlier
+    /// incarnations.
     pub(crate) fn is_paused(&self, to: &NodeName) -> bool {
         self.inherited.lock().paused.contains(to)
     }
 
-    /// Lets this node's streams wait while their destinations lack forwards of its earlier starts, which come first.
+    /// Lets this node's streams wait while their destinations lack forwards of its earlier incarnations, which come
+    /// first.
     pub(crate) fn keep_order(&self, me: &ReplicaId, now: Instant) {
         let mut inherited = self.inherited.lock();
         let earlier =
@@ -196,7 +204,8 @@ impl Streams {
         resumed.for_each(|peer| peer.pause_stream(false, now));
     }
 
-    /// Handles the positions that the destination of an inherited stream has accepted and released.
+    /// Handles an acknowledgement for an inherited stream: the destination has the forwards up to `accepted`, and those
+    /// up to `released` may be deleted.
     pub(crate) fn handle_heir_ack(&self, name: &StreamName, from: &ReplicaId, accepted: u64, released: u64) {
         if let Some(stream) = self.inherited.lock().streams.get_mut(name) {
             stream.handle_ack(from, accepted, released, clock::now());
@@ -213,7 +222,8 @@ impl Streams {
         self.inherited.lock().streams.keys().cloned().collect()
     }
 
-    /// Seals long inherited streams, and removes those that are empty on the disk, too.
+    /// Moves the messages of long inherited streams into blocks, and removes the streams that are empty in memory and
+    /// on disk.
     pub(crate) fn tidy_inherited(&self) {
         let is_saved = self.saved_forwards.is_on();
         self.inherited.lock().streams.retain(|_, stream| {
@@ -222,7 +232,8 @@ impl Streams {
         });
     }
 
-    /// Returns the next batch of an inherited stream, if one is due. `load` is given a run that has to be read for a later one.
+    /// Returns the next batch of an inherited stream, if one is due. Calls `load` with a run of messages that must be
+    /// read into memory for a later batch.
     pub(crate) fn poll_inherited(
         &self,
         name: &StreamName,
@@ -250,7 +261,8 @@ impl Streams {
         let portable = |(sequence, forward): (u64, SavedForward)| {
             let message = match sieve.drops(forward.message.topic()) {
                 false => PortableMessage::of(&forward.message, now),
-                // The destination skips a forward that has expired, and those that were left out before it.
+                // The last forward is filtered out, so an expired placeholder is sent. The destination then moves its
+                // position past it, and past the forwards left out before it.
                 true if Some(sequence) == last => PortableMessage::expired(),
                 true => return None,
             };
@@ -261,7 +273,8 @@ impl Streams {
 
     /// Drops the forwards of a stream whose destination cannot be reached, if they are too old.
     pub(crate) fn age_inherited(&self, name: &StreamName, started: Instant, now: Instant) {
-        // Stored forwards have their age by the wall clock, which may have been wrong at the start.
+        // Nothing is dropped until this process has run for the whole age limit. Stored forwards are dated by the wall
+        // clock, which may have been wrong at the start.
         if now < started + self.context.config.forward.age {
             return;
         }

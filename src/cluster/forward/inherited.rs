@@ -1,5 +1,5 @@
-//! Stored streams of origins that have ended or are away. They keep their origin and their numbers, so that a
-//! destination takes each forward once, from whichever heir it comes.
+//! Inherited streams: the stored forwards of origins that have ended or are unreachable. They keep their origin and
+//! their numbers, so that a destination takes each forward once, whichever node delivers it.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -11,17 +11,19 @@ use serde::{Deserialize, Serialize};
 use crate::backlog::{BacklogSize, Blocks, Entry, Publishes, Run};
 use crate::cluster::stream::{Forward, ForwardLog, SavedForward};
 
-/// The most forwards that are sent at once. Subscribers have room for them.
+/// The most forwards in a batch of an inherited stream, unless it is doubled for a slow path. Subscribers have room for
+/// so many.
 const BATCH_MAX: usize = 256;
 /// The bytes after which a batch gets no further forward.
 pub const BATCH_BYTES: usize = 256 << 10;
-/// The time after which a batch without an answer is sent again, and the destination is asked what it has released.
+/// The time after which an unanswered batch is sent again, or the destination is asked which forwards may be deleted.
 const ASK_AGAIN: Duration = Duration::from_secs(1);
 
-/// How often a batch to another site may be doubled, while it takes little more than a round trip.
+/// How often the batch size for a distant node may be doubled. It doubles while a batch takes little more than a round
+/// trip.
 const DOUBLINGS_MAX: u32 = 5;
 
-/// The two ends of a stream.
+/// Identifies a stream of forwarded messages by its origin and its destination.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct StreamName {
     /// The incarnation that has numbered the forwards.
@@ -30,19 +32,20 @@ pub struct StreamName {
     pub to: NodeName,
 }
 
-/// The inherited streams of a node.
+/// The streams that this node delivers in place of origins that have ended or are unreachable.
 #[derive(Debug, Default)]
 pub struct InheritedStreams {
     pub streams: BTreeMap<StreamName, InheritedStream>,
-    /// The destinations whose own streams wait for inherited ones.
+    /// The destinations that get no new forwards until they have those of this node's earlier incarnations.
     pub paused: BTreeSet<NodeName>,
 }
 
-/// The forwards of a stream that its destination has not released.
+/// The forwards from one ended or unreachable origin to one destination, kept until the destination allows their
+/// deletion.
 #[derive(Debug, Default)]
 pub struct InheritedStream {
     pub log: ForwardLog,
-    /// The first forward that may have to be written.
+    /// The position of the first forward that may not be stored yet.
     unsaved_from: Option<u64>,
     /// The last forward that an incarnation of the destination has accepted.
     accepted: Option<(ReplicaId, u64)>,
@@ -51,11 +54,11 @@ pub struct InheritedStream {
     repeats: u32,
     /// The round trip, if the destination is in another site or the way to it is slow.
     pub line: Option<Duration>,
-    /// How often the batch was doubled for that, and the time that the last one has taken.
+    /// How often the batch size was doubled for a slow path, and how long the last batch took to be acknowledged.
     pace: (u32, Duration),
-    /// Whether the last batch was an empty one after a silence.
+    /// Whether the last batch was empty, and only asked for the destination's position after a missing answer.
     is_probing: bool,
-    /// Whether the destination has left, so that only readers can want the stream.
+    /// Whether the destination has left, so that only sessions that have moved from there can need the stream.
     pub is_leftover: bool,
 }
 
@@ -73,7 +76,7 @@ impl InheritedStream {
             .insert_loose(forward.map(|forward| Forward::new(sequence, forward)).into_iter().collect());
     }
 
-    /// Like [`InheritedStream::insert`], for a run.
+    /// Like [`InheritedStream::insert`], for a run: a range of messages whose bodies are not in memory.
     pub fn insert_run(&mut self, run: Run, is_stored: bool) {
         if is_stored {
             self.log.note_stored_run(run.clone());
@@ -87,7 +90,7 @@ impl InheritedStream {
         accepted.map_or(0, |(_, sequence)| sequence.saturating_add(1))
     }
 
-    /// Returns whether this incarnation of the destination has all forwards. Without one, any counts.
+    /// Returns whether the destination's incarnation `by` has all forwards. With `None`, any incarnation counts.
     pub fn is_accepted(&self, by: Option<&ReplicaId>) -> bool {
         self.log.next_number(self.next(by)).is_none()
     }
@@ -105,7 +108,7 @@ impl InheritedStream {
             return None;
         }
         self.repeats = self.repeats.saturating_add(1);
-        // A slow line must not carry a batch twice. So after a silence an empty one follows, and asks what has arrived.
+        // A slow link must not carry a batch twice. So if an answer is missing, an empty batch asks what has arrived.
         self.is_probing = self.asked_at.replace(now).is_some() && self.line.is_some();
         if self.is_probing {
             return Some(Vec::new());
@@ -119,7 +122,7 @@ impl InheritedStream {
         Some(batch.map(|forward| (forward.sequence, forward.saved())).collect())
     }
 
-    /// Returns the run to load for the destination. Each is returned once.
+    /// Returns the next run of messages that must be read into memory for sending. Each run is returned once.
     pub fn poll_load(&mut self, to: &ReplicaId, window: usize) -> Option<Run> {
         let from = self.next(Some(to));
         self.log.backlog.poll_load(from, window)
@@ -164,7 +167,7 @@ impl InheritedStream {
         (self.log.len() - accepted.0, self.log.bytes() - accepted.1)
     }
 
-    /// Adds those forwards to a backlog.
+    /// Adds the number, bytes and age of the forwards that the destination has not accepted to `backlog`.
     pub fn count(&self, backlog: &mut BacklogSize, now: Instant) {
         let (messages, bytes) = self.waiting();
         backlog.messages += messages;
@@ -172,7 +175,7 @@ impl InheritedStream {
         backlog.oldest = backlog.oldest.max(self.log.age_from(self.next(None), now));
     }
 
-    /// Seals the forwards if there are many in memory. Call this periodically.
+    /// Moves forwards into blocks if too many are in memory. Call this periodically.
     pub fn page(&mut self, blocks: &Arc<Blocks>) {
         let budget = blocks.budget();
         if self.log.has_run_to_seal(budget.window_bytes(), budget.run_bytes()) {

@@ -1,4 +1,5 @@
-//! Loads the runs that streams are about to send, and frees the node's budgets of forwards.
+//! Reads paged-out forwards back into memory before they are sent, and drops forwards when the node's budgets are
+//! exceeded.
 
 use std::sync::Arc;
 
@@ -25,7 +26,8 @@ async fn load_own(blocks: Arc<Blocks>, peer: Arc<Peer>, run: Run) {
 }
 
 impl Streams {
-    /// Loads a run of an inherited stream, and goes on sending.
+    /// Reads a run of an inherited stream's messages into memory, so that they can be sent. Reports unreadable ones as
+    /// lost.
     pub(crate) async fn load_inherited(&self, name: &StreamName, run: Run) {
         let blocks = self.context.blocks();
         let (forwards, lost) = blocks.load(run.clone()).await.entries::<Forward>(Clocks::read());
@@ -40,7 +42,8 @@ impl Streams {
         }
     }
 
-    /// Loads runs for this node's own streams, until the node stops.
+    /// Reads paged-out messages into memory when this node's own streams are about to send them. Runs until the node
+    /// stops.
     pub async fn load_runs(self: Arc<Self>) {
         loop {
             self.context.peers.budget().load_wanted().await;
@@ -52,7 +55,7 @@ impl Streams {
         }
     }
 
-    /// Drops the runs whose messages have all expired.
+    /// Drops from this node's own streams each run (a range of paged-out messages) in which all messages have expired.
     pub fn purge_runs(&self, clocks: Clocks, steps: &ClockSteps) {
         self.context.peers.all().iter().for_each(|peer| peer.stream().purge_runs(clocks, steps));
     }

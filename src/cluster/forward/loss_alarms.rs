@@ -8,7 +8,7 @@ use crate::log_throttle::LogThrottle;
 /// The losses that were logged, so that each is logged once, and not too often.
 #[derive(Debug, Default)]
 pub struct LossAlarms {
-    /// By reason: the count at the last warning, and the limit of warnings.
+    /// For each reason: the count of dropped messages at the last warning, and the rate limit for warnings.
     logged: BTreeMap<&'static str, (u64, LogThrottle<10>)>,
     polls: LogThrottle<1>,
 }

@@ -1,8 +1,11 @@
-//! Forwards publishes to other nodes. QoS 0 publishes are sent at once and are not kept. The others run in
-//! [streams](super::stream), whose runs `loading` reads.
+//! Forwards publishes to other nodes. QoS 0 publishes are sent at once and are not kept. Each other publish becomes a
+//! *forward*, a numbered entry in the [stream](super::stream) to its destination. `loading` reads paged-out forwards.
 //!
-//! Forwards that may be in no other place are stored with the origin's sessions. If the origin ends, its next start or
-//! its keeper inherits them (`inherited`), and delivers them under the origin's name and numbers (`heir`).
+//! For example, client `sensor` on node A publishes to `plant/temp` with QoS 1, and node B has a subscriber. A appends
+//! the message to its stream to B, and keeps it until B no longer needs it.
+//!
+//! Forwards that no other node may have are stored with the origin's sessions. If the origin ends, its next incarnation
+//! or its keeper inherits them (`inherited`), and delivers them under the origin's name and numbers (`heir`).
 
 mod heir;
 mod inherited;

@@ -1,4 +1,5 @@
-//! Gives [newcomers](crate::cluster::membership::Newcomers) the publishes from this node's own stream.
+//! Serves [newcomers](crate::cluster::membership::Newcomers), the members and groups that appeared while this node was
+//! down. They get the publishes that this node has kept in its stream to itself.
 
 use std::sync::Arc;
 use std::time::Instant;
@@ -15,14 +16,16 @@ use crate::machine::{clock, spawn};
 use crate::topic::SubscriptionFilter;
 
 impl Streams {
-    /// Handles the members of a group on another node.
+    /// Notes that a group has members on another node. If the group appeared while this node was down, it is given the
+    /// matching publishes that this node has kept.
     pub fn meet_group(self: &Arc<Self>, group: &SubscriptionFilter) {
         if let Some(has_served) = self.context.peers.newcomers.handle_group(group) {
             spawn(self.clone().share_kept(Arc::new(group.clone()), has_served));
         }
     }
 
-    /// Gives a group its messages in the own streams of earlier starts, and with `has_served` in that of this one.
+    /// Gives a group the matching publishes that this node's earlier incarnations have kept in their streams to
+    /// themselves. With `has_served`, the stream of the current incarnation is searched, too.
     async fn share_kept(self: Arc<Self>, group: Arc<SubscriptionFilter>, has_served: bool) {
         grace_period::wait().await;
         let me = self.context.me();
@@ -48,8 +51,8 @@ impl Streams {
         }
     }
 
-    /// Gives newcomers the own streams of earlier starts, and leaves those with routes to the trie. Called periodically, and before
-    /// [`Newcomers::end`].
+    /// Gives members that joined while this node was down the publishes kept by its earlier incarnations. Members whose
+    /// routes have arrived are switched to normal routing. Called periodically, and before [`Newcomers::end`].
     pub fn review_newcomers(&self, has_routes: impl Fn(&NodeName) -> bool, now: Instant) {
         let (peers, me) = (&self.context.peers, self.context.me());
         let Some((unserved, unrouted)) = peers.newcomers.poll() else { return };

@@ -1,5 +1,5 @@
-//! The stream of a node to itself. It is never sent. It keeps the node's publishes for sessions that read them later: those of
-//! its earlier starts, and those that are behind in its streams.
+//! The stream of a node to itself, which is never sent. It keeps the node's publishes for sessions that read them
+//! later: sessions of its earlier incarnations, and sessions that must first catch up on its older publishes.
 
 use std::sync::Arc;
 use std::time::Instant;
@@ -8,7 +8,8 @@ use super::streams::Streams;
 use crate::cluster::membership::{Destinations, Peer};
 
 impl Streams {
-    /// Adds this node to the destinations of a publish that a session has passed over.
+    /// Adds this node itself to a publish's destinations. That keeps the publish for a local session which has skipped
+    /// it while catching up on older messages.
     #[cold]
     pub fn add_own_stream(&self, destinations: &mut Destinations) {
         if destinations.iter().all(|(peer, _)| peer.name() != self.context.name_of_node()) {
@@ -17,18 +18,20 @@ impl Streams {
     }
 
     pub(in crate::cluster) fn open_own_stream(&self) -> Arc<Peer> {
-        // The sessions of this start get the publishes directly, and must not get them from an heir.
+        // Marks the whole stream as received. Local sessions get these publishes directly, and must not get them again
+        // from a node that inherits the stream.
         self.inbound.stream(&self.context.me()).lock().skip(u64::MAX / 2);
         self.context.peers.find_or_insert(self.context.name_of_node())
     }
 
-    /// Drops the stream if no session needs it. Called periodically.
+    /// Drops this node's stream to itself if no session needs its messages. Called periodically.
     pub(in crate::cluster) fn drop_own_stream(&self, now: Instant) {
         let (name, peers) = (self.context.name_of_node(), &self.context.peers);
         if peers.find(name).is_none() {
             return;
         }
-        // A session sets its pin before the publish enters the stream.
+        // A session marks the stream as needed (a pin) before its publish is appended. So holding this lock makes the
+        // removal safe.
         let floors = self.floors();
         let unneeded =
             (floors.of(self.number()).is_none() && !peers.has_routes(name)).then(|| peers.remove(name));

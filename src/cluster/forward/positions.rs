@@ -34,12 +34,14 @@ impl Streams {
         self.inbound.all().iter().for_each(|(_, stream)| drop(stream.lock()));
     }
 
-    /// Returns the positions up to which stored sessions have acknowledged their messages, or these are written.
+    /// Returns for each origin the position up to which all messages for persistent sessions are acknowledged or
+    /// written.
     pub fn settled_positions(&self) -> BTreeMap<ReplicaId, StreamPosition> {
         self.inbound.all().into_iter().map(|(origin, stream)| (origin, stream.lock().settled())).collect_map()
     }
 
-    /// Notes that everything up to these positions is stored, as far as sessions have it.
+    /// Notes that the sessions' messages up to these stream positions are stored, so that a crash here cannot lose
+    /// them.
     pub fn handle_stored(&self, positions: &BTreeMap<ReplicaId, StreamPosition>) {
         for (origin, position) in positions {
             if let Some(stream) = self.inbound.find(origin) {
@@ -49,7 +51,7 @@ impl Streams {
         self.context.activity.note_if(|| self.has_untold_releases());
     }
 
-    /// Returns whether [`Streams::tell_released`] has work.
+    /// Returns whether any origin has yet to be told that it may delete more of its forwards.
     pub(super) fn has_untold_releases(&self) -> bool {
         self.inbound.all().iter().any(|(origin, stream)| {
             let pinned = self.floors().of(origin_of(origin));
@@ -71,7 +73,8 @@ impl Streams {
         }
     }
 
-    /// Waits until this forward of the peer has arrived. It is delivered when all turns that run at that time are over.
+    /// Waits until the forward `sequence` has arrived from the peer. Sessions are sure to have it only when the
+    /// deliveries that are running at that time have finished.
     pub(crate) async fn receive(&self, peer: &Peer, from: &ReplicaId, sequence: u64) {
         let received = self.inbound.stream(from);
         peer.progress.wait_until(|| received.lock().sequence() >= sequence).await;

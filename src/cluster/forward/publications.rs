@@ -1,4 +1,4 @@
-//! The names of publishes, which are unique in the cluster.
+//! Gives each publish an ID that is unique in the cluster.
 
 use std::sync::atomic::{AtomicU64, Ordering};
 
@@ -32,12 +32,12 @@ impl Streams {
         Publication { number, retained: retained.map(|retained| retained.stamp) }
     }
 
-    /// Returns the name of a publish of this node, which is unique in the cluster.
+    /// Returns the cluster-wide ID of one of this node's publishes.
     pub fn publish_id(&self, publication: Publication) -> PublishId {
         PublishId { origin: self.publications.origin.load(Ordering::Relaxed), number: publication.number }
     }
 
-    /// Returns the number of this incarnation in the names of publishes, see [`origin_of`].
+    /// Returns the number that stands for this incarnation in publish IDs, see [`origin_of`].
     pub fn number(&self) -> u64 {
         self.publications.origin.load(Ordering::Relaxed)
     }
@@ -47,7 +47,7 @@ impl Streams {
         self.publications.next.load(Ordering::Acquire)
     }
 
-    /// Names further publishes after a later incarnation.
+    /// Makes `me`, this node's new incarnation, the origin in the IDs of further publishes.
     pub(crate) fn begin_incarnation(&self, me: &ReplicaId) {
         self.publications.origin.store(origin_of(me), Ordering::Relaxed);
     }

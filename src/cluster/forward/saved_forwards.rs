@@ -1,4 +1,4 @@
-//! Stores the forwards that may be in no other place, so that they outlive this node.
+//! Stores the forwarded messages that no other node may have, so that they outlive this node.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -16,11 +16,12 @@ use crate::cluster::stream::SavedForward;
 use crate::cluster::wire::forward::Publication;
 use crate::machine::clock;
 
-/// How far the streams to other nodes are stored when a batch is.
+/// The position up to which one batch of changes stores each stream to another node.
 #[derive(Default)]
 pub struct SavedStreams {
     positions: Vec<(Arc<Peer>, u64)>,
-    /// The copies of shared messages that have to be in the batch, too. Their forwards are not stored.
+    /// The numbers of the kept copies of shared-subscription messages that the batch must store in place of their
+    /// forwards.
     pub copies: Vec<u64>,
 }
 
@@ -29,15 +30,15 @@ pub struct SavedStreams {
 pub enum StreamKey<'a> {
     /// This node's own stream to this destination.
     Own(&'a NodeName),
-    /// An inherited stream.
+    /// A stream that this node delivers in place of an ended or unreachable origin.
     Inherited(&'a StreamName),
 }
 
 /// A change of the stored part of a stream.
 pub enum StreamChange {
-    /// The forward at this position is to be written. Without one, its entry is to be deleted.
+    /// Writes the forward at this position, or deletes the stored entry if the forward is `None`.
     Single(u64, Option<SavedForward>),
-    /// Runs are to be deleted and written.
+    /// Deletes and writes runs, which are ranges of messages whose bodies are in blocks.
     Runs(RunChanges),
 }
 
@@ -74,7 +75,8 @@ impl Streams {
         if !self.saved_forwards.is_on() {
             return SavedStreams::default();
         }
-        // A node that was forgotten may be back under the same name. Its new stream counts, so it comes last.
+        // Abandoned streams are saved first. A forgotten node may be back under the same name, and the entries of its
+        // new stream must not be deleted.
         let abandoned = std::mem::take(&mut *self.saved_forwards.abandoned.lock());
         let mut copies = Vec::new();
         let mut save_own = |peer: Arc<Peer>| {
@@ -96,7 +98,7 @@ impl Streams {
         SavedStreams { positions, copies }
     }
 
-    /// Notes that the next batch is to have the forwards that this node has not accepted by then.
+    /// Makes the next batch store the current forwards to `peer`, unless the peer accepts them first.
     pub fn store_unaccepted(&self, peer: &Peer) {
         peer.stream().store_unaccepted();
     }
@@ -123,7 +125,8 @@ impl Streams {
         has_more
     }
 
-    /// Notes that the next batch is to have all forwards that are not released, because this node ends.
+    /// Makes the next batch store even the forwards that destinations have accepted but may still need, because this
+    /// node stops.
     pub(crate) fn save_all(&self) {
         self.context.peers.all().iter().for_each(|peer| peer.stream().review_accepted(false, clock::now()));
     }
@@ -139,7 +142,7 @@ impl Streams {
         own + self.inherited.lock().streams.values().map(|stream| stream.unsaved()).sum::<usize>()
     }
 
-    /// Handles a stored batch. Publishers that have waited for it are told.
+    /// Confirms the publishes that have waited for a batch of forwards, which is stored now.
     pub fn handle_forwards_stored(&self, streams: &SavedStreams, now: Instant) {
         let mut done = Vec::new();
         for (peer, saved) in &streams.positions {
@@ -153,14 +156,15 @@ impl Streams {
         self.context.peers.budget().wait_for_storage(waits);
     }
 
-    /// Restores a run of this node's last start, which was `origin`.
+    /// Restores from disk a run (a range of paged-out forwards) of `origin`, this node's last incarnation, for the node
+    /// `to`.
     pub fn restore_run(&self, origin: &ReplicaId, to: NodeName, run: Run) {
         self.context.peers.find_or_insert(&to).stream().stored().note_stored_run(run.clone());
         self.inherit_run(&StreamName { origin: origin.clone(), to }, run, false);
     }
 
-    /// Restores a forward of this node's last start, which was `origin`. Release a0e3e2a has stored no origin, and its
-    /// forwards become publishes of this start. Call this for the oldest forward first.
+    /// Restores a forward of this node's last incarnation, which was `origin`. Release a0e3e2a has stored no origin,
+    /// and its forwards become publishes of this incarnation. Call this for the oldest forward first.
     pub fn restore_forward(
         &self,
         origin: Option<&ReplicaId>,

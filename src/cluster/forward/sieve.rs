@@ -1,7 +1,7 @@
-//! Filters what was kept for a node of another site whose routes were not known, before it crosses a line.
+//! Filters the messages kept for a node of another site while its routes were unknown, before they cross a WAN link.
 //!
-//! The stream waits until that node has said that its routes are complete, and these are here. Forwards that match none of
-//! them are skipped. They stay until the node releases them, for sessions that have moved from there.
+//! The stream waits until that node has said that its routes are complete, and the routes have arrived. Forwards that
+//! match no route are skipped. They stay until the node releases them, for sessions that have moved from there.
 
 use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
@@ -23,7 +23,8 @@ pub(super) struct Sieves(Mutex<BTreeMap<NodeName, State>>);
 #[derive(Clone)]
 enum State {
     Asking(Option<Instant>),
-    /// This incarnation has all its routes up to this change. Without one, it does not know all its sessions yet.
+    /// The destination has answered that its routes are complete as of this change number. `None` means that it does
+    /// not know all its sessions yet.
     Told(ReplicaId, Option<u64>),
 }
 
@@ -51,7 +52,8 @@ impl Streams {
             .and_modify(|it| *it = State::Told(from.clone(), routes));
     }
 
-    /// Opens and removes sieves. Called periodically.
+    /// Updates the filters of streams to other sites: asks for the destination's routes, lets matching forwards through
+    /// once the routes are here, and removes a filter when the backlog is sent. Called periodically.
     pub fn review_sieves(
         &self,
         has_routes_of: impl Fn(&ReplicaId, u64) -> bool,

@@ -26,7 +26,7 @@ pub struct Streams {
     pub(super) publications: Publications,
     pub(super) inbound: InboundStreams,
     pub(super) saved_forwards: SavedForwards,
-    /// No other lock is taken while this is held.
+    /// The streams that this node delivers in place of other origins. No other lock is taken while this one is held.
     pub(super) inherited: Mutex<InheritedStreams>,
     floors: Arc<Mutex<Floors>>,
     pub(super) sieves: Sieves,
@@ -64,7 +64,7 @@ impl Streams {
         }
     }
 
-    /// Returns the nodes of a match without shared subscriptions.
+    /// Returns the peers to forward to, for a publish that matches no shared subscription.
     #[inline]
     pub fn destinations(&self, matched: &PeerSet) -> Destinations {
         self.context.peers.destinations(matched)
@@ -105,12 +105,14 @@ impl Streams {
         self.inbound.are_held()
     }
 
-    /// Locks the pins in the streams to this node. Only the table of peers may be locked under them.
+    /// Locks the pins: the marks from which origins must keep their forwards to this node, for sessions that have yet
+    /// to read them. Only the table of peers may be locked while the guard is held.
     pub fn floors(&self) -> MutexGuard<'_, Floors> {
         self.floors.lock()
     }
 
-    /// Returns those pins for a task that has no cluster.
+    /// Returns a shared handle to the marks from which origins must keep their forwards, for a task without access to
+    /// the cluster.
     pub(crate) fn shared_floors(&self) -> Arc<Mutex<Floors>> {
         self.floors.clone()
     }

@@ -15,21 +15,21 @@
 use super::Holder;
 use crate::thin::ThinSort;
 
-/// A session that this node has claimed.
+/// The state machine with which this node fetches a session that it has claimed.
 #[derive(Debug)]
 pub struct Arrival {
     state: State,
     /// Whether the client wants a new session. Then only the end of the old one is awaited.
     discards: bool,
-    /// Whether no further holder is expected.
+    /// Whether the wait for offers is over, so that no further node is expected to offer the session.
     asked_all: bool,
-    /// Whether a holder has fallen silent or withdrawn its offer, and whether the session was asked for again after that.
+    /// Whether a node that offered the session has fallen silent or withdrawn, and whether the one retry has been used.
     retry: (bool, bool),
-    /// The holders that are left, in the order of their claims.
+    /// The nodes whose offers of the session have not been tried yet, the newest claim last.
     holders: Vec<Holder>,
 }
 
-/// See the table above.
+/// The stage of fetching a session. The module's documentation lists the transitions.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum State {
     Asking,
@@ -43,27 +43,27 @@ enum State {
     Over,
 }
 
-/// The next action of the driver.
+/// The next action for the task that fetches a session.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum ArrivalStep {
-    /// Asks the former owner for the session, or the node with a copy if that owner cannot be reached. Leads to
+    /// Asks the former owner for the session, or the node with a replica if that owner cannot be reached. Leads to
     /// [`ArrivalOutcome::Answered`].
     Ask,
-    /// Waits until all nodes have acknowledged the claim. Nodes that have the session offer it before.
+    /// Waits until all nodes have acknowledged the claim. A node that has the session offers it before it acknowledges.
     AwaitAll,
-    /// Leads to [`ArrivalOutcome::Listed`].
+    /// Lists the nodes that have offered the session. Leads to [`ArrivalOutcome::Listed`].
     ListHolders,
     /// Accepts the offer of this node, and waits for the subscriptions.
     Take(Holder),
     /// Subscribes the session here, and waits until every node that can be reached has the routes.
     Subscribe,
-    /// Tells the holder, and waits for the snapshot.
+    /// Tells the node that has the session that the new routes are known, and waits for the session's snapshot.
     TakeSnapshot,
-    /// Continues with the session here, and tells the holder.
+    /// Installs the received session on this node, and confirms that to the node that sent it.
     Install,
-    /// Tells the holder that its session is not taken.
+    /// Declines the offered session, for this reason.
     Decline(Failed),
-    /// Lets the client's connection continue. The sessions of these holders are older.
+    /// Ends the fetch, and lets the client's CONNECT proceed. The listed nodes have older sessions that were not taken.
     Finish(Vec<Holder>),
 }
 
@@ -116,7 +116,7 @@ impl Arrival {
     pub fn handle(&mut self, outcome: ArrivalOutcome) -> ArrivalStep {
         let (state, step) = match (self.state, outcome) {
             (State::Asking, _) if self.discards => self.finish(),
-            // The holder of the session serves only the node with the newest claim.
+            // A node hands a session only to the node with the newest claim, so there is no need to wait for all nodes.
             (State::Asking, ArrivalOutcome::Answered(true)) => (State::Choosing, ArrivalStep::ListHolders),
             (State::Asking, ArrivalOutcome::Answered(false)) => (State::AwaitingAll, ArrivalStep::AwaitAll),
             (State::Asking | State::AwaitingAll, _) => {
@@ -135,7 +135,8 @@ impl Arrival {
                 State::Taking | State::Subscribing | State::TakingSnapshot | State::Installing,
                 ArrivalOutcome::Failed(failed),
             ) => {
-                // A keeper withdraws its offer when the session's node is back, which then has the session.
+                // Asks once more if the offering node fell silent or withdrew. A keeper withdraws its offer when the
+                // session's own node is back, which then has the session.
                 self.retry.0 |= failed == Failed::Silent || (failed == Failed::Gone && self.asked_all);
                 (State::Declining, ArrivalStep::Decline(failed))
             }
@@ -149,6 +150,7 @@ impl Arrival {
     /// Takes the session of the holder with the newest claim. The former owner may have claimed the session without
     /// receiving it. Then another node still has it, and offers it to the node with the latest claim.
     fn take_next(&mut self) -> (State, ArrivalStep) {
+        debug_assert!(self.holders.is_sorted_by_key(|it| it.claim), "offers are not sorted by claim");
         match self.holders.pop() {
             Some(holder) => (State::Taking, ArrivalStep::Take(holder)),
             None if self.retry == (true, false) => {

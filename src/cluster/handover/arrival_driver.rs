@@ -49,7 +49,7 @@ pub(super) async fn run(handovers: Arc<Handovers>, beginning: Beginning) {
     }
 }
 
-/// Waits until another node's claim counts.
+/// Waits until another node has the newest claim on the session.
 async fn superseded(handovers: &Handovers, id: &str) {
     while handovers.sets.owner_elsewhere(id).is_none() {
         sleep(CHECK_EVERY).await;
@@ -70,7 +70,7 @@ struct Driver<'a> {
     transfer: Option<Transfer<'a>>,
 }
 
-/// A session on its way from its holder.
+/// A session that is being received from the node that has it.
 struct Transfer<'a> {
     offer: Offer<'a>,
     began: Instant,
@@ -83,7 +83,7 @@ struct Transfer<'a> {
 struct Subscribed {
     arriving: Box<dyn Arriving>,
     claim: Stamp,
-    /// The first publish of this node that may have been matched with the session's routes here.
+    /// The number of this node's first publish that may have matched the session's new subscriptions here.
     next_from: u64,
 }
 
@@ -123,8 +123,8 @@ impl<'a> Driver<'a> {
         }
     }
 
-    /// Waits for the answer of the former owner. Returns whether it offers the session. If that node is silent, the node
-    /// with the copy of its sessions is asked. Returns `None` if the time is over.
+    /// Waits for the answer of the former owner. Returns whether it offers the session. If that node is silent, the
+    /// node with the replica of its sessions is asked. Returns `None` if the time is over.
     async fn ask_former(&mut self) -> Option<bool> {
         let Driver { handovers, id, discards, mut deadline, .. } = *self;
         let Some(former) = &self.former else { return Some(false) };
@@ -134,14 +134,15 @@ impl<'a> Driver<'a> {
             None if handovers.is_heard(former) => return None,
             Some(None) | None => {}
         }
-        // The session is here now if this node has a copy, so no other node has to offer it.
+        // If this node has a replica of the silent owner, the session is restored from it, and no other node has to
+        // offer it.
         handovers.revive(id);
         let is_missing = || {
             !discards
                 && handovers.context.host.session_claim(id).is_none()
                 && handovers.arrivals.holders(id).is_empty()
         };
-        // The time that the former owner has used up does not count against its keeper.
+        // The keeper gets a full timeout, however long the wait for the former owner has taken.
         if is_missing() {
             deadline.extend(handovers.context.move_timeout());
         }
@@ -149,8 +150,8 @@ impl<'a> Driver<'a> {
         deadline.bound(handovers, &awaited, ask_keeper(handovers, id, former, is_missing)).await
     }
 
-    /// Carries out a step with the session that is being taken, unless another node has claimed it. That node may be
-    /// waiting for this one, and the holder serves only that node.
+    /// Carries out one step of the session's transfer, and aborts if a third node claims the session. That node may be
+    /// waiting for this one, and the node that has the session serves only the newest claim.
     async fn take(&mut self, step: ArrivalStep) -> ArrivalOutcome {
         let (handovers, id) = (self.handovers, self.id);
         let Some(transfer) = &mut self.transfer else { return ArrivalOutcome::Failed(Failed::Unwanted) };
@@ -170,7 +171,8 @@ impl<'a> Driver<'a> {
         done.map_or_else(ArrivalOutcome::Failed, |()| ArrivalOutcome::Done)
     }
 
-    /// Returns the holders whose sessions are not older than one that is here already. Older ones are merged into that.
+    /// Takes the offers whose sessions are not older than the session that is already here. Older ones are merged into
+    /// it later.
     fn take_newer_holders(&self) -> Vec<Holder> {
         let (host, handovers) = (&self.handovers.context.host, self.handovers);
         let departs = handovers.departures.lock().contains_key(self.id);
@@ -182,16 +184,16 @@ impl<'a> Driver<'a> {
     /// Waits until all nodes that can be reached have acknowledged the claim, and until their offers are here.
     async fn hear_all_holders(&mut self) {
         let _ = self.settled.changed().await;
-        // A holder sends its offer first. But a third node may pass on the acknowledgement, and that way can be faster.
-        // The answer to a further question comes after the offer. If nobody had the session, there is none.
+        // A node sends its offer before it acknowledges the claim, but a relayed acknowledgement can overtake the
+        // offer. So one more round trip to all nodes follows. Without a former owner, no offer is expected.
         if self.former.is_some() {
-            // The session may have gone on to another site, which has not acknowledged the claim.
+            // Other sites are asked, too. The session may have moved to one, which has not acknowledged the claim.
             self.handovers.fences.fence(None, None, self.handovers.context.move_timeout() / 4, true).await;
         }
     }
 
-    /// Merges the sessions of further holders before the client is let in. One of them may be newer, such as the copy
-    /// of a node that has restarted with an older state.
+    /// Merges the sessions of further holders before the client is let in. One of them may be newer, such as the
+    /// replica of a node that has restarted with an older state.
     async fn merge_others(&mut self, mut holders: Vec<Holder>) {
         let (handovers, id) = (self.handovers, self.id);
         let deadline = clock::now() + handovers.context.move_timeout() / 2;
@@ -209,9 +211,10 @@ impl<'a> Driver<'a> {
         if failed == Failed::Silent {
             self.deadline.extend(self.handovers.context.move_timeout() / 2);
         }
-        // The expected session is gone before its holder hears of it.
+        // Drops the half-received session before the offering node is told that it is declined.
         let Some(Transfer { offer, .. }) = self.transfer.take() else { return };
-        // The former owner may never have got the session. It is the keeper of this holder that has to be asked.
+        // The former owner may never have got the session. So the retry asks the silent offering node, and then its
+        // keeper.
         if failed == Failed::Silent && self.former.as_ref() != Some(&offer.holder.replica) {
             self.handovers.arrivals.ask_instead(self.id, &offer.holder.replica);
             self.former = Some(offer.holder.replica.clone());
@@ -225,10 +228,10 @@ impl<'a> Driver<'a> {
     }
 }
 
-/// Asks the node with the copy of a silent node's sessions. Returns whether it offers the session.
+/// Asks the node with the replica of a silent node's sessions. Returns whether it offers the session.
 ///
-/// A keeper is silent for a moment when its path changes, for example because that has led through the lost node. While the
-/// session is missing, a keeper in this site is given up only when it cannot be reached.
+/// A keeper is silent for a moment when its path changes, for example because that has led through the lost node. While
+/// the session is missing, a keeper in this site is given up only when it cannot be reached.
 async fn ask_keeper(
     handovers: &Handovers,
     id: &str,
@@ -237,7 +240,8 @@ async fn ask_keeper(
 ) -> bool {
     let (context, mut has_asked_all) = (&handovers.context, false);
     loop {
-        // A node that has just started may not know the keeper. Its own copy then tells who has passed it on.
+        // A node that has just started may not know the keeper. A replica here then names the keepers that have passed
+        // it on.
         let passers = context.host.copied(id).into_iter().flat_map(|copied| copied.nodes);
         let mut keepers: Vec<_> = handovers.keeper_of(former).into_iter().chain(passers).collect();
         keepers.retain(|it| *it != context.me());
@@ -249,7 +253,7 @@ async fn ask_keeper(
                 None => {}
             }
         }
-        // The keeper may have changed just now, or may have passed the copy on.
+        // The keeper may have changed just now, or may have passed the replica on.
         handovers.revive(id);
         if !std::mem::replace(&mut has_asked_all, true) {
             for replica in context.peers.all().iter().filter_map(|peer| peer.destination()) {
@@ -276,7 +280,8 @@ async fn ask(handovers: &Handovers, id: &str, former: &ReplicaId) -> Option<bool
         {
             return Some(offered);
         }
-        // A keeper does not answer for a copy whose node it reaches. The offer of that node stands for its answer.
+        // A keeper stays silent while it can reach the replica's node. So an offer from that node counts as the
+        // keeper's "no".
         let has_copy_there = |it: &Holder| handovers.keeper_of(&it.replica).as_ref() == Some(former);
         if handovers.arrivals.holders(id).iter().any(has_copy_there) {
             return Some(false);
@@ -307,7 +312,8 @@ impl Transfer<'_> {
         let Subscribed { arriving, next_from, .. } = self.subscribed.as_ref().ok_or(Failed::Gone)?;
         let (sequence, routes, next_from) = (peer.last_forward(), arriving.routed_by(), *next_from);
         self.offer.send_step(OfferMessage::ShipAfter { sequence, routes, next_from });
-        // The holder's preparations may take the whole timeout. If its link is lost, this ends earlier.
+        // Waits for twice the timeout, because the sender may need a whole one to prepare the snapshot. A lost link
+        // ends the wait.
         self.received = self
             .offer
             .receive(2 * handovers.context.move_timeout_with(Some(&self.offer.holder.replica)))
@@ -317,8 +323,8 @@ impl Transfer<'_> {
 
     async fn install(&mut self) -> Result<(), Failed> {
         let (handovers, id) = (self.offer.handovers, self.offer.id);
-        // Some publishes are both in the snapshot and on their way here. The session has to note which ones it has
-        // until they have arrived. If no client waits, it is cheaper to wait for them first.
+        // Some publishes are both in the snapshot and in flight to this node, so the session must remember their IDs to
+        // drop the duplicates. If no client waits, it is cheaper to let them arrive first.
         let is_urgent = handovers.arrivals.is_waited_for(id);
         let missing = match is_urgent {
             true => {
@@ -360,13 +366,14 @@ async fn await_sent(handovers: &Arc<Handovers>) -> Vec<u64> {
         .collect()
 }
 
-/// Lets a session that has arrived forget which publishes it has, as soon as these cannot arrive again.
+/// Waits for the publishes in flight to this node, and then lets a moved session forget the IDs that it kept to drop
+/// duplicates.
 async fn finish_noting(handovers: Arc<Handovers>, id: Box<str>, finish: FinishArrival) {
     finish(&await_sent(&handovers).await);
     handovers.readers.watch(&id);
 }
 
-/// Subscribes a session here, as its record says.
+/// Adds the subscriptions in `record` for a session that is moving here, and waits until other nodes have the routes.
 async fn subscribe(handovers: &Handovers, id: &str, record: &[u8]) -> Result<Subscribed, Failed> {
     let claim = handovers.arrivals.claim(id).ok_or(Failed::Unwanted)?;
     // Publishes of this node from here on may be matched with the routes that are added now.
@@ -380,13 +387,13 @@ async fn subscribe(handovers: &Handovers, id: &str, record: &[u8]) -> Result<Sub
     Ok(Subscribed { arriving, claim, next_from })
 }
 
-/// An offer of a holder, while messages about it are exchanged.
+/// Another node's offer of a session, with the channel that receives that node's messages about it.
 pub(super) struct Offer<'a> {
     handovers: &'a Arc<Handovers>,
     id: &'a str,
     holder: Holder,
     steps: mpsc::Receiver<OfferMessage>,
-    /// The way to the holder when it was last checked.
+    /// Identifies the link or path to the offering node at the last check. A change may have lost messages.
     way: Option<(u64, u64)>,
 }
 
@@ -402,11 +409,12 @@ impl<'a> Offer<'a> {
         self.handovers.context.send_step(&self.holder.replica, self.id, self.holder.offer, step);
     }
 
-    /// Tells the holder that the session is here, as soon as it is stored. The holder keeps it until then, so that it
-    /// outlives this node.
+    /// Confirms the session's arrival to the node that sent it, as soon as it is stored here. That node keeps the
+    /// session until then, in case this node fails.
     pub(super) fn confirm(&self) {
         let (handovers, id, holder) = (self.handovers.clone(), self.id.to_owned(), self.holder.clone());
-        // Until the holder has the receipt, it may offer the session again.
+        // Counts the confirmation as pending, because the sender may offer the session again until the confirmation
+        // arrives.
         handovers.confirming.add(&id);
         self.handovers.context.host.when_stored(Box::new(move || {
             handovers.note_possible_stale_session(&id, clock::now());

@@ -25,7 +25,7 @@ struct Entry {
     claim: Stamp,
     /// The nodes that have said that they have the session.
     holders: Vec<Holder>,
-    /// The former owner. If it is silent, the node with the copy of its sessions comes after it.
+    /// The nodes that were asked for the session, in order: the former owner, and its keeper if that owner is silent.
     asked: Vec<ReplicaId>,
     /// Whether only the end of the session is awaited, and not the session itself.
     discards: bool,
@@ -47,7 +47,7 @@ impl Entry {
     }
 }
 
-/// The input of an arrival's task.
+/// The input of the task that fetches a claimed session.
 pub(super) struct Beginning {
     pub id: Box<str>,
     /// The former owner, if that is another node.
@@ -56,7 +56,7 @@ pub(super) struct Beginning {
     pub discards: bool,
     /// The sequence number of the claim.
     pub sequence: u64,
-    /// How many nodes have not acknowledged the claim in time, once that is known.
+    /// Closed when all nodes have acknowledged the claim, or their time is over.
     pub settled: watch::Receiver<()>,
     /// Lets the connections continue that wait for the session.
     pub finish: watch::Sender<bool>,
@@ -104,14 +104,15 @@ impl Arrivals {
         is_forsaken.then(|| entries.remove(id)).flatten().map(|entry| entry.claimed())
     }
 
-    /// Notes that a session has arrived. That of a node which was not asked may be older than the one that the client knows.
+    /// Notes that a session has arrived. It counts only if `from` was asked for it: the session of any other node may
+    /// be older than the one that the client knows.
     pub(super) fn handle_arrived(&self, id: &str, from: &ReplicaId) {
         if let Some(entry) = self.entries.lock().get_mut(id) {
             entry.arrived = entry.asked.contains(from);
         }
     }
 
-    /// Notes that a node has the session. Returns the holder if no arrival can use it any more.
+    /// Records a node's offer of a session. Gives the offer back if no running fetch can use it.
     pub fn handle_holding(&self, id: &str, holder: Holder) -> Option<Holder> {
         match self.entries.lock().get_mut(id) {
             Some(entry) if !*entry.finished.borrow() && entry.holders.len() < INBOX_MAX => {
@@ -138,7 +139,7 @@ impl Arrivals {
         }
     }
 
-    /// Asks the node with a copy instead of the former owner.
+    /// Asks the node with a replica instead of the former owner.
     pub(super) fn ask_instead(&self, id: &str, keeper: &ReplicaId) {
         if let Some(entry) = self.entries.lock().get_mut(id) {
             entry.asked.push(keeper.clone());
@@ -173,8 +174,8 @@ impl Arrivals {
         }
     }
 
-    /// Lets the connections continue that wait for this session, and returns the holders that nobody has asked. From
-    /// then on, the client may claim the session anew, and holders belong to that arrival.
+    /// Wakes the connections that wait for this session, and returns the unused offers. The client may then claim the
+    /// session anew, and later offers belong to that new fetch.
     pub(super) fn finish(&self, id: &str, finish: &watch::Sender<bool>) -> Vec<Holder> {
         let mut entries = self.entries.lock();
         let late = entries.get_mut(id).map(|entry| std::mem::take(&mut entry.holders)).unwrap_or_default();
@@ -182,7 +183,7 @@ impl Arrivals {
         late
     }
 
-    /// Removes and returns the holders whose claims are at least `from`.
+    /// Removes and returns the offers of a session whose claims are at least as new as `from`.
     pub(super) fn take_holders(&self, id: &str, from: Stamp) -> Vec<Holder> {
         let mut entries = self.entries.lock();
         entries
@@ -200,12 +201,12 @@ impl Handovers {
         if let Some(claimed) = self.arrivals.take_forsaken(id, gone)
             && self.context.host.session_claim(id) != Some(claimed.stamp)
         {
-            // Other nodes keep the session, or stale ones.
+            // Takes the claim back without discarding anything: other nodes keep the session, or older versions of it.
             self.sets.retire_claim(id, claimed.stamp, Stamp::default(), clock::now());
         }
     }
 
-    /// Waits until every reachable node knows this route of this node.
+    /// Waits until every reachable node has this node's route changes up to `sequence`, or the wait times out.
     pub(super) async fn await_routed(&self, sequence: u64) {
         let mut routed = self.sets.settled(ROUTES, sequence, clock::now());
         let _ = timeout(2 * self.context.move_timeout(), routed.changed()).await;
@@ -254,7 +255,8 @@ impl Handovers {
                 begun.get_mut().waiters.extend(waiter);
                 return begun.get().finished.clone();
             }
-            // The entry must exist before the claim is written, because holders answer before the claim has settled.
+            // The entry must exist before the claim is written, because other nodes send their offers as soon as they
+            // see the claim.
             hash_map::Entry::Vacant(place) => place.insert(entry),
         };
         let Written { seq, stamp, replaced } = claim();
@@ -276,15 +278,16 @@ impl Handovers {
         finished
     }
 
-    /// Postpones merging a stale session. Its holder offers it again.
+    /// Declines for now to merge an older session of the client. The node that has it will offer it again.
     pub(super) fn put_off_merge(&self, id: &str, holder: &Holder) {
         self.expect_further_offer(id, holder);
         self.context.send_step(&holder.replica, id, holder.offer, OfferMessage::Declined);
     }
 
-    /// Keeps the notes of a session until the holder of a stale one can have offered that again.
+    /// Keeps the information that a session needs for a merge until `holder` has had time to offer its older session
+    /// again.
     pub(super) fn expect_further_offer(&self, id: &str, holder: &Holder) {
-        // A holder that misses the answer waits for its whole time first.
+        // A node that misses the answer to its offer waits for a whole timeout before it offers again.
         let now = clock::now();
         self.context.activity.note();
         self.stale_sessions.insert_due(

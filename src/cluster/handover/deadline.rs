@@ -17,9 +17,10 @@ use crate::machine::clock;
 #[derive(Clone, Copy, Debug)]
 pub(super) struct StepDeadline {
     at: Instant,
-    /// The network cannot put the end off beyond this time.
+    /// The latest time to which network delays can extend the deadline.
     limit: Instant,
-    /// The sequence number of the claim without which no node answers, and since when it is overdue.
+    /// The sequence number of the claim that other nodes must have before they answer, and when its acknowledgement is
+    /// overdue.
     claim: Option<(u64, Instant)>,
 }
 
@@ -29,7 +30,8 @@ impl StepDeadline {
         StepDeadline { at, limit: at + BUSY_LINE, claim: None }
     }
 
-    /// Like [`StepDeadline::after`], for the answers to the claim with this sequence number. A claim takes other ways than letters.
+    /// Like [`StepDeadline::after`], for the answers to the claim with this sequence number. A claim travels by gossip,
+    /// and can be delayed while direct messages are not.
     pub fn for_claim(sequence: u64, patience: Duration) -> StepDeadline {
         StepDeadline { claim: Some((sequence, clock::now() + patience / 4)), ..StepDeadline::after(patience) }
     }
@@ -89,8 +91,8 @@ impl StepDeadline {
 }
 
 impl Handovers {
-    /// Returns whether a node answers on its way, and to probes. A path to a lost node seems to answer until the news of its last
-    /// link is here. A lossy link seems to for longer.
+    /// Returns whether a node answers both on its link or path and to probes. The first alone is not enough: a path to
+    /// a lost node seems to work until the failure of its last link is known here, and a lossy link for even longer.
     pub(super) fn is_heard(&self, other: &ReplicaId) -> bool {
         self.context.answers(other)
             && !matches!(self.sets.node().member_state(other), Some(MemberState::Suspect | MemberState::Dead))

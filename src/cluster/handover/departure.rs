@@ -22,7 +22,7 @@ use crate::cluster::host::{Portion, Purpose};
 use crate::cluster::sets::Claim;
 use crate::cluster::wire::handover::OfferMessage;
 
-/// A session that another node has claimed.
+/// The state machine with which this node hands over a session that another node has claimed.
 #[derive(Debug)]
 pub struct Departure {
     state: State,
@@ -32,7 +32,8 @@ pub struct Departure {
     is_known: bool,
 }
 
-/// See the table above. The numbers are those of the offer that the new owner has taken.
+/// The stage of handing over a session; the module's documentation lists the transitions. Each `u64` identifies the
+/// offer that the new owner has accepted.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum State {
     ReadingClaims,
@@ -48,22 +49,23 @@ enum State {
     Over,
 }
 
-/// The next action of the driver.
+/// The next action for the task that hands over a session.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum DepartureStep {
     /// Waits until the packets that the client has sent here are handled, and looks who owns the session. Leads to
     /// [`DepartureOutcome::Claims`].
     ReadClaims,
-    /// Claims the session again. Its own claim and that of its client's last connection are these.
+    /// Claims the session again for this node. The fields are the session's current claim here, and the claim of its
+    /// client's last connection.
     Reclaim(Stamp, Stamp),
     /// Gives the session up for this claim. Leads to [`DepartureOutcome::Released`].
     Release(Claim, Purpose),
-    /// Waits until all nodes have the client's messages, and tells the new owner that the session is not here.
+    /// Waits until all nodes have what the client has published here, and tells the new owner that there is no session.
     Deny,
-    /// Tells the new owner of the session, unless it knows, and waits until all nodes have the client's messages. So
-    /// everything that the client publishes on its next node comes later.
+    /// Offers the session to the new owner, unless that was done, and waits until all nodes have what the client has
+    /// published here. So the client's publishes on its next node cannot overtake these.
     Offer {
-        /// Whether the new owner knows.
+        /// Whether the new owner has already been told that the session is here.
         is_known: bool,
     },
     /// Waits for the new owner's next message, about this offer if one is given. Leads to [`DepartureOutcome::Received`].
@@ -72,7 +74,7 @@ pub enum DepartureStep {
         offer: Option<u64>,
         /// The longest time to wait.
         patience: Duration,
-        /// The longest time to wait from when a further node has claimed the session. The new owner may have no power.
+        /// The longest time to wait once a third node has claimed the session. The awaited node may have crashed.
         patience_if_superseded: Duration,
     },
     /// Sends what the new owner needs to subscribe the session.
@@ -89,14 +91,15 @@ pub enum DepartureStep {
     End,
 }
 
-/// The routes of a new owner, and its position when it had subscribed. See [`OfferMessage::ShipAfter`].
+/// How far a session's new owner was in its routes and publishes when it had added the session's subscriptions. See
+/// [`OfferMessage::ShipAfter`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct NewRoutes {
     /// The last forward in the new owner's own stream to this node.
     pub sequence: u64,
-    /// The new owner's sequence number in the set of routes.
+    /// The sequence number of the new owner's last route change for the session.
     pub routes: u64,
-    /// The new owner's first publish that may have been matched with these routes.
+    /// The number of the new owner's first publish that may have matched the session's new routes.
     pub next_from: u64,
 }
 
@@ -124,16 +127,17 @@ pub struct SessionClaims {
     pub own: Option<Stamp>,
     /// The claim with which the client has last connected to the session here.
     pub connected: Stamp,
-    /// Whether that connection is open.
+    /// Whether the client is still connected to this node.
     pub is_connected: bool,
     /// The claim that has ended the session, if no node owns it.
     pub end: Option<Claim>,
-    /// Whether no claim counts, although the session needs one.
+    /// Whether no node has a valid claim on the session, although the session needs one.
     pub lacks_claim: bool,
 }
 
 impl Departure {
-    /// Returns the departure of a session of which the claiming node knows already, with its first step.
+    /// Creates the state machine, and returns it with its first step. The claiming node has already been offered the
+    /// session.
     pub fn new(timeout: Duration) -> (Departure, DepartureStep) {
         (Departure { state: State::ReadingClaims, timeout, is_known: true }, DepartureStep::ReadClaims)
     }
@@ -156,7 +160,8 @@ impl Departure {
                     Some(own) if claim.discards(own) => {
                         (State::Releasing, DepartureStep::Release(claim, Purpose::Discard))
                     }
-                    // The highest stamp stands for a claim that is being made.
+                    // Claims the session again if the claim here is newer, or the other node has only adopted a session
+                    // whose client is connected here. `u64::MAX` stands for a claim that is still being made.
                     Some(own) if own.0 < u64::MAX && (own > claim.stamp || is_connected && is_guess) => {
                         (State::Over, DepartureStep::Reclaim(own, connected))
                     }
@@ -170,7 +175,7 @@ impl Departure {
             (State::ReadingClaims, DepartureOutcome::Claims(SessionClaims { end: Some(end), .. })) => {
                 (State::Over, DepartureStep::Release(end, Purpose::Discard))
             }
-            // A node that has not got the session has taken its claim back.
+            // Another node has withdrawn its claim without getting the session, so this node claims the session again.
             (
                 State::ReadingClaims,
                 DepartureOutcome::Claims(SessionClaims {
@@ -191,12 +196,14 @@ impl Departure {
                     (State::Fencing(offer, Portion::StaleSession), DepartureStep::Fence(None))
                 }
                 OfferMessage::Installed => (State::Over, DepartureStep::Forget),
-                // The new owner may have declined before its client's connection was open.
+                // Keeps the session to offer it again: the new owner may have declined only because its client was not
+                // connected yet.
                 OfferMessage::Declined => (State::Pausing, DepartureStep::Keep),
                 _ => (State::Offered, self.receive(None, 1)),
             },
             (State::SendingRecord(offer), DepartureOutcome::Done) => {
-                // The new owner waits for its routes as a SUBACK does.
+                // Allows three timeouts, because the new owner waits for its routes to reach all nodes, as it does
+                // before a SUBACK.
                 (State::AwaitingRoutes(offer), self.receive(Some(offer), 3))
             }
             (

@@ -23,9 +23,9 @@ use crate::machine::clock;
 
 /// The time between two offers of a session that no node takes.
 const OFFER_AGAIN: Duration = Duration::from_millis(500);
-/// The time in which a node that is back has said what its disk has.
+/// How long to wait for a restarted node to say what its disk has, before a session is taken from its replica.
 const JUDGED_WITHIN: Duration = Duration::from_secs(1);
-/// The time in which a node that starts has links to its peers.
+/// How long a starting node waits for direct links to its peers before it hands over a session.
 const LINKS_WITHIN: Duration = Duration::from_secs(1);
 
 /// Hands a session over to the node whose claim counts. Returns when that node has the session, or when this node owns
@@ -36,12 +36,13 @@ pub(super) async fn run(
     id: Box<str>,
     messages: mpsc::Receiver<FromOwner>,
 ) {
-    // The first offer was sent just now. It is lost if there is no way yet.
+    // The first offer was sent just before this task began. It was lost if no link or path led to the new owner.
     let owner = handovers.sets.owner_elsewhere(&id).map(|it| it.owner);
     let was_offered = owner.is_none_or(|it| handovers.context.has_way_to(&it));
     // The session may still be on its way here.
     handovers.arrivals.finished(&id).await;
-    // Peers drop what is relayed to them from a node that they have not met yet, and the next try takes seconds.
+    // A starting node waits for direct links. Peers drop relayed frames from a node that they have not met, and the
+    // retry takes seconds.
     let is_relayed = |peer: &Arc<Peer>| peer.is_reachable() && peer.link().is_none();
     let lacks_link = || {
         handovers.context.phase() == Phase::Restored && handovers.context.peers.all().iter().any(is_relayed)
@@ -51,7 +52,7 @@ pub(super) async fn run(
         lacks_link() || handovers.sets.awaits_announcements(clock::now())
     })
     .await;
-    // The session has to leave with all origins.
+    // Updates which nodes hold messages of ended origins, so that the session leaves with a position for every origin.
     if handovers.sets.has_met_lately(clock::now()) {
         handovers.sets.review_heirs();
     }
@@ -97,17 +98,17 @@ struct Driver<'a> {
     handovers: &'a Arc<Handovers>,
     id: &'a str,
     messages: mpsc::Receiver<FromOwner>,
-    /// Messages of other nodes that arrived while one node was served.
+    /// Messages that were set aside, because they are from another node or about another offer than the current one.
     later: VecDeque<FromOwner>,
     /// The node that gets the session.
     owner: ReplicaId,
-    /// Whether the first offer has had a way to that node.
+    /// Whether a link or path led to the new owner when the first offer was sent.
     was_offered: bool,
     session: Option<Box<dyn Departing>>,
     began: Instant,
     /// The nodes whose publishes have arrived, and those that could not be reached.
     fence: FenceResult,
-    /// The pins of the snapshots that were sent.
+    /// The marks that make origins keep the messages which are missing from the snapshots sent so far.
     pins: Vec<PinId>,
 }
 
@@ -177,7 +178,8 @@ impl Driver<'_> {
                 DepartureOutcome::Done
             }
             DepartureStep::Keep => {
-                // The receipt for the last snapshot may still come.
+                // While the new owner answers, it may still confirm the last snapshot, so origins must go on keeping
+                // its messages.
                 if !handovers.context.answers(&self.owner) {
                     handovers.pins.release_pins(&std::mem::take(&mut self.pins));
                 }
@@ -190,14 +192,15 @@ impl Driver<'_> {
         }
     }
 
-    /// Returns a quarter of the time that a connect waits for a session. The preparations take no longer each.
+    /// Returns the time limit for each step that prepares the snapshot: a quarter of the time that a CONNECT waits for
+    /// its session.
     fn short(&self) -> Duration {
         self.handovers.context.move_timeout() / 4
     }
 
     async fn read_claims(&self) -> SessionClaims {
-        // The packets that the client has sent here are handled first, above all a DISCONNECT. After a standstill they are
-        // older than what the client has done elsewhere.
+        // First handles the packets that the client has sent here, above all a DISCONNECT. That is skipped after a
+        // suspension of this process, when they are older than what the client has done elsewhere.
         if !self.handovers.context.is_waking()
             && let Some(handled) = self.handovers.context.host.finish_received(self.id)
         {
@@ -218,7 +221,8 @@ impl Driver<'_> {
             sleep(Duration::from_millis(1)).await;
         }
         let to = after.map(|after| (self.owner.clone(), after.routes));
-        // This node may learn of the new owner's routes through a third node, and so only after this message.
+        // Waits for the new owner's routes. They may come through a third node, and so later than the request for the
+        // snapshot.
         if let Some((owner, routes)) = &to {
             let learns = timeout(
                 handovers.context.move_timeout_with(Some(owner)) / 4,
@@ -239,10 +243,12 @@ impl Driver<'_> {
         let patience = if after.is_some() { self.short() } else { STALE_SESSION_PATIENCE };
         let fence = tokio::select! {
             fence = handovers.fences.fence(asked, to, patience, false) => fence,
-            // A node that has claimed the session since must not wait for the fence.
+            // Stops waiting for publishes in flight if a third node claims the session, so that this claim is not
+            // delayed.
             () = self.superseded() => return DepartureOutcome::Failed,
         };
-        // The new owner takes it that the session knows of all origins in the fence.
+        // Tells the sessions of all current origins. The new owner assumes that the session knows each origin that was
+        // just waited for.
         handovers.readers.meet_present_origins();
         self.fence = fence;
         self.fence.received.push((handovers.streams.number(), own));
@@ -299,7 +305,8 @@ impl Driver<'_> {
         let (mut deadline, mut is_superseded) = (StepDeadline::after(patience), false);
         let way = self.handovers.context.way_to(&owner);
         while self.handovers.context.has_way_to(&owner) {
-            // The timeout shrinks with the queue of the network, and the owner does not expect a stale session for long.
+            // Follows the timeout as it shrinks with the network's congestion. The offer must be repeated soon, because
+            // the new owner does not expect an older session for long.
             if offer.is_none() {
                 deadline.shorten(self.handovers.context.move_timeout_with(Some(&owner)));
             }
@@ -312,7 +319,8 @@ impl Driver<'_> {
                 is_superseded = true;
                 deadline.shorten(patience_if_superseded);
             }
-            // An offer that is not taken costs little to repeat.
+            // Network delays extend the deadline only once an offer is accepted. Before that, repeating the offer costs
+            // little.
             if deadline.has_passed(self.handovers, Some(&owner).filter(|_| offer.is_some() && !is_superseded))
             {
                 return None;

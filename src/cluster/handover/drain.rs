@@ -70,8 +70,9 @@ impl Handovers {
         self.departing().iter().any(|id| departs(id)) || !self.arrivals.is_empty()
     }
 
-    /// Answers a node that has started, and asks in rounds whether sessions are on their way to it. A move counts from
-    /// the second round that meets it, because busy clients would let no round be quiet. Two quiet rounds still outlast it.
+    /// Returns whether sessions are still moving to `asker`, a restarted node that asks in rounds. After its first
+    /// round, a move counts only if the previous round saw it, too: otherwise busy clients would let no round be quiet.
+    /// Two quiet rounds still prove that earlier moves are over.
     pub(in crate::cluster) fn hands_back_to(&self, asker: &ReplicaId) -> bool {
         let mut ids = self.departing();
         ids.retain(|id| self.sets.owner_elsewhere(id).is_some_and(|claim| claim.owner == *asker));
@@ -90,7 +91,7 @@ impl Handovers {
             tokio::time::sleep(self.context.move_timeout()).await;
         }
         wait_while(deadline, || self.context.peers.has_backlog() || !self.sets.is_followed()).await;
-        // A thin line takes as long as it takes.
+        // A slow WAN link has no fixed time limit: the wait goes on while other sites keep acknowledging messages.
         let acked = || {
             self.context.peers.all().iter().filter(|it| it.is_far()).map(|it| it.counters.acked.get()).sum()
         };

@@ -34,8 +34,9 @@ impl Default for LateWills {
 }
 
 impl Handovers {
-    /// Returns the place among retained messages for the will of the connection with the claim `connected`. Returns
-    /// `None` if the will is not to be published, because its client has long been connected to another node.
+    /// Returns how a retained will is ordered against other retained messages of its topic. `connected` is the claim of
+    /// the will's connection. Returns `None` if the will must not be published, because its client has long been
+    /// connected to another node.
     pub fn place_will(&self, id: &str, connected: Stamp, now: Instant) -> Option<RetainAt> {
         if let Some(later) =
             self.sets.owner_elsewhere(id).map(|it| it.connected()).filter(|it| *it > connected)
@@ -44,14 +45,15 @@ impl Handovers {
             return (age < TAKEOVER_TIMEOUTS * self.context.move_timeout())
                 .then_some(RetainAt::Before(later));
         }
-        // A way through a third node may rest on what that has said before this node was paused.
+        // Only a peer with a direct link counts as answering. A relayed path may rest on news from before this node was
+        // suspended.
         let is_silent = |peer: &&Arc<Peer>| {
             !peer.is_far()
                 && peer.link().and(peer.destination()).is_none_or(|replica| !peer.answers(&replica))
         };
         let silent: Arc<[NodeName]> =
             self.context.peers.all().iter().filter(is_silent).map(|peer| peer.name().clone()).collect();
-        // Claims from another site are always late.
+        // With other sites, the client may always be connected elsewhere unnoticed, because their claims arrive late.
         if silent.is_empty() && self.context.sites.statuses().is_empty() {
             // A node that is back may not have told yet where the client has connected meanwhile.
             return Some(if self.sets.has_met_lately(now) {
@@ -65,7 +67,7 @@ impl Handovers {
         Some(RetainAt::Next(connected))
     }
 
-    /// Tells the node with a new claim if a will of its client was published here after that had connected there.
+    /// Tells a session's new owner if this node has published the client's will after the client had connected there.
     pub(super) fn tell_late_will(&self, id: &str, claim: &Claim) {
         let Some((at, silent)) = self.late_wills.0.lock().remove(id) else { return };
         if claim.connected() < at

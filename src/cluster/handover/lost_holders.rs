@@ -1,4 +1,4 @@
-//! Finds the copy of a session whose holder does not answer.
+//! Finds a session in a replica when the session's node does not answer.
 
 use std::sync::Arc;
 
@@ -9,11 +9,12 @@ use super::drain::preferred_node;
 use crate::cluster::host::Copied;
 use crate::custody::CopyId;
 
-/// Returns whether a copy was compared with the disk of its node's next start.
+/// A callback that returns whether a replica was compared with the state that its node has found on disk after a
+/// restart.
 pub type IsJudged = Arc<dyn Fn(CopyId) -> bool + Send + Sync>;
 
 impl Handovers {
-    /// Continues a session from its copy if its node cannot be reached, or merges the copy into the session here.
+    /// Continues a session from its replica if its node cannot be reached, or merges the replica into the session here.
     pub(in crate::cluster) fn revive(&self, client: &str) {
         if let Some(copied) = self.context.copy_of_lost(client)
             && self.sets.discards_below(client) <= copied.claim
@@ -22,16 +23,16 @@ impl Handovers {
         }
     }
 
-    /// Returns whether the copy of a client's session may turn out to be obsolete: its node has started again, and has not
-    /// said yet what its disk has. A session from such a copy would take messages that the client has had.
+    /// Returns whether the replica of a client's session may turn out to be obsolete: its node has started again, and
+    /// has not said yet what its disk has. A session from such a replica would take messages that the client has had.
     pub(in crate::cluster) fn may_be_obsolete(&self, client: &str, is_judged: &IsJudged) -> bool {
         let Some(Copied { copy, nodes, .. }) = self.context.copy_of_lost(client) else { return false };
         let is_later = |it: &ReplicaId| nodes.first().is_some_and(|of| of.name == it.name && of < it);
         !is_judged(copy) && self.sets.node().replicas().any(is_later)
     }
 
-    /// Returns the node that keeps the copy of `replica`. The announcement may not have arrived. Then the
-    /// result is this node if it has a copy, or else the one that `replica` would choose now.
+    /// Returns the keeper of the given incarnation. If gossip has not named the keeper yet, returns this node if it has
+    /// the replica, or else the node that the incarnation would choose now.
     pub(in crate::cluster) fn keeper_of(&self, replica: &ReplicaId) -> Option<ReplicaId> {
         let published = self.context.members.published_by(replica);
         if published.keepers.present.is_none() && published.keepers.of_wills.is_none() {

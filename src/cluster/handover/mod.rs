@@ -1,5 +1,8 @@
 //! Moves a session to the node that its client has connected to.
 //!
+//! For example, client `car-7` subscribes to `cmd/car-7` on node A, and later reconnects to node B. B claims the
+//! session, fetches its subscriptions and queued messages from A, and then sends CONNACK with Session Present.
+//!
 //! The *owner* of a session is the node with the newest claim on it. A *holder* is any other node that has the session,
 //! usually the former owner. An *origin* is a node whose clients have published messages that match the session's
 //! subscriptions. Each origin keeps what it has sent to another node in a *stream*, in which every session has a
@@ -16,23 +19,23 @@
 //! | 6. The holder waits for publishes that were on their way to it before all nodes knew these routes. | `FenceAfter`, `FencedAfter` | holder, origins |
 //! | 7. The holder sends the snapshot, with its positions in the streams of origins that it cannot reach. | `NumberedPiece` | holder, owner |
 //! | 8. The owner goes on with the session, and lets the client in. | | |
-//! | 9. The holder forgets the session as soon as it is stored: on the owner's disk, and on the node that has the owner's copies. | `Installed` | owner, holder |
+//! | 9. The holder forgets the session as soon as it is stored: on the owner's disk, and on the node that has the owner's replica. | `Installed` | owner, holder |
 //! | 10. The owner reads what origins that could not be reached have for the session. Then it tells the former owner, which lets them delete it. | `NotNeeded` | owner, former owner |
 //!
-//! If anything fails, the owner tries the next holder. If there is none, the client gets a new session. The first holder
-//! keeps its session and offers it again (`Declined`, `Gone`). It is then merged, like a stale session.
+//! If anything fails, the owner tries the next holder. If there is none, the client gets a new session. The first
+//! holder keeps its session and offers it again (`Declined`, `Gone`). It is then merged, like a stale session.
 //!
-//! - *The holder is dead or cut off*, which looks the same: the node with a [copy](super::copies) of its sessions
-//!   answers in its place. The copy has everything that clients were told until the node was cut off. If there is none,
-//!   or it cannot be reached either, the client gets a new session.
-//! - *The holder is back*: its session is *stale* now, and is merged into the owner's. If the owner has only adopted the
-//!   session and the client is still connected to the holder, the holder claims it again.
+//! - *The holder is dead or cut off*, which looks the same: the node with a [replica](super::copies) of its sessions
+//!   answers in its place. The replica has everything that clients were told until the node was cut off. If there is
+//!   none, or it cannot be reached either, the client gets a new session.
+//! - *The holder is back*: its session is *stale* now, and is merged into the owner's. If the owner has only adopted
+//!   the session and the client is still connected to the holder, the holder claims it again.
 //! - *A node leaves*: it asks others to claim its sessions (`Adopt`, see `drain`). These claims give way to a client
 //!   that connects elsewhere.
 //! - *The client wants a new session*: nothing moves. Its node only waits until the old session has ended.
 //!
-//! `departure` and `arrival` decide what a holder and an owner do next. They are state machines without sockets,
-//! clocks and tasks. Their drivers carry out the steps, one task for each session that moves.
+//! `departure` and `arrival` decide what a holder and an owner do next. They are state machines without sockets, clocks
+//! and tasks. Their drivers carry out the steps, one task for each session that moves.
 
 mod arrival;
 mod arrival_driver;
@@ -77,12 +80,13 @@ use stale_sessions::StaleSessions;
 
 /// How many messages of one handover may wait for its task.
 const INBOX_MAX: usize = 1024;
-/// How long a stale session waits for publishes that other nodes have buffered for it.
+/// How long an older session waits for the publishes that other nodes have buffered for it, before it is sent to be
+/// merged.
 const STALE_SESSION_PATIENCE: Duration = Duration::from_secs(10);
 /// How many stale sessions are merged at the same time. Others have to wait.
 const MERGES_MAX: usize = 1024;
 
-/// Sessions that are moving here or away. Its locks are held only for look-ups.
+/// Manages the sessions that are moving to or from this node. Its locks are held only for look-ups.
 pub struct Handovers {
     context: Arc<ClusterContext>,
     streams: Arc<Streams>,
@@ -94,15 +98,16 @@ pub struct Handovers {
     moves: Arc<MovePermits>,
     /// The tasks that handle messages of new owners, by client identifier.
     departures: Mutex<HashMap<Box<str>, mpsc::Sender<FromOwner>>>,
-    /// The departures that the last round of questions of each node has met, see [`Handovers::hands_back_to`].
+    /// For each restarted node, the clients whose sessions were moving to it when it last asked. See
+    /// [`Handovers::hands_back_to`].
     met_by_rounds: Mutex<HashMap<NodeName, (ReplicaId, ClientIds)>>,
-    /// The tasks that handle messages of holders, by holder and offer.
+    /// The channels to the tasks that receive sessions, by offering node and number of the offer.
     offers: Mutex<HashMap<(ReplicaId, u64), mpsc::Sender<OfferMessage>>>,
     late_wills: LateWills,
     stale_sessions: StaleSessions,
     /// For each client, how many stale sessions are being merged or wait for that.
     merging: Tally,
-    /// For each client, how many holders wait for their receipts.
+    /// For each client, how many nodes that have sent its session wait for the confirmation that it is stored here.
     confirming: Tally,
     jobs: mpsc::UnboundedSender<Job>,
     waiting_jobs: Mutex<Option<mpsc::UnboundedReceiver<Job>>>,
@@ -140,7 +145,7 @@ impl Tally {
     }
 }
 
-/// A task to begin.
+/// A request to spawn a task that fetches, hands over or merges a session.
 enum Job {
     Arrive(Beginning),
     Depart { id: Box<str>, messages: mpsc::Receiver<FromOwner> },
@@ -156,7 +161,7 @@ struct Holder {
 }
 
 impl Handovers {
-    /// Creates the state of a node on which nothing moves.
+    /// Creates the manager of session moves, with no move in progress.
     pub fn new(
         context: Arc<ClusterContext>,
         streams: Arc<Streams>,
@@ -197,17 +202,19 @@ impl Handovers {
         self.begin(Job::Merge { id, holder });
     }
 
-    /// Handles a claim of another node that counts now. If the session is here, the claiming node is told before its
-    /// claim is acknowledged.
+    /// Handles another node's claim that has become the newest on a session. If the session is here, it is offered to
+    /// that node before the claim is acknowledged.
     pub(super) fn handle_won(&self, winner: &Winner) {
         let Ok(id) = std::str::from_utf8(winner.entry.key()) else { return };
         let claim = Claim::of(winner);
         self.tell_late_will(id, &claim);
         let here = self.context.host.session_claim(id).max(self.arrivals.claim(id));
         let Some(own) = here.or_else(|| claim_of_copy(id, &claim, &self.context)) else { return };
-        // If two claims have the same stamp, the names of their owners decide.
+        // The session stays only if the claim here is strictly newer. Equal stamps are decided by node name, and the
+        // other node has won.
         if own > claim.stamp {
-            // The set may lack the claim of a session from a copy. The departure then claims the session again.
+            // The replicated claims may lack that of a session restored from a replica. The departure task then claims
+            // it again.
             if own.0 < u64::MAX && self.arrivals.claim(id).is_none() {
                 self.begin_departure(id);
             }
@@ -221,8 +228,8 @@ impl Handovers {
         self.begin_departure(id);
     }
 
-    /// Notes that no claim on a session counts any more. The session here has ended if there was a later claim, which
-    /// may have come and gone in between. Otherwise it needs a new claim, by which other sites find it.
+    /// Handles that a session has no valid claim any more. The session here has ended if there was a later claim, even
+    /// a brief one. Otherwise it needs a new claim, by which other sites find it.
     pub(super) fn handle_cleared(&self, latest: &Winner) {
         let Ok(id) = std::str::from_utf8(latest.entry.key()) else { return };
         let end = Claim::of(latest);
@@ -274,7 +281,8 @@ impl Handovers {
                 Some(_) = tasks.join_next() => {}
                 Some(_) = merges.join_next() => {}
             }
-            // A move leaves pins, and notes of stale sessions.
+            // Wakes the periodic work, which cleans up after a move: the marks in streams, and the information kept for
+            // merges.
             self.context.activity.note();
         }
     }
@@ -312,7 +320,9 @@ impl Handovers {
                 {
                     match self.context.copy_of_lost(&id) {
                         Some(copied) => self.offer_to_owner(&id, copied.claim),
-                        // Otherwise this node may soon notice that the session's node cannot be reached.
+                        // Answers "no session" only if each replica here with that session came from the asker.
+                        // Otherwise this node may soon find the session's node unreachable, and offer the session
+                        // itself.
                         None if self.context.host.copied(&id).iter().all(|it| it.nodes.contains(from)) => {
                             self.fences.answer_nothing(from.clone(), id)
                         }
@@ -366,9 +376,9 @@ impl Handovers {
     }
 }
 
-/// Returns the claim of a session of which this node has only a copy, if the copy must be offered to the claiming node.
-/// This is so if the copy's node cannot be reached. A node that has restarted with the session has the same claim, and
-/// [asks for the copy](super::copies) itself.
+/// Returns the claim of a session of which this node has only a replica, if the replica must be offered to the claiming
+/// node. This is so if the replica's node cannot be reached. A node that has restarted with the session has the same
+/// claim, and [asks for the replica](super::copies) itself.
 fn claim_of_copy(id: &str, claim: &Claim, context: &ClusterContext) -> Option<Stamp> {
     let copied = context.copy_of_lost(id)?;
     (claim.stamp > copied.claim && !claim.discards(copied.claim)).then_some(copied.claim)

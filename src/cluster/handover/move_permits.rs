@@ -15,12 +15,12 @@ use crate::machine::clock;
 
 /// The most moves at a time.
 const MOVES_MAX: usize = 128;
-/// On a thin network, so many sessions move as round trips fit into this time.
+/// On a low-bandwidth network, the limit of concurrent moves is this time divided by the round trip.
 const THIN_TIME: Duration = Duration::from_secs(1);
-/// If only one fits and the network is full, the next one begins after so many times the wait in its queue.
+/// When only one move may run at a time, two moves begin at least this many times the network's queueing delay apart.
 const REST_IN_QUEUES: u32 = 32;
 
-/// The moves that run, and the clients that wait.
+/// A semaphore for session moves, whose limit follows the state of the network.
 #[derive(Default)]
 pub struct MovePermits {
     running: AtomicUsize,
@@ -34,7 +34,8 @@ pub struct MovePermits {
 pub struct MovePermit(Arc<MovePermits>);
 
 impl MovePermits {
-    /// Waits for a permit. `delay` returns the present delay of the way to the session.
+    /// Waits for a permit to move a session. `delay` returns the current network delay to the node that has the
+    /// session.
     pub async fn acquire(self: Arc<Self>, delay: impl Fn() -> Delay) -> MovePermit {
         loop {
             let delay = delay();
@@ -44,7 +45,7 @@ impl MovePermits {
                 MOVES_MAX
             };
             self.is_thin.store(most < MOVES_MAX, Ordering::Relaxed);
-            // All nodes together can fill the network with one move each. None of these would then end in time.
+            // Pauses between moves. Even one move for each node can fill the network, and then none would end in time.
             let rest = if most == 1 { REST_IN_QUEUES * delay.queue } else { Duration::ZERO };
             if self.began.lock().is_some_and(|at| clock::since(at) < rest) {
                 tokio::time::sleep(THIN_TIME / 4).await;
@@ -53,7 +54,7 @@ impl MovePermits {
             let admit = |running| (running < most).then_some(running + 1);
             if let Ok(before) = self.running.fetch_update(Ordering::AcqRel, Ordering::Acquire, admit) {
                 *self.began.lock() = Some(clock::now());
-                // The limit may have grown.
+                // Wakes another waiting client if there is still room, because the limit may have grown.
                 if before + 1 < most {
                     self.wake_next();
                 }
@@ -63,7 +64,8 @@ impl MovePermits {
         }
     }
 
-    /// Wakes a client that waits. On a thin network that is the latest one, because it has the most time left.
+    /// Wakes one waiting client. On a low-bandwidth network that is the newest, which has the most time left before it
+    /// gives up.
     fn wake_next(&self) {
         if self.is_thin.load(Ordering::Relaxed) { self.freed.notify_last() } else { self.freed.notify_one() }
     }
@@ -71,6 +73,7 @@ impl MovePermits {
 
 impl Drop for MovePermit {
     fn drop(&mut self) {
+        debug_assert!(self.0.running.load(Ordering::Acquire) > 0, "a permit was not counted");
         self.0.running.fetch_sub(1, Ordering::AcqRel);
         self.0.wake_next();
     }

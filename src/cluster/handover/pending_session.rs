@@ -42,8 +42,8 @@ impl Drop for PendingSession {
 }
 
 impl Handovers {
-    /// Returns the wait for a permit to [ask for a session](Cluster::ask_for_session), if another node of this site owns it.
-    /// A move over a line mostly waits, and would hold its permit for long.
+    /// Returns a future for the permit to [ask for a session](Cluster::ask_for_session), if another node of this site
+    /// owns it. A move over a WAN link needs no permit: it mostly waits, and would hold one for long.
     pub fn move_permit(
         self: &Arc<Self>,
         id: &str,
@@ -70,7 +70,8 @@ impl Handovers {
         // A node that stops still hands its sessions over.
         let answers = |peer: &Arc<Peer>| peer.destination().is_some_and(|it| peer.answers(&it));
         let is_alone = !self.context.peers.all().iter().any(|peer| peer.is_reachable() || answers(peer));
-        // In this order, a node that fails just now is either asked, or its copy is used.
+        // The replica is tried after reachability was checked. So a node that fails just now is either asked, or its
+        // replica is used.
         if !discard {
             self.revive(id);
         }
@@ -89,7 +90,8 @@ impl Handovers {
             return None;
         }
         let claim = || self.sets.write_claim(id, wanted, true, Stamp::default(), now);
-        // The copy of a new session may be here before its claim.
+        // A new session may be in a replica here before its claim has arrived. Then the replica tells which node to
+        // ask.
         let copies = (!discard && self.sets.last_claim(id).0 == 0).then(|| self.context.host.copied(id));
         let holder = copies.into_iter().flatten().find_map(|copied| copied.nodes.into_iter().next());
         let finished = self.begin_arrival(
@@ -108,7 +110,8 @@ impl Handovers {
     pub fn claim_session(&self, id: &str, wanted: Wanted, own: Stamp, now: Instant) -> Claimed {
         let (me, discard) = (self.context.me(), wanted.discard);
         match self.arrivals.take_claim(id, discard) {
-            // The claim does not count any more if the session that arrived belonged to another user.
+            // Reuses the claim made for the fetch, if it is still valid. It is not if the fetched session belonged to
+            // another user.
             Some(claimed) if claimed.stamp >= own && self.sets.session_owner(id).is_some() => claimed,
             _ => {
                 let Written { stamp, replaced, .. } = self.sets.write_claim(id, wanted, false, own, now);
@@ -119,8 +122,8 @@ impl Handovers {
     }
 
     /// Offers a session to the node that has claimed it, if there is a later claim than `own`. Called when a session is
-    /// here that was not when the claim arrived: the session is new, or this node has a copy of it, which the handover
-    /// [continues](crate::cluster::host::CopyHost::revive).
+    /// here that was not when the claim arrived: the session is new, or this node has a replica of it, which the
+    /// handover [continues](crate::cluster::host::CopyHost::revive).
     pub fn offer_to_owner(&self, id: &str, own: Stamp) {
         if let Some(claim) = self.sets.owner_elsewhere(id)
             && self.begin_departure(id)

@@ -18,23 +18,25 @@ use crate::custody::Phase;
 use crate::expiring_map::{ExpiringMap, WhenFull};
 use crate::machine::clock;
 
-/// The most sessions that are remembered by name. Beyond that, a stale session is expected for every client.
+/// The most clients for which an older session on another node is expected individually. Beyond that, one is expected
+/// for all.
 const MAX: usize = 100_000;
-/// The most of these whose notes end in one round.
+/// The most clients for which one tick ends the wait for an older session from another node.
 const ENDS_A_ROUND: usize = 4000;
 
-/// Every node has to be reachable for this time. Within it, a link that has just broken is noticed.
+/// How long all nodes must be reachable before no older session is expected any more. A broken link is noticed within
+/// this time.
 const PATIENCE: Duration = Duration::from_secs(5);
 
-/// The sessions. No other lock is taken while this one is held.
+/// The clients of which another node may still offer an older session. No other lock is taken while this one is held.
 #[derive(Debug, Default)]
 pub(super) struct StaleSessions(Mutex<Table>);
 
 #[derive(Debug)]
 struct Table {
-    /// Clients, until some time after their stale session is due. That time is the value.
+    /// For each client, the time by which its older session should be offered. The entry expires `PATIENCE` later.
     clients: ExpiringMap<Box<str>, Instant>,
-    /// Like an entry in `clients`, for all of them.
+    /// The time until which an older session is expected for every client, listed or not.
     all_until: Option<Instant>,
     /// Since when every node has been reachable.
     together: Option<Instant>,
@@ -60,7 +62,7 @@ impl StaleSessions {
         }
     }
 
-    /// Returns when to look for notes that have ended.
+    /// Returns when to check next for clients of which no older session is expected any more.
     pub(super) fn poll_timeout(&self, now: Instant) -> Option<Instant> {
         let table = self.0.lock();
         match table.together {
@@ -74,8 +76,8 @@ impl StaleSessions {
         table.all_until.is_some() || table.clients.peek(client).is_some()
     }
 
-    /// Removes and returns the clients for which no stale session is expected any more. Also returns whether that has
-    /// become true of all that are not remembered by name. Offers may be late by `slack`.
+    /// Removes and returns the clients for which no older session is expected any more. Also returns whether the
+    /// expectation for all unlisted clients has just ended. Offers may be late by `slack`.
     fn take_finished(&self, reaches_all: bool, slack: Duration, now: Instant) -> (Vec<Box<str>>, bool) {
         let mut table = self.0.lock();
         table.together = reaches_all.then(|| table.together.unwrap_or(now));
@@ -88,24 +90,24 @@ impl StaleSessions {
 }
 
 impl Handovers {
-    /// Notes that a stale session of the client may turn up.
+    /// Notes that another node may still offer an older session of the client, to be merged.
     pub fn note_possible_stale_session(&self, client: &str, now: Instant) {
         self.stale_sessions.insert(client, now);
         self.context.activity.note();
     }
 
-    /// Notes that a stale session of any client may turn up.
+    /// Notes that other nodes may still offer an older session of any client, to be merged.
     pub fn note_possible_stale_sessions(&self, now: Instant) {
         self.stale_sessions.0.lock().all_until = Some(now + PATIENCE);
         self.context.activity.note();
     }
 
-    /// Returns whether a stale session of any client may turn up.
+    /// Returns whether older sessions from other nodes are currently expected for all clients.
     pub fn expects_any_stale_session(&self) -> bool {
         self.stale_sessions.0.lock().all_until.is_some()
     }
 
-    /// Returns whether a stale session of the client may turn up.
+    /// Returns whether another node may still offer an older session of the client, to be merged.
     pub fn expects_stale_session(&self, client: &str) -> bool {
         self.stale_sessions.contains(client)
             || self.merging.contains(client)
@@ -117,14 +119,16 @@ impl Handovers {
 /// that it assumes to have.
 pub(super) async fn merge(handovers: Arc<Handovers>, id: Box<str>, holder: Holder) {
     try_merge(&handovers, &id, &holder).await;
-    // There may be more stale sessions, because their holders may have had no link when the session was claimed.
+    // Ends only this merge. Further nodes, which had no link when the session was claimed, may still offer older
+    // sessions.
     handovers.merging.remove(&id);
 }
 
 async fn try_merge(handovers: &Arc<Handovers>, id: &str, holder: &Holder) {
     let mut offer = Offer::new(handovers, id, holder.clone());
     let is_here = handovers.context.host.session_claim(id).is_some();
-    // A node that starts may have claimed a session again while it gave it to the keeper.
+    // A starting node may own a session that it does not have: it may have claimed the session again while handing it
+    // to the keeper.
     let is_missing = !is_here
         && handovers.context.phase() == Phase::Restored
         && handovers.sets.session_owner(id).is_some();
@@ -133,8 +137,8 @@ async fn try_merge(handovers: &Arc<Handovers>, id: &str, holder: &Holder) {
     }
     match if is_missing { ClientAwareness::Unknown } else { handovers.context.host.client_awareness(id) } {
         ClientAwareness::Known => {}
-        // The client may still learn of the session here and subscribe in it. Then the messages of the stale session
-        // have a subscription that they belong to.
+        // Postpones the merge. The client has just connected, and may still make the subscriptions that the older
+        // session's messages belong to.
         ClientAwareness::Recent => {
             return handovers.put_off_merge(id, holder);
         }
@@ -157,7 +161,8 @@ async fn try_merge(handovers: &Arc<Handovers>, id: &str, holder: &Holder) {
     let received = offer.receive(STALE_SESSION_PATIENCE + handovers.context.move_timeout()).await;
     match received.map(|state| handovers.context.host.merge(id, &state)) {
         Ok(Ok(Merged::Subscriptions { routed_by })) => {
-            // Messages that arrive until then are in the stale session, and are offered again.
+            // Only the subscriptions were merged. Until all nodes know the new routes, messages still go to the older
+            // session, which is offered again.
             handovers.readers.watch(id);
             handovers.await_routed(routed_by).await;
             handovers.put_off_merge(id, holder);
@@ -181,7 +186,8 @@ async fn try_merge(handovers: &Arc<Handovers>, id: &str, holder: &Holder) {
 
 /// Tells the broker for which sessions no older one is expected any more.
 pub(super) fn tick(handovers: &Handovers, now: Instant) {
-    // A node that starts offers its stale sessions before its earlier starts end.
+    // Older sessions are still expected while any node recovers from a restart, because it offers them during that
+    // recovery.
     let is_returning =
         handovers.streams.are_held() && handovers.context.has_links() || handovers.sets.has_returning();
     let is_calm = handovers.context.reaches_all() && !is_returning;

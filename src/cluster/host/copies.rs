@@ -1,4 +1,4 @@
-//! The interface to the broker, which has the contents of the copies on this node.
+//! The interface to the broker, which has the contents of the replicas on this node.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -11,27 +11,27 @@ use crate::cluster::activity::Activity;
 use crate::cluster::wire::custody::PublishedWill;
 use crate::custody::{CopyHead, CopyId, KeptCopy, Outdated, StreamPosition};
 
-/// A session in a copy.
+/// Describes a client's session that is in a replica on this node.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Copied {
-    /// The copy.
+    /// The replica that has the session.
     pub copy: CopyId,
-    /// See [`KeptCopy::nodes`].
+    /// The replica's own node, followed by the keepers that have passed it on. See [`KeptCopy::nodes`].
     pub nodes: Vec<ReplicaId>,
-    /// The claim with which the copy's node had the session.
+    /// The claim with which the replica's node had the session.
     pub claim: Stamp,
     /// The claim with which the client had last connected.
     pub connected: Stamp,
-    /// The copy's series.
+    /// The number of the replica among those of its node. Later replicas have higher numbers.
     pub series: u64,
 }
 
-/// The contents of the copies on this node, and this node's own stored state.
+/// The contents of the replicas on this node, and this node's own stored state.
 pub trait CopyHost {
-    /// Stores a batch of a node's changes. The first batch of a series begins a copy.
+    /// Stores a batch of a node's changes. The first batch of a series begins a replica.
     ///
     /// # Errors
-    /// The changes are malformed. `Ok(false)` says that the copy is not intact any more.
+    /// The changes are malformed. `Ok(false)` says that the replica is not intact any more.
     fn take_copy(
         &self,
         of: &ReplicaId,
@@ -40,81 +40,89 @@ pub trait CopyHost {
         changes: &[u8],
     ) -> Result<bool, MalformedSession>;
 
-    /// Returns whether a block of a node's copy with this number has still to come.
+    /// Returns whether this keeper has yet to fetch a block of message bodies for replica number `series` of the node
+    /// `of`.
     fn lacks_blocks(&self, of: &ReplicaId, series: u64) -> bool;
 
-    /// Returns the copies, each after the one that it came with.
+    /// Returns all replicas on this node. A replica that another keeper has passed on follows that keeper's own
+    /// replica.
     fn copies(&self) -> Vec<KeptCopy>;
 
-    /// Changes the head of a copy.
+    /// Applies `change` to the metadata of a replica.
     fn change_copy(&self, copy: CopyId, change: fn(&mut CopyHead));
 
-    /// Notes that the node of a copy has fallen silent while this process stood still.
+    /// Notes that a replica's node has fallen silent while this process was suspended, so the replica may lack its last
+    /// changes.
     fn note_unfollowed(&self, copy: CopyId);
 
-    /// Notes whether the node of a copy is silent. See [`KeptCopy::has_followed`].
+    /// Notes whether the node of a replica is silent. See [`KeptCopy::has_followed`].
     fn note_silent(&self, copy: CopyId, is_silent: bool);
 
-    /// Sets whether a copy is a part of the state that this node's own keeper gets.
+    /// Sets whether a replica is a part of the state that this node's own keeper gets.
     fn pass_on(&self, copy: CopyId, is_passed_on: bool);
 
-    /// Returns the copies that have a session of this client. It takes no lock but that of the copies.
+    /// Returns the replicas that have a session of this client. It takes no lock but that of the replicas.
     fn copied(&self, client: &str) -> Vec<Copied>;
 
-    /// Returns at most `max` clients whose sessions a copy has.
+    /// Returns at most `max` clients whose sessions a replica has.
     fn copied_clients(&self, copy: CopyId, max: usize) -> Vec<Box<str>>;
 
     /// Continues a client's session here with this claim, as if its node had handed it over, or merges it into the
-    /// session here. Returns `false` if it stays in the copy, because the session here is on its way to another node.
+    /// session here. Returns `false` if it stays in the replica, because the session here is on its way to another
+    /// node.
     ///
     /// # Errors
-    /// The session cannot be read. It is dropped from the copy.
+    /// The session cannot be read. It is dropped from the replica.
     fn revive(&self, copied: &Copied, claim: Stamp, client: &str) -> Result<bool, MalformedSession>;
 
-    /// Returns how far the sessions of a copy were in the streams of other nodes.
+    /// Returns how far the sessions of a replica were in the streams of other nodes.
     fn copied_positions(&self, copy: CopyId) -> BTreeMap<ReplicaId, StreamPosition>;
-    /// Drops a client's session from a copy.
+    /// Drops a client's session from a replica.
     fn forget_copied(&self, copy: CopyId, client: &str);
 
-    /// Returns how much a copy outdates of a disk whose last batch is this one of this start.
+    /// Returns which state on a restarted node's disk is outdated by a replica. `last` is the incarnation and the
+    /// number of the last batch on that disk.
     fn outdates(&self, copy: CopyId, last: Option<&(ReplicaId, u64)>) -> Option<Outdated>;
 
-    /// Ends the sessions that this node has found on its disk, unless another holding or a client has turned up for them.
+    /// Ends the sessions that this node has restored from its disk, except those for which the client, or another
+    /// node's version of the session, has turned up.
     fn end_restored_sessions(&self);
 
-    /// Leaves out the sessions of a copy that have not changed after this batch, unless any has ended since.
+    /// Excludes from a takeover the replica's sessions that have not changed after `batch`, unless any session has
+    /// ended since.
     fn skip_unchanged(&self, copy: CopyId, batch: u64);
 
-    /// Publishes the wills of a copy whose delays are over after this time, unless their clients have connected since.
-    /// These are the wills without a session. Returns the shortest delay that is left.
+    /// Publishes a replica's wills that have no session and a delay of at most `after`, unless their clients have
+    /// reconnected. Returns the shortest delay among the remaining wills.
     fn publish_wills(&self, copy: CopyId, after: Duration) -> Option<Duration>;
 
-    /// Returns at most `max` published wills of which the copy's node does not know.
+    /// Returns at most `max` published wills of which the replica's node does not know.
     fn published_wills(&self, copy: CopyId, max: usize) -> Vec<PublishedWill>;
 
-    /// Notes that the copy's node knows of these published wills.
+    /// Notes that the replica's node knows of these published wills.
     fn forget_published(&self, copy: CopyId, numbers: &[u64]);
 
-    /// Becomes the heir of the streams in a copy.
+    /// Takes over the undelivered forwards in a replica, to deliver them in place of the replica's node.
     fn inherit_streams(&self, copy: CopyId);
 
-    /// Takes over all of a copy but its sessions and wills: delayed messages, messages for shared subscriptions,
-    /// streams, and the copies that came with it.
+    /// Takes over all of a replica but its sessions and wills: delayed messages, messages for shared subscriptions,
+    /// streams, and the replicas that came with it.
     fn take_rest(&self, copy: CopyId);
 
-    /// Drops the contents of a copy, and the copies that came with it.
+    /// Drops the contents of a replica, and the replicas that were passed on with it. What the replica's node has yet
+    /// to be told, such as published wills, is kept.
     fn retire_copy(&self, copy: CopyId);
 
-    /// Drops a copy, and those that came with it.
+    /// Drops a replica entirely, and the replicas that were passed on with it.
     fn forget_copy(&self, copy: CopyId);
 
-    /// Returns the last batch that this node's disk had of each of its earlier starts.
+    /// Returns the last batch that this node's disk had of each of its earlier incarnations.
     fn restored_batches(&self) -> Vec<(ReplicaId, u64)>;
 
-    /// Returns the signal that the broker and the cluster share.
+    /// Returns the signal with which the broker and the cluster wake their periodic work.
     fn activity(&self) -> Arc<Activity>;
 
-    /// Asks for a batch of this node's changes, which also lets it look for a keeper.
+    /// Asks the saver to save this node's changes soon. Saving also makes the node look for a keeper.
     fn want_batch(&self);
 
     /// Drops the will of a client's connection, because another node has published it. See
@@ -132,7 +140,7 @@ pub trait CopyHost {
     fn drop_restored_wills(&self);
 
     /// Drops the delayed messages up to this number, because another node has taken them. With `only_restored`, the
-    /// numbers are those of an earlier start.
+    /// numbers are those of an earlier incarnation.
     fn drop_delayed(&self, through: u64, only_restored: bool);
 
     /// Drops the messages for shared subscriptions that this node has found on its disk, as far as these live origins

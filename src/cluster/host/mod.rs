@@ -1,5 +1,8 @@
 //! The interface through which the cluster calls the broker. The broker implements it, and the cluster knows nothing
 //! else about the broker.
+//!
+//! For example, when client `dash` on node B subscribes to `plant/#`, the cluster on node A calls `insert_routes`. When
+//! A then forwards a publish on `plant/temp`, the cluster on B calls `deliver`.
 
 mod copies;
 mod readers;
@@ -57,7 +60,8 @@ pub trait RouteHost {
     fn own_members(&self, share: &SubscriptionFilter) -> MemberCount;
 }
 
-/// The contents of the other replicated sets.
+/// Receives changes of the replicated data other than routes: retained messages, access decisions and exclusive
+/// subscriptions.
 pub trait SharedDataHost {
     /// Sets the current state of a topic with a retained message: a message, or none.
     fn show_retained(&self, entry: &Entry, source: RetainedSource, time: HybridTime);
@@ -72,7 +76,7 @@ pub trait SharedDataHost {
     /// Notes that a key of the set of operators' decisions has no value any more.
     fn hide_access(&self, key: &[u8]);
 
-    /// Sets whether the node has yet to get the decisions of the cluster that it joins.
+    /// Sets whether this node has yet to receive the operators' decisions about clients from the cluster that it joins.
     fn set_lacks_access(&self, lacks_access: bool);
 
     /// Notes that a client of another node has taken over an exclusive subscription of a client here. Called while the
@@ -89,10 +93,12 @@ pub trait ForwardHost {
     /// `except` was tried just before.
     fn share_again(&self, kept: Vec<SharedMessage>, except: Option<&ReplicaId>, now: Instant);
 
-    /// Handles the reports of a node on the jobs that this one has lent to it. Any lock may be held.
+    /// Handles another node's reports on the queue jobs that this node has sent to its workers. The caller may hold any
+    /// lock.
     fn handle_lease_reports(&self, from: &ReplicaId, reports: Vec<(LeaseId, ShareOutcome)>);
 
-    /// Handles a question or an answer of another node that has members of a group.
+    /// Handles another node's message about the load of its members of a group, which serves to move messages to idle
+    /// members.
     fn handle_rebalance(&self, from: &ReplicaId, rebalance: Rebalance, now: Instant);
 
     /// Wakes publishers that waited for missing routes. The routes have arrived, or the wait has timed out.
@@ -136,13 +142,13 @@ pub trait SessionHost {
     /// further subscriptions, these are added first.
     fn merge(&self, id: &str, state: &[u8]) -> Result<Merged, MalformedSession>;
 
-    /// Returns the clients whose sessions are awake, and keep notes for a merge.
+    /// Returns the clients whose sessions are fully in memory, and keep information for a merge with an older session.
     fn sessions_with_notes(&self) -> Vec<Box<str>>;
 
     /// Notes that no other node has a stale session of the client. Nothing will be merged any more.
     fn expects_no_stale_session(&self, id: &str);
 
-    /// Calls `then` when all sessions are stored as they are now: on disk, and on another node if that has a copy.
+    /// Calls `then` when all sessions are stored as they are now: on disk, and on another node if that has a replica.
     fn when_stored(&self, then: WhenStored);
 }
 
@@ -154,7 +160,7 @@ pub type WhenStored = Box<dyn FnOnce() + Send>;
 pub enum RetainedSource {
     /// A publish on any node, which subscribers of this node get as well.
     Published,
-    /// The replicated set.
+    /// Replication of the retained messages, without a publish that subscribers of this node get.
     Learned,
 }
 
@@ -170,9 +176,9 @@ pub struct HybridTime {
 /// The part of a stale session that was merged.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Merged {
-    /// Everything.
+    /// The subscriptions and the messages were merged.
     All,
-    /// Its subscriptions. Their messages go to the stale session until these routes are known.
+    /// Only the subscriptions were merged. Their messages go to the older session until all nodes know the new routes.
     Subscriptions {
         /// The sequence number of the last new route in the set of routes.
         routed_by: u64,
@@ -182,20 +188,21 @@ pub enum Merged {
 /// Whether a client knows of its session on this node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ClientAwareness {
-    /// It does, because it has used the session or has been connected for some time.
+    /// The client knows of the session, because it has used it or has been connected for some time.
     Known,
-    /// It is connected, and may not have received its CONNACK yet.
+    /// The client is connected, but may not have received its CONNACK yet.
     Recent,
-    /// Its connection ended before it may have received CONNACK. It may only know a stale session.
+    /// The client's connection may have ended before CONNACK arrived. The client may know only an older session on
+    /// another node.
     Unknown,
 }
 
 /// The reason why another node claims a session.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Purpose {
-    /// The client has connected to that node.
+    /// The client has connected to the claiming node, to resume its session.
     Resume,
-    /// The client has not connected since, and the other node keeps the session until it does.
+    /// The client has not reconnected. The claiming node keeps the session until it does.
     Keep,
     /// The client has started a new session, or its session has ended.
     Discard,
@@ -212,23 +219,23 @@ pub enum Portion {
 
 /// A session that is kept until another node has it.
 pub trait Departing: Send + Sync {
-    /// Returns the part that its new owner needs before the state.
+    /// Returns the session's encoded subscriptions, which the new owner needs before the snapshot.
     fn record(&self) -> Vec<u8>;
 
-    /// Returns the filters of its subscriptions, without shared ones.
+    /// Returns the filters of the session's subscriptions, without shared ones.
     fn filters(&self) -> Vec<TopicFilter>;
 
-    /// Returns the origins in which it is behind.
+    /// Returns the origins from which the session has yet to fetch missed messages.
     fn behind(&self) -> BTreeSet<u64>;
 
-    /// Returns whether no publish of its client waits for other nodes.
+    /// Returns whether none of the client's publishes still waits for other nodes.
     fn is_acknowledged(&self) -> bool;
 
     /// Returns the stamp of the claim with which this node has the session.
     fn claim(&self) -> u64;
 
-    /// Returns its image for a node that may be in another site, or `None` if the session has ended or is in use again. See
-    /// [`Positions::export`](crate::custody::Positions::export).
+    /// Returns the session's encoded snapshot, or `None` if the session has ended or is in use again. `is_far` says
+    /// whether the new owner is in another site. See [`Positions::export`](crate::custody::Positions::export).
     fn state(
         &self,
         own: &mut SessionPart,
@@ -237,16 +244,16 @@ pub trait Departing: Send + Sync {
         is_far: bool,
     ) -> Option<Vec<u8>>;
 
-    /// Keeps the session here, because the new owner does not have it. New messages are for this copy again.
+    /// Keeps the session here, because the new owner has not got it. New messages are queued on this node again.
     fn keep(&self);
 
-    /// Deletes this copy, because the new owner has the session. If it is in use again, it stays.
+    /// Deletes the session here, because the new owner has it. A session that is in use again stays.
     fn forget(&self);
 }
 
 /// A session that is moving to this node. If this is dropped, the session is not expected any more.
 pub trait Arriving: Send {
-    /// Returns the sequence number that its last route has in the set of routes.
+    /// Returns the sequence number of the last route change that the session's subscriptions have caused.
     fn routed_by(&self) -> u64;
 
     /// Returns whether the client may not know of the session. The client has not subscribed in it either, so it
@@ -263,8 +270,8 @@ pub trait Arriving: Send {
     ) -> Result<FinishArrival, MalformedSession>;
 }
 
-/// Tells a session that everything has arrived that the origins had sent here before it arrived, except from the given
-/// ones. This does nothing if the session has moved on, even if the client is here again.
+/// A callback that tells a moved session that the publishes in flight during its move have arrived, except those of the
+/// given origins. It does nothing if the session has moved on, even if the client is here again.
 pub type FinishArrival = Box<dyn FnOnce(&[u64]) + Send>;
 
 /// The error for a malformed session from a peer.
@@ -274,7 +281,7 @@ pub struct MalformedSession;
 
 /// Handles the forwards of one link.
 pub trait Inbound: Send {
-    /// Begins a turn of the link.
+    /// Begins a turn: a series of deliveries from the link, which `finish` ends.
     fn begin(&mut self, now: Instant);
 
     /// Delivers a message to the sessions of this node, but not to other nodes. `retained` is the stamp from the
@@ -287,22 +294,23 @@ pub trait Inbound: Send {
         addressees: Addressees<'_>,
     ) -> bool;
 
-    /// Notes that the origin waits until stored sessions have acknowledged their messages, or these are written. From
-    /// now on, call [`Inbound::hold_receipt`] after each message.
+    /// Notes that the origin waits until persistent sessions have acknowledged their messages, or these are written.
+    /// From now on, call [`Inbound::hold_receipt`] after each message.
     fn defer_receipts(&mut self);
 
-    /// Takes a receipt if the last message is the first of this turn for which the origin has to wait. It is confirmed
-    /// when that message and the rest of the turn are settled.
+    /// Calls `receipt` if the last delivered message is the first since `begin` for which the origin has to wait. The
+    /// receipt is confirmed when that message and the others up to `finish` are acknowledged or written.
     fn hold_receipt(&mut self, receipt: &mut dyn FnMut() -> Receipt);
 
-    /// Writes the messages of this turn to the sockets.
+    /// Writes the messages that were delivered since `begin` to the clients' sockets.
     fn finish(&mut self);
 
-    /// Notes from now on which clients cannot take their messages at once. Called when the messages until the end of
-    /// the turn are late and arrive together.
+    /// Begins to track the clients that cannot take their messages at once. Called when the messages up to `finish` are
+    /// a burst of delayed forwards.
     fn expect_late(&mut self);
 
-    /// Returns how many messages wait for these clients. A client is forgotten when no message waits for it.
+    /// Returns how many messages wait for the clients that could not keep up with a burst of delayed forwards. A client
+    /// is no longer tracked once no message waits for it.
     fn crowd(&mut self) -> usize;
 }
 
@@ -313,7 +321,7 @@ pub trait Confirm: Send + Sync {
     fn confirm(&self, receipts: &[Receipt], now: Instant);
 }
 
-/// An outstanding confirmation.
+/// A handle with which a waiting publisher is told that one publish is safe for one destination.
 pub struct Receipt {
     /// The publisher.
     pub to: Arc<dyn Confirm>,
@@ -331,8 +339,8 @@ impl std::fmt::Debug for Receipt {
 #[inline]
 pub fn confirm_all(mut receipts: Vec<Receipt>, now: Instant) {
     let publisher = |receipt: &Receipt| Arc::as_ptr(&receipt.to).addr();
-    // One acknowledgement of a peer may be for thousands of publishers. Their order must not depend on their addresses,
-    // which a simulation cannot repeat.
+    // Groups the receipts by publisher, because one acknowledgement of a peer may be for thousands of them. The order
+    // must not depend on memory addresses, which a simulation cannot repeat.
     if receipts.chunk_by(|one, next| publisher(one) == publisher(next)).nth(2).is_some() {
         let mut order = HashMap::with_hasher(FastHasher::default());
         receipts.sort_by_cached_key(|receipt| {
@@ -345,7 +353,7 @@ pub fn confirm_all(mut receipts: Vec<Receipt>, now: Instant) {
     }
 }
 
-/// A retained message that was written to the set.
+/// Identifies a retained message that was written to the replicated set of retained messages.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Retained {
     /// The number to wait for with [`Sets::when_retained`](super::sets::Sets::when_retained).
@@ -355,7 +363,7 @@ pub struct Retained {
 }
 
 impl HybridTime {
-    /// Returns the time that belongs to a stamp, whose clock may be ahead.
+    /// Returns the current time, with `stamp_ms` raised to `stamp` if that comes from a clock that is ahead.
     pub fn with_stamp(stamp: Stamp, now: Instant) -> HybridTime {
         HybridTime { now, stamp_ms: clock::cluster_ms().max(stamp.ms()) }
     }

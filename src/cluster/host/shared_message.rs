@@ -25,14 +25,15 @@ pub struct GroupEntry {
     pub message: Arc<Message>,
     /// The key for the strategies that choose a member by hash.
     pub key: u64,
-    /// Its number in the backlog. It is 0 until this node has kept the message.
+    /// The message's position in the backlog. It is 0 until this node has assigned one.
     pub place: u64,
-    /// Whether a node has sent it back since it has last waited in the backlog.
+    /// Whether another node has returned the message since it last waited in the backlog.
     pub(crate) was_returned: bool,
     pub(crate) on_disk: Option<Arc<DiskPlace>>,
 }
 
-/// The place of a message on disk. It is given up when a session or another node has the message.
+/// A handle to a message's entry on disk. It is dropped, which frees the entry, when a session or another node has the
+/// message.
 #[derive(Debug)]
 pub(crate) struct DiskPlace(pub OnDisk);
 
@@ -42,8 +43,8 @@ impl SharedMessage {
         SharedMessage { share, entry: GroupEntry::new(message, key, 0) }
     }
 
-    /// Returns the name of a message that has its place. A new row of a sink is named after `node` and that place: rows
-    /// that follow each other then have numbers that do, which keeps their runs small.
+    /// Returns the publish ID of a message that has its backlog position. A new row for a sink gets an ID from `node`
+    /// and that position: consecutive rows then have consecutive IDs, which are stored compactly.
     pub(crate) fn name(&mut self, node: u64) -> Option<PublishId> {
         if self.share.share.is_none()
             && let Some(row) = Arc::get_mut(&mut self.entry.message)
@@ -60,7 +61,8 @@ impl GroupEntry {
         GroupEntry { message, key, place, was_returned: false, on_disk: None }
     }
 
-    /// Takes the place on disk, if there is one. Returns the receipts that keep it until another node has the message.
+    /// Takes the handle to the message's entry on disk, if any. Returns a function that makes receipts, each of which
+    /// keeps the entry until another node has the message.
     pub fn take_receipts(&mut self) -> impl Fn() -> Option<Receipt> + use<> {
         let place = self.on_disk.take();
         move || Some(Receipt { to: place.clone()?, slot: 0 })
@@ -82,7 +84,8 @@ impl Entry for GroupEntry {
         self.message.size() + size_of::<SharedMessage>() + size_of::<u64>()
     }
 
-    /// The entries of a run take its place, because each of them goes its own way.
+    /// Always `false`: entries that are read into memory replace their stored run, because each may go to a different
+    /// member.
     fn is_loaded(&self) -> bool {
         false
     }

@@ -8,11 +8,12 @@ use crate::cluster::wire::BytesByPurpose;
 
 /// A ping or a message is late if it waits for this long.
 const LATE: Duration = Duration::from_millis(500);
-/// The least time from the first late answer to the last. After an outage, the late answers arrive together.
+/// Pings must be late for this long before a link counts as congested. After a mere outage, the late answers arrive
+/// together.
 const LASTS_MIN: Duration = Duration::from_secs(10);
-/// The least number of late answers in a row.
+/// The number of consecutive late answers to pings from which a link counts as congested.
 const ANSWERS_MIN: usize = 4;
-/// The time for which an answer says anything about the link.
+/// The time after which a late answer to a ping no longer counts as a sign of congestion.
 const ANSWER_HOLDS: Duration = Duration::from_secs(60);
 
 /// The answers to a link's pings since the last one that was in time.
@@ -34,7 +35,8 @@ struct LateAnswers {
 pub struct Bottleneck {
     /// The time that frames spend in queues.
     pub delay: Duration,
-    /// The bytes a second that the node has sent meanwhile, on all links: they may share one channel.
+    /// The bytes a second that this node has sent during the congestion. All links count, because they may share one
+    /// channel.
     pub rates: BytesByPurpose,
 }
 

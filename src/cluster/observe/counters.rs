@@ -23,9 +23,10 @@ pub struct ClusterCounters {
     pub delta_bytes_in: IntCounter,
     /// Retained messages acknowledged before every live node had them.
     pub retained_unconfirmed: IntCounter,
-    /// Late publishes that this node had for a session's former owner, and has sent to the new owner.
+    /// Publishes that this node has sent to a session's new owner, because the session had missed them on its former
+    /// owner.
     pub late_replayed: IntCounter,
-    /// Late publishes for which no owner was found.
+    /// Publishes that reached a session's former owner after a move, and for which no owner was found.
     pub late_lost: IntCounter,
     /// QoS 1 and 2 publishes that waited for peers that have left.
     pub dropped_left: IntCounter,
@@ -33,13 +34,13 @@ pub struct ClusterCounters {
     pub dropped_forgotten: IntCounter,
     /// Relay frames for nodes that are not known here.
     pub relay_unroutable: IntCounter,
-    /// Changes of the ways to members of the site, other than by a link that opens or closes.
+    /// Changes of the paths to members of the site, other than by a link that opens or closes.
     pub path_changes: IntCounter,
     /// Datagrams of QUIC that belong to no connection, and handshakes that have failed.
     pub quic_dropped: IntCounter,
     /// Sessions that arrived from other nodes, because their clients had connected here.
     pub takeovers_arrived: IntCounter,
-    /// Sessions of which a part arrived after the client had been accepted.
+    /// Older sessions from other nodes that were merged into a session here.
     pub takeovers_merged: IntCounter,
     /// Sessions, or parts of them, that another node has and did not hand over.
     pub takeovers_failed: IntCounter,
@@ -47,7 +48,7 @@ pub struct ClusterCounters {
     pub takeovers_departed: IntCounter,
     /// Time from the offer of another node's session to its arrival.
     pub session_move_seconds: Histogram,
-    /// The time in which something that this node answers for was in one place only.
+    /// The time during which some of this node's data had no complete replica on another node.
     pub single_copy_seconds: prometheus::Counter,
     /// Time from a local change to the acknowledgement of the last linked peer.
     pub propagation_seconds: Histogram,
@@ -121,7 +122,8 @@ impl Default for ClusterCounters {
             takeovers_departed: takeovers.with_label_values(&["departed"]),
             late_replayed: strays.with_label_values(&["forwarded"]),
             late_lost: strays.with_label_values(&["lost"]),
-            // These are shown beside the counters of each peer, which are removed with the peer.
+            // These two are not registered here. They are exported beside the counters of each peer, which are removed
+            // with the peer.
             dropped_left: counter_without_name(),
             dropped_forgotten: counter_without_name(),
             relay_unroutable,
@@ -146,9 +148,9 @@ impl Default for ClusterCounters {
 pub struct ForwardCounters {
     /// Forwards written to a link.
     pub sent: IntCounter,
-    /// Forwards of QoS 1 and 2 among these that an earlier link had carried before.
+    /// Sent forwards of QoS 1 and 2 that an earlier link had already carried.
     pub resent: IntCounter,
-    /// Forwards among these that went through a relay.
+    /// Sent forwards that went through a relay.
     pub relayed: IntCounter,
     /// Relay frames of other nodes that were passed on to the peer.
     pub passed_on: IntCounter,
@@ -168,7 +170,7 @@ pub struct ForwardCounters {
     pub dropped_link_full: IntCounter,
     /// QoS 1 and 2 messages dropped because the buffer was full.
     pub dropped_overflow: IntCounter,
-    /// QoS 0 messages from the peer that arrived after newer ones, which had come on another way.
+    /// QoS 0 messages from the peer that were dropped because newer ones had already arrived on another path.
     pub dropped_overtaken: IntCounter,
     /// QoS 1 and 2 messages dropped because the buffers of all peers together were full.
     pub dropped_total_overflow: IntCounter,

@@ -26,13 +26,13 @@ pub enum EventSubject {
     Node,
     /// A member is alive, suspected, or gone.
     Member,
-    /// The way to a member has changed.
+    /// The link or path to a member has changed.
     Link,
-    /// This node has everything that it knows of, or lacks something.
+    /// This node has converged, or has fallen behind the changes that it knows of.
     Convergence,
     /// This node has fetched data that it had missed.
     Repair,
-    /// A session has followed its client.
+    /// A session has moved between nodes, or failed to.
     Session,
     /// Something that must not happen.
     Alarm,
@@ -53,7 +53,7 @@ pub struct Occurrence {
     pub text: String,
 }
 
-/// An event that has just happened.
+/// A new event, which has no number and time yet.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct News {
     /// The subject.
@@ -64,12 +64,12 @@ pub struct News {
     pub text: String,
 }
 
-/// The way in which a session moved.
+/// The result of a session's move between this node and another one.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Move {
     /// The session arrived at this node.
     Arrived,
-    /// A part of the session arrived at this node after its client.
+    /// An older session from another node was merged into the session here.
     Merged,
     /// The session, or a part of it, did not arrive.
     Failed,
@@ -77,7 +77,7 @@ pub enum Move {
     Departed,
 }
 
-/// The end of the list, for those that watch it.
+/// The latest state of the event list, as its watchers see it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Newest {
     /// The number of the newest event.
@@ -131,7 +131,7 @@ impl Events {
         let newest = list.next - 1;
         drop(list);
         if newest >= before {
-            // The end stays the last value.
+            // Only a higher number replaces the value, and `Newest::End` is never replaced.
             self.newest.send_if_modified(|last| {
                 let goes_on = matches!(last, Newest::Number(number) if *number < newest);
                 if goes_on {
@@ -193,6 +193,7 @@ impl Events {
 
 impl List {
     fn push(&mut self, news: News, at_ms: u64) {
+        debug_assert!(self.occurrences.len() <= KEPT, "the list of events exceeds its limit");
         if self.occurrences.len() == KEPT {
             self.occurrences.pop_front();
         }

@@ -5,21 +5,21 @@ use std::time::{Duration, Instant};
 
 use parking_lot::Mutex;
 
-/// The time after which work is shown. Its pace is known by then.
+/// How long work must have run before operators see its progress. Its pace is known by then.
 const SHOWN_AFTER: Duration = Duration::from_secs(2);
 
-/// A kind of work.
+/// A kind of long work on many sessions, whose progress operators can see.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Work {
     /// A new keeper gets this node's sessions.
     Copy,
-    /// This node continues the sessions of a copy.
+    /// This node takes over the sessions in another node's replica.
     Takeover,
-    /// Sessions that have come to this node read what was sent to their former one.
+    /// Sessions that have moved here fetch the messages that were sent to their former node.
     CatchUp,
-    /// Other nodes get their share of these sessions.
+    /// This node spreads sessions that it has taken over among the other nodes.
     Spread,
-    /// Other nodes get all sessions.
+    /// This node moves all its sessions to other nodes.
     Drain,
 }
 
@@ -49,7 +49,8 @@ impl LongWork {
         progress.done += std::mem::replace(&mut progress.left, left).saturating_sub(left);
     }
 
-    /// Returns the thousands of sessions that are still to copy, and to take over. Starts and stops wait for these.
+    /// Returns how many sessions are still to be replicated, and to be taken over, in thousands. Nodes that start or
+    /// stop wait for this work.
     pub fn awaited(&self) -> [u64; 2] {
         [Work::Copy, Work::Takeover]
             .map(|work| self.0.lock().get(&work).map_or(0, |it| it.left as u64 / 1000))
@@ -62,7 +63,7 @@ impl LongWork {
 }
 
 impl Work {
-    /// Returns its name in the HTTP API.
+    /// Returns the name of this kind of work in the HTTP API.
     pub fn label(self) -> &'static str {
         match self {
             Work::Copy => "copy",

@@ -1,5 +1,8 @@
 //! Shows the cluster to operators: counters, events, and the progress of long work. Nothing here changes a route, a
 //! message or a session.
+//!
+//! For example, when the session of client `car-7` moves from node A to node B, B counts the move in
+//! `rumormq_takeovers_total`, and adds an event that names the client and A.
 
 mod congestion;
 mod counters;

@@ -4,7 +4,7 @@ use prometheus::{IntCounter, IntCounterVec};
 
 use crate::cluster::wire::{BytesByPurpose, Purpose};
 
-/// A counter for each [`Purpose`]. Clones share the counters.
+/// The bytes sent to other nodes, with a counter for each [`Purpose`]. Clones share the counters.
 #[derive(Clone, Debug)]
 pub struct SentBytes([IntCounter; Purpose::ALL.len()]);
 

@@ -1,4 +1,5 @@
-//! Carries out what the [readers](Reader) of all origins decide. One task owns them.
+//! The task that fetches missed messages for sessions. It owns one [`Reader`] state machine for each origin, and
+//! carries out their actions.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -18,19 +19,21 @@ use crate::machine::clock;
 use crate::message::Message;
 use crate::thin::ThinCollect;
 
-/// The time between two looks at the sources, and at sessions that could not take a reply.
+/// The time between two checks of which nodes can supply missed messages, and of sessions that could not take a reply.
 const REVIEW_EVERY: Duration = Duration::from_millis(100);
-/// The sessions of which each review checks whether they are still here.
+/// How many of the sessions that are catching up are checked in each review for having finished or left.
 const SWEEP: usize = 100;
-/// Fewer sessions than this are not shown as long work: they take long only if their source is away, which is shown itself.
+/// Operators see the progress of catching up only from this many sessions. Fewer take long only if the node with their
+/// messages is unreachable, which is shown anyway.
 const SHOWN_MIN: usize = 1000;
 
 struct Driver {
     readers: Arc<Readers>,
     origins: BTreeMap<u64, Origin>,
-    /// The clients whose sessions were on their way to another node when they were looked at.
+    /// The clients to check again at the next review, because their sessions were moving to another node at the last
+    /// check.
     departing: BTreeSet<Box<str>>,
-    /// The last client that a review has checked.
+    /// The client after which the periodic check for finished sessions continues.
     swept: Option<Box<str>>,
 }
 
@@ -39,13 +42,13 @@ struct Origin {
     reader: Reader,
     replica: Option<ReplicaId>,
     round_trip: Duration,
-    /// The token of its last read.
+    /// The number of the last request for this origin's messages.
     token: u64,
     /// The state that was last logged.
     state: &'static str,
 }
 
-/// Reads for the sessions that are behind, until the node stops.
+/// Fetches the messages that this node's sessions have missed, for example during a move. Runs until the node stops.
 pub async fn keep_reading(readers: Arc<Readers>) {
     let mut driver = Driver {
         readers: readers.clone(),
@@ -64,7 +67,8 @@ pub async fn keep_reading(readers: Arc<Readers>) {
             due.extend(driver.look_at(client));
             consume_budget().await;
         }
-        // A part ends with its last origin, so it must have all of which this node has heard.
+        // Sessions must know all current origins before they take replies. A session is done with a former owner once
+        // it has read the last origin that it knows.
         if !answers.is_empty() {
             readers.meet_present_origins();
         }
@@ -91,7 +95,8 @@ pub async fn keep_reading(readers: Arc<Readers>) {
 }
 
 impl Driver {
-    /// Tells the readers of a session's positions. Returns their origins.
+    /// Registers a session with the reader of each origin in whose streams it has its own position. Returns these
+    /// origins.
     fn look_at(&mut self, client: Box<str>) -> Vec<u64> {
         let Some((origins, _)) = self.readers.context.host.origins(&client) else {
             self.departing.insert(client);
@@ -106,7 +111,7 @@ impl Driver {
         origins
     }
 
-    /// Forgets a client if its session is not here any more, or is with its node in all streams.
+    /// Stops tracking a client if its session is not here any more, or has caught up with all origins.
     fn forget_if_done(&mut self, client: &str) {
         if self.readers.context.host.origins(client).is_some_and(|(origins, _)| origins.is_empty()) {
             self.forget(client);
@@ -148,7 +153,7 @@ impl Driver {
         reader.handle_reply(&progress, reply.is_end.then_some(reply.last), *round_trip, clock::now());
     }
 
-    /// Does what the readers of these origins want done.
+    /// Tells the readers of these origins which nodes can supply messages, and carries out the readers' actions.
     fn drive(&mut self, origins: &BTreeSet<u64>, now: Instant) {
         if origins.is_empty() {
             return;
@@ -175,7 +180,7 @@ impl Driver {
     fn drive_one(&mut self, number: u64, now: Instant) {
         let readers = self.readers.clone();
         let Some(replica) = self.origins.get(&number).map(|origin| origin.replica.clone()) else { return };
-        // An origin's later stream waits for its earlier ones.
+        // To keep the order, the messages of a node's earlier incarnations are fetched before those of a later one.
         let is_earlier = |other: &Origin| {
             other
                 .replica
@@ -185,7 +190,7 @@ impl Driver {
         };
         let waits = self.origins.values().any(|other| is_earlier(other) && other.reader.is_busy());
         let mut may_ask = !waits && !readers.context.blocks().is_congested();
-        // This node gives its own publishes to its sessions directly.
+        // This node's own publishes go directly to its sessions, so all of them count as received.
         let received = match replica {
             _ if number == readers.streams.number() => u64::MAX,
             replica => replica
@@ -236,7 +241,8 @@ impl Driver {
     }
 }
 
-/// Sends a read for those of the clients that fit into it. Returns `None` if there is none.
+/// Asks `source` for the missed messages of as many `clients` as fit into one request. Returns `None` if nothing was
+/// asked.
 fn ask(
     readers: &Arc<Readers>,
     source: &ReplicaId,
@@ -263,7 +269,8 @@ fn ask(
     Some(Step { token, read, received, clients })
 }
 
-/// Returns the nodes that have an origin's streams.
+/// Returns the nodes that can supply an origin's messages: the origin itself, or else those that have inherited its
+/// streams.
 fn sources(readers: &Readers, presence: &Presence, origin: u64, replica: Option<&ReplicaId>) -> Sources {
     let me = readers.context.me();
     let is_there = |node: &ReplicaId| {
@@ -276,7 +283,8 @@ fn sources(readers: &Readers, presence: &Presence, origin: u64, replica: Option<
         return Sources::Origin(replica.clone());
     }
     let announced = presence.heirs.get(&origin).map_or(&[][..], Vec::as_slice);
-    // The origin's next start is asked before its announcement arrives, because its own stream may be here sooner.
+    // The origin's next incarnation is asked even before it announces that it has inherited the streams, because its
+    // newer messages may arrive before that announcement.
     let next = if replica.name == me.name {
         Some(me.clone())
     } else {

@@ -1,4 +1,8 @@
-//! Reads for the sessions of this node that are [behind](crate::custody::Positions), and answers the reads of other nodes.
+//! Fetches missed messages for the sessions of this node that are [behind](crate::custody::Positions), and answers such
+//! requests (*reads*) of other nodes. The asked node, the *source*, is the origin or an heir that has its streams.
+//!
+//! For example, client `car-7` moves from node A to node B while node C is unreachable. C keeps a publish on
+//! `cmd/car-7` in its stream to A. When C is reachable again, B reads that publish from C for the session.
 //!
 //! | message | from, to | when |
 //! |---|---|---|
@@ -33,7 +37,7 @@ pub use driver::keep_reading;
 /// With more known origins than this, those that have ended are forgotten.
 const KNOWN_MAX: usize = 10_000;
 
-/// The sessions for which this node reads. No other lock is taken under its own.
+/// Tracks the sessions here that have to fetch missed messages from other nodes. No other lock is taken under its own.
 pub struct Readers {
     context: Arc<ClusterContext>,
     streams: Arc<Streams>,
@@ -43,20 +47,21 @@ pub struct Readers {
     wake: Notify,
 }
 
-/// The origin and the token of a read, and its reply. Without one, the read is lost.
+/// The answer to a request for missed messages: the origin, the request's number, and the reply (`None` if it was
+/// lost).
 type Answer = (u64, u64, Option<Reply<Arc<Message>>>);
 
 #[derive(Default)]
 struct Table {
-    /// The clients whose sessions may have positions of their own.
+    /// The clients whose sessions may lag behind this node in some origin's stream.
     clients: BTreeSet<Box<str>>,
-    /// Those whose positions the driver has still to look at.
+    /// The clients whose stream positions may have changed since the driver last checked them.
     changed: BTreeSet<Box<str>>,
     /// The origins that this node knows or has known.
     known: HashSet<u64>,
-    /// The reads that this node works on, each with the node that waits for it.
+    /// The requests for missed messages that this node is answering, as asking node and request number.
     working: BTreeSet<(ReplicaId, u64)>,
-    /// The origins of this node's reads that wait for an answer, by token.
+    /// The origin of each unanswered request of this node for missed messages, by request number.
     asked: BTreeMap<u64, u64>,
     answers: Vec<Answer>,
 }
@@ -71,7 +76,7 @@ impl Readers {
         Readers { context, streams, sets, pins, table: Mutex::default(), wake: Notify::new() }
     }
 
-    /// Notes that a session here may have new positions.
+    /// Makes the driver check whether a client's session has to fetch missed messages.
     pub fn watch(&self, client: &str) {
         let mut table = self.table.lock();
         table.clients.insert(client.into());
@@ -79,12 +84,12 @@ impl Readers {
         self.wake.notify_one();
     }
 
-    /// Returns whether no session here has positions.
+    /// Returns whether no session here is catching up on missed messages.
     pub fn is_empty(&self) -> bool {
         self.table.lock().clients.is_empty()
     }
 
-    /// Returns whether a session here may have positions.
+    /// Returns whether the client's session may still be catching up on missed messages.
     pub(super) fn contains(&self, client: &str) -> bool {
         self.table.lock().clients.contains(client)
     }
@@ -109,7 +114,8 @@ impl Readers {
         origins
     }
 
-    /// Returns the clients whose sessions may have positions, in order. The lock is free between two of them.
+    /// Iterates in order over the clients after `after` whose sessions may be catching up. No lock is held between two
+    /// items.
     fn clients_after(&self, after: Option<&str>) -> impl Iterator<Item = Box<str>> + use<'_> {
         let first = |from: Bound<&str>| {
             self.table.lock().clients.range::<str, _>((from, Bound::Unbounded)).next().cloned()
@@ -119,7 +125,7 @@ impl Readers {
         })
     }
 
-    /// Gives the driver the answer to one of its reads. Without a reply, the read is lost.
+    /// Gives the driver the answer to its request `token` for missed messages. `None` means that the request was lost.
     pub(super) fn handle_answer(&self, token: u64, reply: Option<Reply<PortableMessage>>) {
         let Some(origin) = self.table.lock().asked.remove(&token) else { return };
         let now = crate::machine::clock::now();
@@ -131,8 +137,8 @@ impl Readers {
         self.wake.notify_one();
     }
 
-    /// Notes origins of which this node has heard. Sessions that are behind, here or after they have left, also read a new
-    /// one from its beginning: it may have sent to their former owners.
+    /// Notes origins of which this node has heard. Sessions that are catching up, here or after moving on, must also
+    /// read each new origin from its beginning: it may have sent messages to their former owners.
     pub(super) fn meet_origins(&self, origins: impl IntoIterator<Item = u64>) {
         let new: Vec<u64> = origins.into_iter().filter(|origin| !self.knows(*origin)).collect();
         if new.is_empty() {
@@ -147,7 +153,7 @@ impl Readers {
         self.context.activity.note();
     }
 
-    /// Like [`Readers::meet_origins`], for all that are present. Called periodically.
+    /// Calls [`Readers::meet_origins`] for all incarnations that are currently known. Called periodically.
     pub(super) fn meet_present_origins(&self) {
         let present = self.sets.present_replicas();
         let mut table = self.table.lock();
@@ -157,7 +163,8 @@ impl Readers {
         table.known.insert(self.streams.number());
         let new: Vec<_> = present.iter().filter(|(origin, _)| !table.known.contains(origin)).collect();
         drop(table);
-        // The next start knows origins by their stored positions, and one that has ended opens no link.
+        // Creates a stream for each ended origin, which will never open a link. After a restart, this node knows
+        // origins only by their stored stream positions.
         for (_, replica) in new.iter().filter(|(_, it)| !self.context.has_way_to(it) && self.sets.is_gone(it))
         {
             self.streams.inbound().stream(replica);

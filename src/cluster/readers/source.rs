@@ -1,4 +1,4 @@
-//! Answers reads from the streams that this node has: its own, and those whose heir it is.
+//! Answers requests for missed messages from this node's own streams, and from those that it has inherited.
 
 use std::sync::Arc;
 
@@ -13,11 +13,11 @@ use crate::custody::{Read, ReadStream, Reply};
 use crate::machine::{clock, spawn};
 use crate::message::PortableMessage;
 
-/// The most bytes of a reply before its last entry, whatever the read asks for. A frame has room for them.
+/// A reply gets no further message once it has this many bytes, whatever the request allows. So it fits into a frame.
 const REPLY_MAX: usize = 4 << 20;
 
 impl Readers {
-    /// Handles a message about a read. The sender may be this node.
+    /// Handles a message of the protocol that fetches missed messages. The sender may be this node.
     pub(in crate::cluster) fn handle_read_message(self: &Arc<Self>, from: &ReplicaId, message: ReadMessage) {
         match message {
             ReadMessage::Read(token, read) => {
@@ -31,7 +31,8 @@ impl Readers {
             }
             ReadMessage::Probe(token) if self.table.lock().working.contains(&(from.clone(), token)) => {}
             ReadMessage::Probe(token) => self.tell_reader(from, ReadMessage::Lost(token)),
-            // A part ends with its last origin. A reply that has overtaken the news of another one is asked for again.
+            // A reply that names an origin unknown here is ignored, and requested again. Otherwise a session could
+            // finish catching up without that origin's messages.
             ReadMessage::Reply(token, reply, origins) => {
                 let present = self.sets.present_replicas();
                 if origins.iter().all(|it| present.contains_key(it) || self.knows(*it)) {
@@ -42,7 +43,8 @@ impl Readers {
         }
     }
 
-    /// Runs the work for a read of this node. Without room for that, the next probe finds the read lost.
+    /// Spawns `work`, which answers the request `token` of `asker`. If too many answers are in progress, the request is
+    /// dropped, and the asker learns that with its next probe.
     fn work_on(
         self: &Arc<Self>,
         asker: &ReplicaId,
@@ -59,7 +61,7 @@ impl Readers {
         });
     }
 
-    /// Sends a message about a read. The receiver may be this node.
+    /// Sends a message of the protocol that fetches missed messages. The receiver may be this node.
     pub(super) fn tell_reader(self: &Arc<Self>, to: &ReplicaId, message: ReadMessage) {
         match to.name == *self.context.name_of_node() {
             true => self.handle_read_message(to, message),
@@ -72,13 +74,14 @@ fn near_origins(context: &ClusterContext) -> Vec<u64> {
     context.reachable().iter().filter(|it| !context.is_far(&it.name)).map(origin_of).collect()
 }
 
-/// Returns the reply to a read, or `None` if the routes of the asking node do not arrive.
+/// Collects the missed messages that `read` asks for. Returns `None` if the routes of the asking node do not arrive.
 async fn answer(readers: &Readers, asker: &ReplicaId, read: Read) -> Option<Reply<PortableMessage>> {
     let is_origin = read.origin == readers.streams.number();
     if is_origin && !knows_routes_of(readers, asker, read.routes).await {
         return None;
     }
-    // All publishes below this number enter their streams during the grace period. Later ones have the asker's routes.
+    // All publishes below this number are in their streams after the following wait. Later ones are matched with the
+    // asker's routes, and reach it directly.
     let count = is_origin.then(|| readers.streams.publish_count());
     grace_period::wait().await;
     let (mut scan, last) = (
@@ -109,7 +112,8 @@ async fn knows_routes_of(readers: &Readers, node: &ReplicaId, routes: u64) -> bo
         || readers.sets.learns_routes(node, routes).await && readers.sets.is_member(node)
 }
 
-/// Begins to search streams of an origin for a node. The origin is this node, or one whose heir it is.
+/// Begins to search an origin's streams for the messages that `asker` has missed. The origin is this node, or one whose
+/// streams this node has inherited.
 fn scan(readers: &Readers, asker: &ReplicaId, origin: u64, streams: &[ReadStream]) -> Scan {
     let stays_here =
         if readers.context.is_far(&asker.name) { &readers.context.site().local_topics[..] } else { &[] };

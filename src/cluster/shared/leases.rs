@@ -1,4 +1,5 @@
-//! The frames for leases of jobs and for idle members. The broker decides all of it.
+//! Carries messages between nodes about leases (attempts to have a queue's job done) and about idle members of groups.
+//! The broker makes all decisions.
 
 use rumormq_gossip::ReplicaId;
 
@@ -10,7 +11,7 @@ use crate::router::PeerMembers;
 use crate::topic::SubscriptionFilter;
 
 impl SharedCopies {
-    /// Passes the outcomes that concern leases to the broker.
+    /// Passes those outcomes to the broker that concern queue jobs sent to workers. Other outcomes are ignored.
     pub(super) fn report_leases(
         &self,
         from: &ReplicaId,
@@ -23,14 +24,15 @@ impl SharedCopies {
         }
     }
 
-    /// Ends the leases whose forwards were dropped.
+    /// Tells the broker that queue jobs have come back, because they were dropped from the streams to their workers'
+    /// nodes.
     pub(super) fn report_lost_leases(&self) {
         let lost: Vec<u64> =
             self.context.peers.all().iter().flat_map(|it| it.stream().take_lost_leases()).collect();
         self.report_leases(&self.context.me(), lost.into_iter().map(|copy| (copy, ShareOutcome::Returned)));
     }
 
-    /// Does not send the jobs of these leases any more. The leases are in order.
+    /// Removes the queue jobs with these leases from the stream to `node`. `leases` must be sorted.
     pub fn revoke_leases(&self, node: &ReplicaId, leases: &[LeaseId]) {
         if let Some(peer) = self.context.peers.find(&node.name) {
             peer.stream()
@@ -43,7 +45,8 @@ impl SharedCopies {
         self.context.peers.find(&node.name).is_some()
     }
 
-    /// Tells the other nodes with connected members that messages wait here. Other sites hear only of stalled members.
+    /// Tells the other nodes with connected members of a group that its messages wait here. Other sites are told only
+    /// if the members here are stalled.
     pub fn ask_for_members(&self, share: &SubscriptionFilter, peers: &[PeerMembers], load: MemberLoad) {
         let with_members = peers.iter().filter(|it| it.members.connected > 0);
         for (node, peer) in with_members.filter_map(|it| self.context.reached(it.peer)) {

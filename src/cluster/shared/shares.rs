@@ -27,7 +27,8 @@ pub struct SharedCopies {
     sets: Arc<Sets>,
     /// Only the locks of blocks and of the store's changes are taken while this is held.
     table: Mutex<Table>,
-    /// The bytes of the copies and the number of waiting messages, for a publish that need not take the lock.
+    /// The bytes of the copies of unacknowledged messages. Like `waiting`, it mirrors the table, so that a publish
+    /// needs no lock.
     held_bytes: AtomicUsize,
     waiting: AtomicUsize,
     /// Wakes the task that gives out waiting messages.
@@ -48,11 +49,11 @@ pub struct KeptShare {
     pub copy: u64,
     /// How many older messages were dropped because there was no room.
     pub dropped: u64,
-    /// Whether a run was sealed.
+    /// Whether messages of the backlog were moved out of memory into a block.
     pub has_sealed: bool,
     /// Whether the message is the only one of its backlog.
     pub is_first: bool,
-    /// The name of the message.
+    /// The publish ID of the message, if it has one.
     pub name: Option<PublishId>,
 }
 
@@ -141,12 +142,12 @@ impl SharedCopies {
         })
     }
 
-    /// Returns the memory of the copies, in bytes.
+    /// Returns the bytes of the copies that are kept of unacknowledged messages on other nodes.
     pub fn held_bytes(&self) -> usize {
         self.held_bytes.load(Ordering::Relaxed)
     }
 
-    /// Returns the replicas that have at least this many bytes of a group's messages.
+    /// Returns the incarnations that have at least this many bytes of a group's messages.
     pub fn loads(&self, share: &SubscriptionFilter, bytes: usize) -> Vec<(ReplicaId, GroupLoad)> {
         if self.held_bytes() < bytes {
             return Vec::new();
@@ -179,7 +180,7 @@ impl SharedCopies {
         }
     }
 
-    /// Waits until a group may be due, or the first backlog has begun.
+    /// Waits until members of a group may have room for its backlog, or the first message waits in any backlog.
     pub async fn changed(&self) {
         self.wake.notified().await;
     }
@@ -204,7 +205,8 @@ impl SharedCopies {
                 }
                 table.waiting.store(&mut kept);
                 table.waiting.note_returned(&mut kept);
-                // Nodes whose members are at their limits would send it back as fast as it comes.
+                // Every second time that a message comes back, it waits in the backlog. Nodes whose members are at
+                // their limits would otherwise return it as fast as it is sent.
                 kept.entry.was_returned = !kept.entry.was_returned;
                 match kept.entry.was_returned {
                     true => returned.push(kept),
@@ -247,8 +249,8 @@ impl Table {
 }
 
 impl SharedCopies {
-    /// Accepts the delivery token of a message that has arrived from another node with its session. The origin of the
-    /// message is told that this node has it now.
+    /// Accepts the token that tracks a shared subscription's message, which has moved here with its session. The
+    /// message's origin is told that this node has it now.
     pub fn accept_token(&self, portable: PortableToken) -> DeliveryToken {
         let share = Arc::new(portable.share);
         let Some((replica, copy)) = portable.copy else { return DeliveryToken::local(share) };
@@ -268,8 +270,9 @@ impl SharedCopies {
         }
     }
 
-    /// Returns the origins that give the shared messages of `holder` to other members by themselves. An origin does that only
-    /// when the holder is gone, and one in another site learns so late of it that it may fail before.
+    /// Returns the origins that will themselves redeliver the shared-subscription messages which they had sent to
+    /// `holder`. They do so only when `holder` is gone. Origins in other sites are left out: they learn of that late,
+    /// and may fail first.
     pub fn origins_that_share_again(&self, holder: &ReplicaId) -> Vec<u64> {
         let mut origins = self.context.reachable();
         origins.push(self.context.me());
@@ -285,7 +288,8 @@ impl SharedCopies {
         });
         self.report_lost_leases();
         for holder in holders {
-            // The holder has written these, so the next start of this node must not send them again.
+            // The receiving node has stored these messages, so they are deleted from this disk. A restart must not send
+            // them again.
             let written = self.context.peers.find(&holder.name).map(|peer| peer.stream().take_handed_on());
             self.change(|table| {
                 for copy in written.into_iter().flatten() {

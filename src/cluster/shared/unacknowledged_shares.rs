@@ -11,7 +11,8 @@ use crate::cluster::host::SharedMessage;
 use crate::message::{PublishId, ShareOutcome};
 use crate::topic::SubscriptionFilter;
 
-/// All copies of this node in the order of sending, by the replica that has the message.
+/// This node's copies of unacknowledged shared-subscription messages, by the node that has the message, in sending
+/// order.
 #[derive(Debug, Default)]
 pub struct UnacknowledgedShares {
     held: BTreeMap<ReplicaId, Held>,
@@ -21,13 +22,14 @@ pub struct UnacknowledgedShares {
     lost: Vec<Uncopied>,
 }
 
-/// A message whose copy was dropped: its shared subscription, and its name.
+/// A message whose copy was dropped for lack of room: its shared subscription, and its publish ID.
 pub type Uncopied = (Arc<SubscriptionFilter>, Option<PublishId>);
 
 #[derive(Debug, Default)]
 struct Held {
     copies: BTreeMap<u64, SharedMessage>,
-    /// The holder's budget limits their number.
+    /// The unacknowledged messages whose copies were dropped for lack of room. The receiving node's budget limits their
+    /// number.
     uncopied: BTreeMap<u64, Uncopied>,
     loads: BTreeMap<Arc<SubscriptionFilter>, GroupLoad>,
 }
@@ -35,9 +37,9 @@ struct Held {
 /// The messages of one group that one node has, and that no member has acknowledged.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct GroupLoad {
-    /// Their number.
+    /// The number of unacknowledged messages.
     pub messages: usize,
-    /// Their memory, in bytes.
+    /// The memory of the unacknowledged messages, in bytes.
     pub bytes: usize,
 }
 
@@ -49,7 +51,8 @@ impl UnacknowledgedShares {
         self.last_copy
     }
 
-    /// Handles the report of `holder` on a message. Returns its copy, unless that is kept or there is none.
+    /// Handles the report of `holder` on the message with the number `copy`. Removes and returns the copy, unless there
+    /// is none, or the message has only moved to `holder`.
     pub fn handle_report(
         &mut self,
         holder: &ReplicaId,
@@ -123,12 +126,12 @@ impl UnacknowledgedShares {
         self.held.values_mut().find_map(|held| held.uncopied.remove(&copy))
     }
 
-    /// Returns the replicas that have messages.
+    /// Returns the incarnations that have messages.
     pub fn holders(&self) -> impl Iterator<Item = &ReplicaId> {
         self.held.keys()
     }
 
-    /// Returns the replicas that have messages of a group, each with the amount.
+    /// Returns the incarnations that have messages of a group, each with the amount.
     pub fn loads<'a>(
         &'a self,
         share: &'a SubscriptionFilter,
@@ -141,7 +144,7 @@ impl UnacknowledgedShares {
         self.held.values().map(|held| held.copies.len()).sum()
     }
 
-    /// Returns their memory, in bytes.
+    /// Returns the memory of all copies, in bytes.
     pub fn bytes(&self) -> usize {
         self.bytes
     }
@@ -157,6 +160,7 @@ impl UnacknowledgedShares {
 
 impl Held {
     fn insert(&mut self, copy: u64, kept: SharedMessage) {
+        debug_assert!(!self.copies.contains_key(&copy), "two copies have the same number");
         let load = self.loads.entry(kept.share.clone()).or_default();
         *load = GroupLoad { messages: load.messages + 1, bytes: load.bytes + kept.entry.size() };
         self.copies.insert(copy, kept);

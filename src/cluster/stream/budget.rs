@@ -19,7 +19,7 @@ pub struct ForwardBudget {
     max: usize,
     waits_for_storage: AtomicBool,
     blocks: Arc<Blocks>,
-    /// Wakes the task that loads runs.
+    /// Wakes the task that reads paged-out forwards into memory.
     loads: Notify,
 }
 
@@ -35,17 +35,17 @@ impl ForwardBudget {
         }
     }
 
-    /// Returns the blocks of the node.
+    /// Returns the node's store of message bodies.
     pub fn blocks(&self) -> &Arc<Blocks> {
         &self.blocks
     }
 
-    /// Notes that a stream needs a run loaded.
+    /// Signals that a stream needs paged-out forwards read into memory.
     pub fn want_load(&self) {
         self.loads.notify_one();
     }
 
-    /// Resolves when a stream needs a run loaded.
+    /// Resolves when a stream needs paged-out forwards read into memory.
     pub async fn load_wanted(&self) {
         self.loads.notified().await;
     }
@@ -77,7 +77,7 @@ impl ForwardBudget {
     }
 }
 
-/// One stream's part of the budget.
+/// The bytes that one stream counts against the budget of all forward buffers. They are given back on drop.
 #[derive(Debug)]
 pub struct Charge {
     budget: Arc<ForwardBudget>,
@@ -85,12 +85,12 @@ pub struct Charge {
 }
 
 impl Charge {
-    /// Creates the part of an empty stream.
+    /// Creates the charge of an empty stream, which is zero bytes.
     pub fn new(budget: Arc<ForwardBudget>) -> Charge {
         Charge { budget, charged: 0 }
     }
 
-    /// Returns the budget that this is a part of.
+    /// Returns the budget that all forward buffers share.
     pub fn budget(&self) -> &ForwardBudget {
         &self.budget
     }
@@ -105,7 +105,8 @@ impl Charge {
 
     #[cold]
     fn settle(&mut self, bytes: usize) {
-        // Readers need only an approximate sum, and nothing else is ordered by it.
+        debug_assert!(self.budget.used() >= self.charged, "the budget lacks this stream's bytes");
+        // Relaxed ordering is enough: the sum need only be approximate, and it guards no other memory.
         if bytes >= self.charged {
             self.budget.used.fetch_add(bytes - self.charged, Ordering::Relaxed);
         } else {

@@ -1,8 +1,9 @@
 //! Grace periods, as in RCU: they end when every publish that was being routed has been delivered or queued.
 //!
-//! A publish looks up its routes and then enters the forward buffers of other nodes while its task is a [`GraceGuard`],
-//! which no `await` interrupts. Each thread counts its readers. When every reader that was running at some moment is
-//! over, each publish that is not queued yet was matched with the routes of that moment or later ones.
+//! A publish looks up its routes and then enters the forward buffers of other nodes while its task holds a
+//! [`GraceGuard`], which no `await` interrupts. Each thread counts these guards, its *readers*. When every reader that
+//! was running at some moment is over, each publish that is not queued yet was matched with the routes of that moment
+//! or later ones.
 
 mod thread;
 
@@ -12,7 +13,7 @@ use parking_lot::Mutex;
 
 use thread::Thread;
 
-/// All threads that ever had a reader. New threads reuse the entries of those that have ended.
+/// The counters of all threads that have ever routed a publish. New threads reuse the entries of those that have ended.
 static THREADS: Mutex<Vec<&'static Thread>> = Mutex::new(Vec::new());
 static FREE: Mutex<Vec<&'static Thread>> = Mutex::new(Vec::new());
 
@@ -35,7 +36,7 @@ thread_local! {
     };
 }
 
-/// A task that routes publishes. It must not be held across an `await`.
+/// Marks that this thread is routing publishes, like an RCU read lock. It must not be held across an `await`.
 #[derive(Debug)]
 pub struct GraceGuard(&'static Thread);
 
@@ -54,8 +55,8 @@ impl Drop for GraceGuard {
     }
 }
 
-/// Waits until every reader that is running now is over. Changes before the call are seen by all publishes that are
-/// matched after it returns.
+/// Waits until all publishes that are being routed now are delivered or queued. Changes before the call are seen by all
+/// publishes that are matched after it returns.
 pub async fn wait() {
     let mut running = running();
     while !running.is_empty() {

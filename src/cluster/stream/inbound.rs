@@ -13,14 +13,15 @@ use crate::custody::unsettled::Unsettled;
 use crate::custody::{Floors, StreamPosition};
 use crate::thin::ThinSort;
 
-/// The most streams of ended incarnations whose positions are remembered. Their heirs may still deliver forwards.
+/// The most streams of ended incarnations whose positions are remembered. Other nodes may still deliver their forwards.
 const ENDED_MAX: usize = 64;
 
 /// The progress of one received stream. It is locked while a forward is delivered to sessions, so that two links of one
 /// origin cannot both deliver it.
 pub type Received = Arc<Mutex<HighWater>>;
 
-/// The last forward of a stream that arrived without a gap, and the progress of the QoS 0 messages beside it.
+/// The receiver's state of one stream: the last forward that arrived without a gap, and the origin's newest QoS 0
+/// publish.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct HighWater {
     sequence: u64,
@@ -28,46 +29,50 @@ pub struct HighWater {
     next_number: u64,
     /// If sessions are stored, the position up to which everything is stored, so that a crash cannot lose it.
     stored: Option<u64>,
-    /// A position after which sessions of this node's earlier starts may need the forwards.
+    /// A position after which sessions of this node's earlier incarnations may need the forwards.
     held: Option<u64>,
-    /// Whether the origin is new, and sessions that earlier starts of this node have handed on may still read it.
+    /// Whether the origin is newly met and must keep all its forwards, because sessions that have moved from this
+    /// node's earlier incarnations may need them.
     is_new: bool,
-    /// The value of [`HighWater::released`] that was last sent to the origin.
+    /// The position up to which the origin was last told that it may delete its forwards.
     told: u64,
-    /// The last forward that has gone back to the origin for a group, until an acknowledgement covers it.
+    /// The last forward that was returned to the origin because no group member took it. Cleared once it is
+    /// acknowledged.
     returned: Option<u64>,
-    /// The last forward from the origin itself, while an heir is ahead of it. Heirs have nothing for shared subscriptions.
+    /// The last forward from the origin itself, while a node that has inherited the stream has delivered later ones.
+    /// The origin must still send those, because an inherited stream has nothing for shared subscriptions.
     overtaken: Option<u64>,
-    /// The newest QoS 0 publish, and the way by which it arrived.
+    /// The number of the newest QoS 0 publish, and the link or path on which it arrived.
     newest: (u64, Way),
-    /// The newest QoS 0 publish that arrived by any other way.
+    /// The number of the newest QoS 0 publish that arrived on another link or path than `newest`.
     newest_elsewhere: u64,
-    /// The forwards that stored sessions have only in memory. They are not acknowledged yet.
+    /// The forwards that persistent sessions have only in memory. They are not acknowledged yet.
     pub unsettled: Unsettled<StreamPosition>,
 }
 
-/// A way by which frames arrive: over a link or through a third node. Each way of a process has its own number.
+/// Identifies a link or a relayed path on which frames arrive. The number is unique within the process.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Way(u64);
 
 impl Way {
-    /// Creates a new way.
+    /// Returns an identifier that no other link or path of this process has.
     pub fn next() -> Way {
         static WAYS: AtomicU64 = AtomicU64::new(1);
         Way(WAYS.fetch_add(1, Ordering::Relaxed))
     }
 }
 
-/// The decision about a forward.
+/// What to do with a forwarded message that has arrived, going by its sequence number.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ForwardVerdict {
-    /// It is the next forward. Deliver it.
+    /// The forward is the next in its stream. Deliver it.
     Next,
-    /// An heir has brought it for the plain subscribers. Deliver it only to shared subscriptions.
+    /// Non-shared subscriptions already have the message from a node that inherited the stream. Deliver it only to
+    /// shared ones.
     Overtaken,
-    /// It was delivered before.
+    /// The forward was delivered before.
     Duplicate,
-    /// A forward before it is missing. The peer has broken the protocol.
+    /// An earlier forward is missing. The peer has broken the protocol.
     Gap,
 }
 
@@ -89,7 +94,8 @@ impl HighWater {
         }
     }
 
-    /// Like [`HighWater::admit`], for a forward from an heir, which may follow a gap. Returns whether it is new.
+    /// Like [`HighWater::admit`], for a forward that another node delivers in the origin's place. Gaps are allowed.
+    /// Returns whether the forward is new.
     pub fn admit_from_heir(&mut self, sequence: u64, number: u64) -> bool {
         let is_new = (self.sequence.saturating_add(1)..=u64::MAX / 2).contains(&sequence);
         if is_new {
@@ -104,7 +110,7 @@ impl HighWater {
         self.next_number = self.next_number.max(number.saturating_add(1));
     }
 
-    /// Returns the position after which the origin has to go on.
+    /// Returns the position after which the origin itself has to continue sending.
     pub fn sequence_for_origin(&self) -> u64 {
         self.overtaken.unwrap_or(self.sequence)
     }
@@ -120,7 +126,8 @@ impl HighWater {
         self.overtaken = self.overtaken.map(|last| last.max(to)).filter(|last| *last < self.sequence);
     }
 
-    /// Handles a skip of the origin. It does not count if a relay has dropped a forward before it.
+    /// Handles the origin's notice that no forward up to `to` will come. It is ignored if a relay has dropped an
+    /// earlier forward.
     pub fn handle_skip(&mut self, ForwardSkip { to, after }: ForwardSkip, is_relayed: bool) {
         if !is_relayed || after <= self.sequence_for_origin() {
             self.skip(to);
@@ -132,7 +139,8 @@ impl HighWater {
         self.sequence
     }
 
-    /// Returns the floor. `pinned` is the lowest position of a pin.
+    /// Returns the position up to which the origin may delete its forwards. `pinned` is the lowest position after which
+    /// a session has yet to read them.
     fn released(&self, pinned: Option<u64>) -> u64 {
         [pinned, self.stored, self.held, self.is_new.then_some(0)]
             .into_iter()
@@ -155,17 +163,18 @@ impl HighWater {
         StreamPosition { sequence: self.sequence, from: self.next_number }
     }
 
-    /// Returns the position up to which stored sessions have acknowledged their messages, or these are written.
+    /// Returns the position up to which all messages for persistent sessions are acknowledged or written.
     pub fn settled(&self) -> StreamPosition {
         self.unsettled.limit().unwrap_or(self.position())
     }
 
-    /// Returns the acknowledgement for the origin with this number, and notes that it is sent. Lock the floors after the
-    /// stream, because pins are set while that is locked.
+    /// Returns the acknowledgement to send to `origin`, and records it as sent. Lock `floors` after the stream, because
+    /// other code changes them while it holds the stream's lock.
     pub fn acknowledgement(&mut self, floors: &Floors, origin: u64) -> ForwardAck {
         let pinned = floors.of(origin);
         self.told = self.released(pinned);
-        // The session for a forward may still be in the copy of an earlier start.
+        // The origin must store these forwards: their session may still be in the replica of an earlier incarnation of
+        // this node.
         let is_held = self.held.is_some() || self.is_new;
         let is_pinned = pinned.is_some() || is_held || floors.lacks_disk || self.returned.is_some();
         let sequence = self.settled().sequence.min(self.sequence_for_origin());
@@ -173,20 +182,21 @@ impl HighWater {
         ForwardAck { sequence, released: self.told.min(self.sequence_for_origin()), is_pinned }
     }
 
-    /// Like [`HighWater::acknowledgement`], for an heir. Returns the accepted position and the released one.
+    /// Like [`HighWater::acknowledgement`], for a node that delivers in the origin's place. Returns the positions up to
+    /// which forwards are accepted, and up to which they may be deleted.
     pub fn acknowledgement_for_heir(&self, floors: &Floors, origin: u64) -> (u64, u64) {
         (self.settled().sequence, self.released(floors.of(origin)))
     }
 
-    /// Notes a QoS 0 publish. Returns `false` if a newer one has arrived by another way. Then this one would be out of
-    /// order [MQTT-4.6.0-6].
+    /// Notes a QoS 0 publish. Returns `false` if a newer one has arrived on another link or path. Then this one would
+    /// be out of order [MQTT-4.6.0-6].
     pub fn admit_at_most_once(&mut self, way: Way, publish: u64) -> bool {
         let (newest, by) = self.newest;
         if by == way {
             self.newest.0 = newest.max(publish);
             return publish >= self.newest_elsewhere;
         }
-        // Numbers begin at 0.
+        // The first publish is recognised by the unset path, because 0 is a valid publish number.
         let is_first = by == Way::default();
         if is_first || publish > newest {
             (self.newest, self.newest_elsewhere) = ((publish, way), newest);
@@ -204,9 +214,10 @@ pub struct InboundStreams {
     are_stored: AtomicBool,
     /// Whether origins keep all forwards, see [`InboundStreams::hold`].
     are_held: AtomicBool,
-    /// The origins that go on doing so, by their numbers in the names of publishes.
+    /// The origins that must still keep all their forwards after the others were released, by their numbers in publish
+    /// IDs.
     needed: Mutex<BTreeSet<u64>>,
-    /// This node's incarnation, and the members when its earlier starts were settled.
+    /// This node's incarnation, and the origins that were reachable when it finished recovering from its restart.
     settled_with: Mutex<Option<(Incarnation, BTreeSet<u64>)>>,
 }
 
@@ -241,7 +252,7 @@ impl InboundStreams {
         self.are_held.load(Ordering::Acquire)
     }
 
-    /// Lets origins forget their forwards, except these.
+    /// Lets origins delete their delivered forwards again, except the origins in `needed`.
     pub fn release(&self, needed: &BTreeSet<u64>) {
         self.needed.lock().clone_from(needed);
         self.are_held.store(false, Ordering::Release);
@@ -250,8 +261,8 @@ impl InboundStreams {
         }
     }
 
-    /// Notes the members with which this node has settled its earlier starts. An older origin that is not among them was
-    /// out of reach, and may bring both a copy of such a start and the messages for it.
+    /// Records which members were reachable when this node finished recovering from its restart. An older origin that
+    /// is not among them may later bring both a replica of an earlier incarnation and the messages for it.
     pub fn note_settled(&self, me: &ReplicaId, members: BTreeSet<u64>) {
         *self.settled_with.lock() = Some((me.incarnation, members));
     }
@@ -263,7 +274,8 @@ impl InboundStreams {
             .is_some_and(|(me, members)| origin.incarnation < *me && !members.contains(&origin_of(origin)))
     }
 
-    /// Returns the origins that keep all their forwards because they are new.
+    /// Returns the newly met origins that must keep all their forwards, for sessions of this node's earlier
+    /// incarnations.
     pub fn new_origins(&self) -> BTreeSet<u64> {
         self.all()
             .iter()
@@ -272,7 +284,8 @@ impl InboundStreams {
             .collect()
     }
 
-    /// Notes that no session of this node's earlier starts reads these origins.
+    /// Lets these newly met origins delete their forwards, because no session of this node's earlier incarnations needs
+    /// them.
     pub fn end_new(&self, origins: &BTreeSet<u64>) {
         self.all()
             .iter()

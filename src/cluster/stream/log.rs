@@ -1,4 +1,5 @@
-//! The forwards of one stream that its destination has not released, and the part of them that is stored.
+//! The forwarded messages of one stream that its destination may still need, and the record of which of them are
+//! stored.
 
 use std::collections::BTreeSet;
 use std::ops::{Deref, Range};
@@ -13,45 +14,45 @@ use crate::cluster::wire::forward::{Publication, Shares};
 use crate::machine::clock::Clocks;
 use crate::message::{Message, PublishId};
 
-/// The bytes of one stream's loose forwards that a new keeper gets with one batch.
+/// How many bytes of one stream's individually stored forwards a new keeper gets with one batch.
 const RESEND_BYTES: usize = 2 << 20;
 
-/// A forward in its stream.
+/// A QoS 1 or 2 message in the stream to another node.
 #[derive(Debug)]
 pub struct Forward {
-    /// Its position.
+    /// The forward's position in the stream.
     pub sequence: u64,
     /// The number of the publish, and its stamp if it was retained.
     pub publication: Publication,
-    /// The message.
+    /// The published message.
     pub message: Arc<Message>,
-    /// The receivers other than plain subscribers.
+    /// The shared subscriptions for which the destination is to choose a member.
     pub shares: Option<Box<Shares>>,
-    /// The publisher that waits for the destination.
+    /// The receipt of the publisher, while it waits for the destination's acknowledgement.
     pub receipt: Option<Receipt>,
-    /// When it was appended.
+    /// When the forward was appended to the stream.
     pub since: Instant,
     size: u32,
     is_loaded: bool,
 }
 
-/// A forward in a form that outlives the stream.
+/// A forwarded message as it is stored: without its shared subscriptions and its waiting publisher.
 #[derive(Clone, Debug)]
 pub struct SavedForward {
     /// The number of the publish, and its stamp if it was retained.
     pub publication: Publication,
     /// The message.
     pub message: Arc<Message>,
-    /// When it was appended.
+    /// When the forward was appended to its stream.
     pub since: Instant,
 }
 
-/// The forwards of a stream for plain subscribers, as they were at one time.
+/// A snapshot of a stream's forwards for non-shared subscriptions.
 #[derive(Debug, Default)]
 pub struct Forwards {
-    /// Those that are in no run, with their positions.
+    /// The forwards that are held individually in memory, with their positions.
     pub loose: Vec<(u64, SavedForward)>,
-    /// The runs.
+    /// The ranges of forwards whose bodies are in blocks.
     pub runs: Vec<Run>,
 }
 
@@ -59,26 +60,26 @@ pub struct Forwards {
 #[derive(Debug, Default)]
 pub struct ForwardLog {
     pub backlog: Backlog<Forward>,
-    /// The forwards that are stored by themselves.
+    /// The positions of the forwards that are stored as individual entries.
     singles: BTreeSet<u64>,
-    /// Further ones that are stored, and are to be deleted.
+    /// The positions of stored entries that the next save deletes.
     obsolete: Vec<u64>,
     runs: SavedRuns,
-    /// Since when this process has seen runs in the log.
+    /// Since when this process has seen paged-out forwards in the log.
     has_runs_since: Option<Instant>,
-    /// The first of `singles` that a new keeper has still to get, and whether it lacks the runs.
+    /// The first individually stored forward that a new keeper has yet to get, and whether it lacks the paged-out runs.
     resend: (Option<u64>, bool),
 }
 
 impl Forward {
-    /// Creates a forward for plain subscribers, for which no publisher waits.
+    /// Creates a forward for non-shared subscriptions, for which no publisher waits.
     #[inline]
     pub fn new(sequence: u64, SavedForward { publication, message, since }: SavedForward) -> Forward {
         let size = message.size() as u32;
         Forward { sequence, publication, message, shares: None, receipt: None, since, size, is_loaded: false }
     }
 
-    /// Returns whether plain subscribers get it.
+    /// Returns whether the forward is for non-shared subscriptions, and not only for groups.
     pub fn is_plain(&self) -> bool {
         self.shares.as_ref().is_none_or(|shares| !shares.only)
     }
@@ -111,7 +112,7 @@ impl Entry for Forward {
         (self.receipt.is_none() && !has_shares).then_some(&self.message)
     }
 
-    /// The origin is 0 if the message does not know it.
+    /// Returns the forward's publish ID, retained stamp and time. The ID's origin is 0 if the message carries none.
     fn describe(&self) -> (Option<PublishId>, How, Option<Instant>) {
         let how = self.publication.retained.map(|stamp| How::from_slice(&stamp.0.to_le_bytes()));
         (
@@ -144,7 +145,8 @@ impl Deref for ForwardLog {
 }
 
 impl ForwardLog {
-    /// Returns the forwards after this position. The first run may have earlier ones.
+    /// Returns the forwards for non-shared subscriptions after `position`. The first paged-out run may include earlier
+    /// ones.
     pub fn after(&self, position: u64) -> Forwards {
         let loose = self.loose().range(self.index_of(position.saturating_add(1))..);
         Forwards {
@@ -171,8 +173,8 @@ impl ForwardLog {
         loose.or_else(|| self.unloaded_from(position).next().map(of_run)).unwrap_or_default()
     }
 
-    /// Returns the last of the first forwards from this position on that have waited for `age`, if any have. It looks at
-    /// some thousand forwards or runs, so that no task waits long for the stream.
+    /// Returns the position up to which the forwards from `position` on have waited for at least `age`, if any have.
+    /// One call checks only a few thousand entries, so that the stream is not locked for long.
     pub fn last_older_than(&mut self, position: u64, age: Duration, now: Instant) -> Option<u64> {
         const MAX: usize = 4096;
         self.has_runs_since = self.has_runs().then(|| self.has_runs_since.unwrap_or(now));
@@ -180,7 +182,8 @@ impl ForwardLog {
         if self.loaded_from(position).next().is_some() {
             return self.loaded_from(position).take(MAX).take_while(is_old).last().map(|it| it.sequence);
         }
-        // The times of runs are by the wall clock, which may have been set since.
+        // Paged-out forwards are dated by the wall clock, which may have jumped. So they count as old only after this
+        // process has seen paged-out forwards for `age`.
         if now.saturating_duration_since(*self.has_runs_since.as_ref()?) < age {
             return None;
         }
@@ -190,7 +193,8 @@ impl ForwardLog {
         self.unloaded_from(position).take(MAX).take_while(is_old).last().map(Run::last)
     }
 
-    /// Returns the last of the first forwards from this position on that have at least this many bytes together.
+    /// Returns the position at which the forwards from `position` on add up to `bytes`, or the last position if they
+    /// never do.
     pub fn last_within(&self, mut position: u64, bytes: usize) -> Option<u64> {
         let (mut sum, mut last) = (0, None);
         while let Some(next) = self.next_number(position).filter(|_| sum < bytes) {
@@ -209,13 +213,14 @@ impl ForwardLog {
         taken
     }
 
-    /// Seals all but the `window` bytes from this position on.
+    /// Moves forwards out of memory into blocks. `window` is a position, and the bytes from there on that stay in
+    /// memory.
     pub fn seal(&mut self, window: (u64, usize), blocks: &Blocks) {
         let sealed = self.backlog.seal(window, blocks, true, Clocks::read());
         self.note_gone(&sealed);
     }
 
-    /// Notes that forwards are not in the log by themselves any more.
+    /// Marks the individually stored entries of these forwards for deletion.
     pub fn note_gone<'a>(&mut self, forwards: impl IntoIterator<Item = &'a Forward>) {
         self.obsolete.extend(forwards.into_iter().map(|it| it.sequence).filter(|it| self.singles.remove(it)));
     }
@@ -228,7 +233,7 @@ impl ForwardLog {
         }
     }
 
-    /// Notes that a run is stored. It is deleted unless the log has it.
+    /// Notes that a run of paged-out forwards is stored. The next save deletes the run unless it is in the log.
     pub fn note_stored_run(&mut self, run: Run) {
         self.runs.insert(run);
     }
@@ -241,14 +246,15 @@ impl ForwardLog {
         std::mem::take(&mut self.obsolete).into_iter().chain(gone).for_each(|sequence| save(sequence, None));
         let forwards = self.backlog.loose().range(self.backlog.index_of(positions.start)..);
         for forward in forwards.take_while(|it| it.sequence < positions.end) {
-            // Messages for members of shared subscriptions go to other members.
+            // Forwards that are only for shared subscriptions are not stored here, because their messages would go to
+            // other members.
             if forward.is_plain() && !forward.is_loaded && self.singles.insert(forward.sequence) {
                 save(forward.sequence, Some(forward.saved()));
             }
         }
     }
 
-    /// Returns the changes of the runs since the last call, and all runs if the keeper is new.
+    /// Returns which runs of paged-out forwards to write and delete since the last call. A new keeper gets all runs.
     pub fn save_runs(&mut self) -> RunChanges {
         let mut changes = self.runs.update(&self.backlog);
         if std::mem::take(&mut self.resend.1) {
@@ -257,7 +263,7 @@ impl ForwardLog {
         changes
     }
 
-    /// Returns about how many entries have to be deleted, and whether the runs have changed, as one number.
+    /// Estimates the unsaved changes: the entries to delete, plus one if the runs of paged-out forwards have changed.
     pub fn unsaved(&self) -> usize {
         let gone = self.singles.range(..self.first_number().unwrap_or(u64::MAX)).count();
         gone + self.obsolete.len() + usize::from(self.runs.is_behind(&self.backlog))
@@ -268,8 +274,7 @@ impl ForwardLog {
         self.resend = (Some(0), true);
     }
 
-    /// Calls `save` with the next forwards that are stored by themselves, and that a new keeper lacks. Returns whether
-    /// there are more.
+    /// Calls `save` with the next individually stored forwards that a new keeper lacks. Returns whether there are more.
     pub fn resend(&mut self, mut save: impl FnMut(u64, Option<SavedForward>)) -> bool {
         let (Some(from), mut bytes) = (self.resend.0, 0) else { return false };
         let mut stored =

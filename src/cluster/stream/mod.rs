@@ -1,14 +1,17 @@
 //! The two ends of a stream, without I/O.
 //!
-//! QoS 1 and 2 publishes run in a stream from this replica to each destination, which is identified by name. They are
-//! numbered without gaps, kept until the destination's sessions have them, and sent again on the next link. `outbound`
-//! is the sending end, `send_window` controls its speed, and `budget` limits the memory of all streams. `inbound` is
-//! the receiving end.
+//! QoS 1 and 2 publishes run in a stream from this incarnation to each destination, which is identified by name. They
+//! are numbered without gaps, kept until the destination's sessions have them, and sent again on the next link.
+//! `outbound` is the sending end, `send_window` controls its speed, and `budget` limits the memory of all streams.
+//! `inbound` is the receiving end.
 //!
 //! A destination has two positions in a stream. Its sessions have all forwards up to the *accepted* position. The
 //! origin may forget all forwards up to the *released* position, the destination's [floor](crate::custody::Floors).
 //! That lags behind while a session may still read on: see `scan`. A stream keeps its forwards in a `log`, which is a
 //! [backlog](crate::backlog).
+//!
+//! For example, a publish of client `sensor` on `plant/temp` becomes forward 8 in the stream from node A to node B. The
+//! link breaks. On the next link B says that it has forward 7, and A sends forward 8 again.
 
 mod budget;
 pub mod grace_period;

@@ -19,30 +19,30 @@ use crate::cluster::mesh::Delay;
 use crate::cluster::wire::forward::{Publication, Shares, StreamPosition};
 use crate::message::{LeaseId, Message};
 
-/// How many forwards may be in flight while no publisher waits for the first of them. Such forwards have been delayed
-/// and arrive together. They are limited so that subscribers, who have received nothing meanwhile, have room for them.
+/// How many delayed forwards, for which no publisher waits any more, may be in flight. They arrive in a burst, for
+/// example after an outage, and the limit lets subscribers keep up.
 const LATE_WINDOW: u64 = 256;
-/// A longer way has one more such window in flight for each time that it takes this long.
+/// For each multiple of this time in the path's delay, another `LATE_WINDOW` delayed forwards may be in flight.
 const LATE_WINDOW_TAKES: Duration = Duration::from_millis(10);
 
 /// Forwards of QoS 1 and 2 to one destination, oldest first.
 #[derive(Debug)]
 pub struct ForwardStream {
     log: ForwardLog,
-    /// The first forward that the destination has not accepted, or the next one. It may need those before it again if it
-    /// crashes, and so may a session that has moved from there.
+    /// The position of the first forward that the destination has not accepted, or `last + 1`. Earlier forwards may be
+    /// needed again if the destination crashes, or by a session that has moved from there.
     first: u64,
     /// The newest forward that was ever appended.
     last: u64,
-    /// The number and the bytes of the forwards before `first`.
+    /// The count and the bytes of the forwards that the destination has accepted, and that are still kept.
     accepted: (usize, usize),
-    /// How many of those were not for plain subscribers. Nothing needs them any more.
+    /// How many of the accepted forwards were only for shared subscriptions. Nothing needs them any more.
     void: usize,
-    /// The last forward that was sent or skipped on the current way.
+    /// The last forward that was sent or skipped on the current link or path.
     sent: u64,
     /// The last forward that the destination is known to have.
     acked: u64,
-    /// The highest forward that was sent or skipped on any way.
+    /// The highest forward that was sent or skipped on any link or path.
     sent_ever: u64,
     /// The bytes that were sent on the current link and that the destination has not acknowledged.
     under_way: usize,
@@ -54,27 +54,30 @@ pub struct ForwardStream {
     /// Whether a forward in memory may expire.
     has_expiring: bool,
     expired: u64,
-    /// The accepted forwards that were dropped before the destination had released them.
+    /// How many accepted forwards were dropped while the destination might still need them.
     unkept: u64,
-    /// The dropped forwards that are still to be [announced](ForwardStream::note_loss).
+    /// The dropped forwards that are still to be [reported as lost](ForwardStream::note_loss).
     dropped: Publishes,
     limits: ForwardLimits,
     charge: Charge,
-    /// The numbers of the copies of dropped shared messages. Their origin must choose other members for them.
+    /// The copy numbers of the shared-subscription messages that were dropped. This node must choose other members for
+    /// them.
     lost: Vec<u64>,
-    /// Those of shared messages that the destination has accepted after no publisher waited for it any more.
+    /// The copy numbers of the shared-subscription messages that the destination has accepted after their publishers
+    /// stopped waiting. This node may have stored them, and can delete these entries.
     handed_on: Vec<u64>,
     /// The forwards up to this one count as stored.
     saved: u64,
     /// The forwards up to this one are to be stored, unless the destination accepts them before.
     to_store: u64,
-    /// Whether the accepted forwards are to be stored.
+    /// Whether the next save must include the forwards that the destination has accepted but may still need.
     is_overdue: bool,
-    /// The destination does not answer for the forwards up to this one, although it has accepted them.
+    /// This node must store the forwards up to this position: the destination has accepted them, but does not keep them
+    /// safe.
     pinned_through: u64,
-    /// Whether nothing is sent for now.
+    /// Whether sending waits until the destination has the forwards of this node's earlier incarnations.
     pub is_paused: bool,
-    /// Which forwards are sent.
+    /// The filter for forwards that were queued while the destination's routes were unknown.
     pub sieve: Sieve,
 }
 
@@ -83,22 +86,22 @@ pub struct ForwardStream {
 pub enum Outgoing<'a> {
     /// Announces that no forward up to this number will come.
     Skip(u64),
-    /// A forward.
+    /// Carries one forwarded message.
     Forward(Forwarding<'a>),
 }
 
 /// A forward to send.
 #[derive(Debug)]
 pub struct Forwarding<'a> {
-    /// Its position in the stream.
+    /// The forward's position in the stream.
     pub place: StreamPosition,
     /// The message.
     pub message: &'a Message,
-    /// The receivers other than plain subscribers.
+    /// The shared subscriptions for which the destination is to choose a member.
     pub shares: Option<&'a Shares>,
-    /// Whether it was sent before on an earlier link.
+    /// Whether the forward was already sent on an earlier link.
     pub again: bool,
-    /// Whether no publisher waits for it any more.
+    /// Whether no publisher waits for the forward's acknowledgement any more.
     pub late: bool,
 }
 
@@ -181,7 +184,8 @@ impl ForwardStream {
         self.last
     }
 
-    /// Returns the number of the newest forward that is kept, or 0. The destination reaches that position.
+    /// Returns the position of the newest forward that is kept, or 0. The destination will eventually reach that
+    /// position.
     pub fn last_to_send(&self) -> u64 {
         self.log.last_number()
     }
@@ -208,18 +212,19 @@ impl ForwardStream {
             && self.log.loaded_from(self.first).next().is_none_or(|oldest| oldest.receipt.is_none())
     }
 
-    /// Notes that there is a way to the destination, which has received the stream up to `received`.
+    /// Resumes the stream on a new link or path. The destination has received the forwards up to `received`.
     pub fn handle_link_up(&mut self, received: u64, now: Instant, done: &mut Vec<Receipt>) {
-        // No real stream reaches such a number. If a peer claims it, there must still be numbers left.
+        // Caps the position, so that a peer which claims a huge one cannot make the sequence numbers overflow.
         let received = received.min(u64::MAX / 4);
         if received > self.last {
             self.continue_after(received);
         }
-        // An heir may have delivered forwards that were not sent from here.
+        // The destination may be ahead of what was sent from here, if another node has delivered forwards in this
+        // node's place.
         self.sent_ever = self.sent_ever.max(received);
         self.take_back(received, now);
-        // The destination may have the last of these forwards only in memory. Its next acknowledgement tells which it has
-        // released.
+        // The destination may have the newest forwards only in memory, so this node stores them. The next
+        // acknowledgement tells which may be deleted.
         if self.charge.budget().waits_for_storage() && received >= self.first {
             self.handle_pinned(received, done);
         }
@@ -228,7 +233,7 @@ impl ForwardStream {
         self.rewind();
     }
 
-    /// Sends everything again that the destination is not known to have, because the way has changed.
+    /// Sends everything again that the destination is not known to have, because the link or path has changed.
     pub fn rewind(&mut self) {
         self.sent = self.acked;
         self.under_way = 0;
@@ -240,8 +245,8 @@ impl ForwardStream {
         self.log.loaded_from(self.first).next().filter(|_| self.first <= self.sent).map(|oldest| oldest.since)
     }
 
-    /// Continues the stream after `received`, which is more than this stream has ever had. The destination may remember
-    /// an earlier stream of this replica, which was dropped together with the destination.
+    /// Renumbers the unaccepted forwards to follow `received`, which is beyond this stream's last position. The
+    /// destination may remember an earlier stream of this incarnation, which was dropped when the peer was removed.
     pub fn continue_after(&mut self, received: u64) {
         let (first, shift) = (self.first, received + 1 - self.first);
         let mut items = self.log.backlog.split_off(first).peekable();
@@ -265,8 +270,8 @@ impl ForwardStream {
         self.sent_ever = received;
     }
 
-    /// Takes back forwards after `received` that the destination had accepted. It has restarted since and does not have
-    /// them any more. Those that are still kept are sent again.
+    /// Marks the forwards after `received` as unaccepted again, because the destination has restarted and lost them.
+    /// Those that are still kept are sent again.
     fn take_back(&mut self, received: u64, now: Instant) {
         if received + 1 < self.first {
             self.drop_void();
@@ -281,12 +286,12 @@ impl ForwardStream {
         }
     }
 
-    /// Sets the time that an acknowledgement takes on the way, and whether that leads to another site.
+    /// Sets the network delay to the destination, and whether the destination is in another site.
     pub fn set_delay(&mut self, delay: Delay, is_far: bool) {
         (self.pace.delay, self.pace.is_far) = (delay, is_far);
     }
 
-    /// Returns that time.
+    /// Returns the network delay to the destination: the time that an acknowledgement takes.
     pub fn delay(&self) -> Delay {
         self.pace.delay
     }
@@ -296,12 +301,12 @@ impl ForwardStream {
         self.pace.slowest
     }
 
-    /// Returns the last forward that was sent or skipped on the current way.
+    /// Returns the last forward that was sent or skipped on the current link or path.
     pub fn sent(&self) -> u64 {
         self.sent
     }
 
-    /// Returns the number of forwards that were not sent on the current way, at most.
+    /// Returns an upper bound on the number of forwards that were not sent on the current link or path.
     pub fn unsent(&self) -> u64 {
         self.last.saturating_sub(self.sent.max(self.first - 1))
     }
@@ -314,7 +319,8 @@ impl ForwardStream {
             .map(|it| (it.publication.number, it.size()))
     }
 
-    /// Returns the next frame for the current way. Returns `None` while the window is full, or a run has to be loaded.
+    /// Returns the next frame to send. Returns `None` if there is none, the window is full, or the next forward is not
+    /// in memory.
     pub fn poll_send(&mut self, now: Instant) -> Option<Outgoing<'_>> {
         let from = (self.sent + 1).max(self.first);
         if self.is_paused || self.sent >= self.last {
@@ -359,21 +365,22 @@ impl ForwardStream {
         Some(Outgoing::Forward(Forwarding { place, message: &forward.message, shares, again, late }))
     }
 
-    /// Returns the copies of shared messages that the destination has written since the last call, and that may be on this
-    /// node's disk.
+    /// Returns the copy numbers of the shared-subscription messages that the destination has stored since the last
+    /// call. This node can delete them from its own disk.
     pub fn take_handed_on(&mut self) -> Vec<u64> {
         std::mem::take(&mut self.handed_on)
     }
 
-    /// Removes shared messages for which other nodes choose members now.
+    /// Withdraws from the queued forwards the shared subscriptions whose copy numbers `is_revoked` accepts, because
+    /// members on other nodes get these messages now.
     pub fn revoke(&mut self, is_revoked: impl Fn(u64) -> bool) {
         for shares in self.log.backlog.loose_mut(0).filter_map(|forward| forward.shares.as_mut()) {
             shares.list.retain(|share| !is_revoked(share.copy));
         }
     }
 
-    /// Notes that the destination has accepted all forwards up to `sequence`, and has released those up to `released`,
-    /// which sessions that have moved from there do not need any more. Returns how many forwards are settled by this.
+    /// Handles an acknowledgement: the destination has accepted all forwards up to `sequence`, and no session needs
+    /// those up to `released` any more. Returns how many forwards are newly accepted.
     pub fn handle_ack(&mut self, sequence: u64, released: u64, now: Instant, done: &mut Vec<Receipt>) -> u64 {
         let settled = self.accept(sequence, now, done);
         self.release(released);
@@ -381,14 +388,15 @@ impl ForwardStream {
         settled
     }
 
-    /// Notes that the destination does not answer for the forwards up to this one, although it has them. Their publishers wait
+    /// Notes that the destination has the forwards up to `sequence`, but does not keep them safe. Their publishers wait
     /// until this node has stored them.
     pub fn handle_pinned(&mut self, sequence: u64, done: &mut Vec<Receipt>) {
         self.let_go(self.first, |forward| forward.sequence <= sequence, done);
         (self.pinned_through, self.is_overdue) = (self.pinned_through.max(sequence.min(self.last)), true);
     }
 
-    /// Returns the forwards after `position` that plain subscribers of the destination have received or will receive.
+    /// Returns the forwards after `position` that non-shared subscriptions on the destination have received or will
+    /// receive.
     pub fn forwards_after(&self, position: u64) -> Forwards {
         self.log.after(position)
     }
@@ -437,7 +445,8 @@ impl ForwardStream {
         }
     }
 
-    /// Lets `first` skip a gap, and confirms the receipts of the forwards before it.
+    /// Advances `first` past dropped forwards. Adds to `done` the receipts that waited for storage, and whose forwards
+    /// are now accepted or dropped.
     fn go_on(&mut self, done: &mut Vec<Receipt>) {
         self.skip_gap();
         if !self.awaiting_storage.is_empty() {
@@ -473,7 +482,8 @@ impl ForwardStream {
         }
     }
 
-    /// Ends the wait for the destination from this forward on, as long as `goes` accepts the forwards.
+    /// Stops publishers from waiting for the destination, for the forwards from position `from` on while `goes` holds.
+    /// Their receipts go to `done`, or wait for storage if that is required.
     fn let_go(&mut self, from: u64, goes: impl Fn(&Forward) -> bool, done: &mut Vec<Receipt>) {
         let (waits_for_storage, from) = (self.charge.budget().waits_for_storage(), self.log.index_of(from));
         let waiting =
@@ -487,13 +497,13 @@ impl ForwardStream {
         }
     }
 
-    /// Returns the forwards that wait for their acknowledgement.
+    /// Returns the count, bytes and age of the forwards that the destination has not acknowledged.
     pub fn backlog(&self, now: Instant) -> BacklogSize {
         let (messages, bytes) = self.waiting();
         BacklogSize { messages, bytes, oldest: self.log.age_from(self.first, now) }
     }
 
-    /// Returns the number and the bytes of those forwards.
+    /// Returns the count and the bytes of the forwards that the destination has not acknowledged.
     #[inline]
     fn waiting(&self) -> (usize, usize) {
         (self.log.len().saturating_sub(self.accepted.0), self.log.bytes().saturating_sub(self.accepted.1))

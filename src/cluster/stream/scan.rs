@@ -1,4 +1,5 @@
-//! Searches streams of one origin for the publishes that a read asks for. The streams may be larger than memory.
+//! Searches the streams of one origin for the publishes that sessions have missed. The streams may be larger than
+//! memory.
 
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, HashSet};
@@ -13,15 +14,15 @@ use crate::machine::clock::Clocks;
 use crate::message::Message;
 use crate::topic::{Topic, TopicFilter};
 
-/// The publishes that a read asks for. Each comes once, in the order of their numbers.
+/// A search for the publishes that sessions have missed. It yields each publish once, in the order of their numbers.
 pub struct Scan {
     asker: NodeName,
     /// The filters whose messages the asking node must not get.
     withheld: Vec<TopicFilter>,
     streams: Vec<Wanted>,
     found: BTreeMap<u64, ReadEntry<Arc<Message>>>,
-    /// The runs that are still to be read, each with the lowest number of its publishes and the index of its stream. The
-    /// lowest is the last.
+    /// The runs of paged-out forwards that are still to be loaded, each with its lowest publish number and the index of
+    /// its stream. The lowest number comes last.
     runs: Vec<(u64, Run, usize)>,
 }
 
@@ -43,7 +44,8 @@ impl Scan {
         }
     }
 
-    /// Adds the next stream of the read, with the forwards that this node has of it.
+    /// Adds a stream to search: the position and filters that were asked for, and the forwards that this node has of
+    /// it.
     pub fn add(&mut self, ReadStream { position, filters, .. }: &ReadStream, forwards: Vec<Forwards>) {
         let (wildcards, topics): (Vec<_>, Vec<_>) =
             filters.iter().cloned().partition(TopicFilter::has_wildcards);

@@ -16,9 +16,11 @@ const START: usize = 64 << 10;
 const MIN: usize = 16 << 10;
 /// The smallest window while the network is full. All streams may share one channel.
 const STRAINED_MIN: usize = 1 << 10;
-/// The queue that the streams aim at on a thin network. With less, the channel is idle while they repair losses.
+/// The queueing delay that streams aim at on a low-bandwidth network. With less, the channel idles during
+/// retransmissions.
 const THIN_QUEUE: Duration = Duration::from_millis(250);
-/// The first window on a way that may be thin. A radio takes seconds for the usual one.
+/// The first window in bytes on a path that may have little bandwidth. A radio link takes seconds to carry the usual
+/// one.
 const THIN_START: usize = 4 << 10;
 
 /// The largest window. It is enough for 40 MB/s at 100 ms.
@@ -28,22 +30,22 @@ const GROWS_BELOW: Duration = Duration::from_millis(20);
 /// The window shrinks when the stream causes more delay than this.
 const SHRINKS_ABOVE: Duration = Duration::from_millis(80);
 
-/// The window of one stream on one link.
+/// Limits the bytes that one stream has in flight on one link, by the delay of the acknowledgements.
 #[derive(Debug)]
 pub struct SendWindow {
     window: usize,
     /// The shortest time until an acknowledgement so far.
     quickest: Option<Duration>,
-    /// The longest such time, which fades with each acknowledgement.
+    /// The longest recent time until an acknowledgement. It decays with each measurement.
     pub slowest: Duration,
     /// The forward whose acknowledgement is timed, and when it was sent.
     timed: Option<(u64, Instant)>,
-    /// Whether the window has stopped more from being sent since. Otherwise the measured delay is no reason to let it
+    /// Whether the window has been full since the last measurement. Otherwise a short delay is no reason to let it
     /// grow.
     limited: bool,
     /// Whether a full window has been acknowledged.
     is_tried: bool,
-    /// The time that an acknowledgement takes on the way, and whether that leads to another site.
+    /// The network delay to the destination. `is_far` says whether the destination is in another site.
     pub delay: Delay,
     pub is_far: bool,
 }
@@ -64,7 +66,7 @@ impl Default for SendWindow {
 }
 
 impl SendWindow {
-    /// Begins anew, for another way.
+    /// Returns to the initial window, because the link or path has changed.
     pub fn reset(&mut self) {
         *self = SendWindow {
             slowest: self.slowest,
@@ -76,6 +78,7 @@ impl SendWindow {
 
     /// Returns how many bytes may be in flight. A single message may exceed this.
     pub fn window(&self) -> usize {
+        debug_assert!(self.window >= STRAINED_MIN, "the window is below its minimum");
         if !self.is_tried && !self.is_far && self.delay.may_be_thin() {
             self.window.min(THIN_START * self.length())
         } else {
@@ -83,7 +86,8 @@ impl SendWindow {
         }
     }
 
-    /// Returns the factor of the small windows. A long way holds more, however thin it is.
+    /// Returns the factor for the small windows of low-bandwidth paths. It grows with the round trip, because a longer
+    /// path holds more bytes.
     fn length(&self) -> usize {
         1 + self.delay.round_trip.div_duration_f64(THIN_QUEUE) as usize
     }
@@ -105,7 +109,8 @@ impl SendWindow {
         let quickest = self.quickest.map_or(took, |quickest| quickest.min(took));
         (self.quickest, self.slowest) = (Some(quickest), took.max(self.slowest * 3 / 4));
         let limited = std::mem::take(&mut self.limited);
-        // The time for repairs is no sign of a queue. On a long way, each lost packet holds all later ones up for a round trip.
+        // The thresholds allow for retransmissions, which are no sign of a queue: each lost packet delays all later
+        // ones by a round trip.
         let Delay { round_trip, repair, queue, is_thin } = self.delay;
         let grows_below = GROWS_BELOW + 4 * round_trip + repair;
         let shrinks_above = SHRINKS_ABOVE + 10 * round_trip + 3 * repair;

@@ -7,15 +7,15 @@ use rumormq_gossip::ReplicaId;
 use crate::cluster::host::Host;
 use crate::router::PeerIndex;
 
-/// The forwards that a stream may send.
+/// Decides which forwards a stream may send, after it has queued messages without knowing the destination's routes.
 #[derive(Clone, Default)]
 pub enum Sieve {
-    /// All forwards.
+    /// All forwards are sent.
     #[default]
     Off,
-    /// No forward.
+    /// Nothing is sent until the destination's routes are known.
     Closed,
-    /// The forwards that match the routes of this incarnation.
+    /// Only the forwards that match the routes of this incarnation of the destination are sent.
     Open(ReplicaId, PeerIndex, Arc<dyn Host>),
 }
 

@@ -10,17 +10,17 @@ use crate::topic::SubscriptionFilter;
 /// The result of [`NamedBacklogs::append_job`].
 #[derive(Clone, Copy, Debug)]
 pub struct AppendedJob {
-    /// The place of the job.
+    /// The job's position in the queue's backlog.
     pub place: u64,
-    /// Whether a run was sealed.
+    /// Whether the append has moved jobs out of memory into a block.
     pub has_sealed: bool,
-    /// Whether the job waits behind a run.
+    /// Whether jobs ahead of this one are paged out of memory.
     pub is_far_back: bool,
 }
 
 impl NamedBacklogs {
-    /// Appends a job. The next batch stores it, unless it is done by then. With `is_awaited`, its publisher still
-    /// answers for it, and batches may leave it out.
+    /// Appends a job to a queue. The next batch stores the job, unless it is done by then. With `is_awaited`, the
+    /// publisher has no acknowledgement yet, so batches may leave the job out.
     pub fn append_job(
         &mut self,
         share: &Arc<SubscriptionFilter>,
@@ -44,7 +44,8 @@ impl NamedBacklogs {
         AppendedJob { place, has_sealed, is_far_back }
     }
 
-    /// Lends the oldest jobs, as long as they are in memory and `takes` accepts them.
+    /// Takes the oldest jobs out of a queue's backlog for workers, as long as they are in memory and `takes` accepts
+    /// them. The jobs stay stored.
     pub fn lend(&mut self, share: &Arc<SubscriptionFilter>, mut takes: impl FnMut(&GroupEntry) -> bool) {
         self.change_group(&share.into(), |Group { backlog, lent, .. }| {
             while backlog.loaded_from(0).next().is_some_and(&mut takes) {
@@ -53,29 +54,30 @@ impl NamedBacklogs {
         });
     }
 
-    /// Returns the job that is lent from this place. A purge or a keeper may have removed it.
+    /// Returns the job with this position that is with a worker or paused. A purge or a keeper's takeover may have
+    /// removed it.
     pub fn lent(&self, share: &SubscriptionFilter, place: u64) -> Option<&GroupEntry> {
         self.groups.get(share)?.lent.get(&place)
     }
 
-    /// Returns all lent jobs of a queue, in order.
+    /// Returns a queue's jobs that are with workers or paused, in order.
     pub fn all_lent(&self, share: &SubscriptionFilter) -> impl Iterator<Item = &GroupEntry> + use<'_> {
         self.groups.get(share).into_iter().flat_map(|group| group.lent.values())
     }
 
-    /// Returns the number of lent jobs of all queues.
+    /// Returns how many jobs of all queues are with workers or paused.
     pub fn lent_count(&self) -> usize {
         self.groups.values().map(|group| group.lent.len()).sum()
     }
 
-    /// Removes lent jobs for good.
+    /// Deletes the jobs with these positions, which were taken out of the backlog for workers.
     pub fn settle(&mut self, share: &SubscriptionFilter, places: impl IntoIterator<Item = u64>) {
         if let Some(group) = self.groups.get_mut(share) {
             places.into_iter().for_each(|place| drop(group.lent.remove(&place)));
         }
     }
 
-    /// Puts lent jobs back at their places.
+    /// Puts jobs that were taken out for workers back into the backlog, at their original positions.
     pub fn take_back(&mut self, share: &Arc<SubscriptionFilter>, mut places: Vec<u64>) {
         places.sort_unstable();
         self.change_group(&share.into(), |Group { backlog, lent, .. }| {
@@ -83,7 +85,7 @@ impl NamedBacklogs {
         });
     }
 
-    /// Replaces the message of a lent job.
+    /// Replaces the message of a job that is with a worker or paused.
     pub fn rewrite(&mut self, share: &Arc<SubscriptionFilter>, place: u64, message: Message) {
         let Some(entry) = self.groups.get_mut(share).and_then(|it| it.lent.get_mut(&place)) else { return };
         let former = std::mem::replace(&mut entry.message, Arc::new(message));
@@ -93,7 +95,7 @@ impl NamedBacklogs {
         }
     }
 
-    /// Moves a lent job to the end of another backlog, with another message.
+    /// Moves a job that was taken out for a worker to the end of the backlog `to`, and replaces its message.
     pub fn transfer(
         &mut self,
         from: &SubscriptionFilter,
@@ -108,7 +110,8 @@ impl NamedBacklogs {
         }
     }
 
-    /// Notes for the batch that is being collected the new jobs that are not done yet.
+    /// Adds the new jobs that are not done yet to the batch that is being collected. Without `with_awaited`, does
+    /// nothing if the publishers of all new jobs still wait for their acknowledgements.
     pub fn note_fresh_jobs(&mut self, with_awaited: bool) {
         let Some(unsaved) = self.unsaved.as_mut().filter(|it| with_awaited || it.has_unawaited) else {
             return;

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use crate::history::Part;
 use crate::topic::{SubscriptionFilter, TopicFilter};
 
-/// The beginning of the stored key of a [`Part`], which is `$history/NAME/RECORDER/TRACK/BORN/COPY`.
+/// The prefix of the stored key of a history's backlog (a [`Part`]): `$history/NAME/RECORDER/TRACK/BORN/COPY`.
 const RECORDS: &str = "$history/";
 
 /// The key of a backlog. Disks, replicas and backups have it in the form of a filter.
@@ -18,7 +18,7 @@ pub enum BacklogKey {
 }
 
 impl BacklogKey {
-    /// Reads the stored form.
+    /// Parses a key from the subscription filter as which it is stored.
     pub fn from_stored(stored: Arc<SubscriptionFilter>) -> BacklogKey {
         let part = || {
             let mut levels =
@@ -36,7 +36,7 @@ impl BacklogKey {
         part().map_or(BacklogKey::Owed(stored), BacklogKey::Records)
     }
 
-    /// Returns the stored form.
+    /// Returns the subscription filter as which this key is stored.
     pub fn stored(&self) -> Arc<SubscriptionFilter> {
         let Part { history, recorder, track, born, copy } = match self {
             BacklogKey::Owed(share) => return share.clone(),
@@ -46,12 +46,12 @@ impl BacklogKey {
         Arc::new(TopicFilter::parse(&text).map_or_else(|_| BacklogKey::before_records(), Into::into))
     }
 
-    /// Returns the stored form that precedes those of all records.
+    /// Returns a stored key that sorts before the keys of all histories.
     pub fn before_records() -> SubscriptionFilter {
         TopicFilter::parse(RECORDS).expect("it is a filter").into()
     }
 
-    /// Returns whether the text of a stored form is among those of records.
+    /// Returns whether a stored key belongs to a history.
     pub fn is_of_records(stored: &str) -> bool {
         stored.starts_with(RECORDS)
     }

@@ -1,5 +1,11 @@
 //! The backlogs that belong to a name, and not to a session or a node: those of shared subscriptions, queues, sinks and
 //! histories. They are stored on the disk and on the keeper, so that they outlive the node.
+//!
+//! For example, a client of node A publishes to `jobs/print` while `worker-1`, the only member of `$share/g/jobs/#`, is
+//! offline. The message waits in that group's backlog on A.
+//!
+//! A message's *place* is its position in its backlog. *Sealing* moves message bodies from memory into a block, and
+//! leaves a *run* that lists these messages.
 
 mod jobs;
 mod key;
@@ -22,7 +28,7 @@ pub use jobs::AppendedJob;
 pub use key::BacklogKey;
 pub use pages::StoredPage;
 
-/// A group takes this many places at a time. Its numbers have few gaps then, which keeps its runs small.
+/// How many positions a backlog reserves at a time. Its positions then have few gaps, so they are stored compactly.
 const PLACES: u64 = 1 << 16;
 
 /// All of a node's backlogs that have a [`BacklogKey`].
@@ -31,11 +37,11 @@ pub struct NamedBacklogs {
     blocks: Arc<Blocks>,
     groups: BTreeMap<Arc<SubscriptionFilter>, Group>,
     parts: BTreeMap<Arc<Part>, Group>,
-    /// No message has a higher place.
+    /// The highest position that any backlog has reserved.
     last_place: u64,
     /// The number and the bytes of the messages in all backlogs.
     size: (usize, usize),
-    /// `None` if the node stores nothing.
+    /// The changes that are not saved yet. `None` if the node stores nothing.
     unsaved: Option<Unsaved>,
     tracks: Tracks,
 }
@@ -43,35 +49,36 @@ pub struct NamedBacklogs {
 #[derive(Debug, Default)]
 struct Group {
     backlog: Backlog<GroupEntry>,
-    /// The jobs that are outside the backlog, by their places.
+    /// The jobs that are with workers or paused, by their positions in the backlog.
     lent: BTreeMap<u64, GroupEntry>,
     saved: SavedRuns,
     free_places: Range<u64>,
     /// When the backlog is dropped, unless the group has a member by then.
     ends_at: Option<Instant>,
-    /// The last place of a message that has come back from a member. Messages up to it may have been delivered.
+    /// The highest position of a message that has come back from a member. Messages up to it may have been delivered.
     returned_through: u64,
 }
 
-/// The changes since the last batch.
+/// The changes to the backlogs since they were last saved.
 #[derive(Debug, Default)]
 struct Unsaved {
     /// Messages to write, by their numbers on disk. They may be on their way to another node by now.
     added: BTreeMap<u64, (BacklogKey, GroupEntry)>,
     /// The numbers of messages that need not be on disk any more.
     unneeded: Unneeded,
-    /// The last number that was given, and the last that may have been written.
+    /// The last number assigned to an entry on disk. `last_written` is the last one that may have been written.
     last: u64,
     last_written: u64,
-    /// The groups whose runs have changed.
+    /// The backlogs whose runs (ranges of paged-out messages) have changed.
     groups: BTreeSet<BacklogKey>,
-    /// The queues with new jobs that have no number on disk yet, each with the place of the first.
+    /// The queues with new jobs that have no entry on disk yet, each with the position of the first such job.
     fresh: BTreeMap<Arc<SubscriptionFilter>, u64>,
-    /// Whether any of these jobs has no publisher that waits for it.
+    /// Whether any new job must be stored with the next batch, because no publisher waits for it.
     has_unawaited: bool,
-    /// Entries that were sealed or rewritten. They stay on disk until the batch with their new form.
+    /// Entries that were moved into blocks or rewritten. Holding them keeps their old form on disk until the new one is
+    /// saved.
     replaced: Vec<GroupEntry>,
-    /// Whether a new keeper needs all runs.
+    /// Whether the next save must include all runs (ranges of paged-out messages), because the keeper is new.
     resends_runs: bool,
 }
 
@@ -79,22 +86,22 @@ struct Unsaved {
 pub enum BacklogChange<'a> {
     /// The message with this number is written, or removed.
     Message(u64, Option<&'a SharedMessage>),
-    /// The runs of a shared subscription change.
+    /// Runs (ranges of paged-out messages) of this backlog are written or removed.
     Runs(&'a SubscriptionFilter, RunChanges),
 }
 
 /// The stored messages of one shared subscription.
 #[derive(Debug, Default)]
 pub struct StoredGroup {
-    /// The messages that are in no run, by their places, each with its number on disk.
+    /// The individually stored messages, by position in the backlog, each with its number on disk.
     pub loose: BTreeMap<u64, (u64, GroupEntry)>,
-    /// The runs, in order.
+    /// The ranges of messages whose bodies are in blocks, in order.
     pub runs: Vec<Run>,
 }
 
 impl NamedBacklogs {
-    /// Creates the backlogs of a node that has started at this time, in milliseconds since 1970. Places begin with it, so
-    /// that two starts do not give the same one.
+    /// Creates the backlogs of a node that has started at `started_ms`, in milliseconds since 1970. Positions are
+    /// derived from that time, so that two incarnations never assign the same one.
     pub fn new(blocks: Arc<Blocks>, started_ms: u64) -> NamedBacklogs {
         let last_place = started_ms.min(1 << 42) << 20;
         NamedBacklogs {
@@ -128,19 +135,20 @@ impl NamedBacklogs {
         self.all_backlogs().filter(|(_, backlog)| !backlog.is_empty())
     }
 
-    /// Like [`NamedBacklogs::backlogs`], with empty ones, whose jobs may all be lent.
+    /// Like [`NamedBacklogs::backlogs`], but includes empty backlogs, whose jobs may all be with workers.
     pub fn all_backlogs(&self) -> impl Iterator<Item = (&Arc<SubscriptionFilter>, &Backlog<GroupEntry>)> {
         self.groups.iter().map(|(share, group)| (share, &group.backlog))
     }
 
-    /// Gives a message the last place in its group, unless it has one.
+    /// Assigns a message the next position in its group's backlog, unless it has a position.
     pub fn place(&mut self, kept: &mut SharedMessage) {
         if kept.entry.place == 0 {
             kept.entry.place = self.next_place(&(&kept.share).into());
         }
     }
 
-    /// Notes that a message was on its way to a member, which may have got it. Gives it a place unless it has one.
+    /// Notes that a message has come back from a member that may have received it. Assigns it a position unless it has
+    /// one.
     pub fn note_returned(&mut self, kept: &mut SharedMessage) {
         self.place(kept);
         let group = self.groups.entry(kept.share.clone()).or_default();
@@ -200,14 +208,16 @@ impl NamedBacklogs {
         }
     }
 
-    /// Returns an entry for a message that a member has. The caller writes it with the present batch.
+    /// Reserves a backlog position and an entry on disk for a message that a member has. The caller writes the entry
+    /// with the current batch.
     pub fn reserve(&mut self, share: &Arc<SubscriptionFilter>) -> StoredJob {
         let place = self.next_place(&share.into());
         let unsaved = self.unsaved.get_or_insert_default();
         StoredJob { place, on_disk: unsaved.restore(unsaved.last + 1) }
     }
 
-    /// Adds a message at its place. Returns whether a run was sealed.
+    /// Inserts a message into its backlog at its position. Returns whether that has moved messages out of memory into a
+    /// block.
     pub fn insert(&mut self, SharedMessage { share, entry }: SharedMessage) -> bool {
         self.insert_at(&BacklogKey::Owed(share), entry)
     }
@@ -230,12 +240,12 @@ impl NamedBacklogs {
         is_long
     }
 
-    /// Returns the bytes at the front of a backlog that stay in memory. A run that was just loaded is within them.
+    /// Returns how many bytes at the front of a backlog stay in memory. Messages that were just loaded fit within them.
     fn window_bytes(&self) -> usize {
         4 * self.blocks.budget().run_bytes()
     }
 
-    /// Seals a backlog but for its first `window` bytes.
+    /// Moves a backlog's messages out of memory into blocks, except for the first `window` bytes.
     pub fn seal(&mut self, share: &Arc<SubscriptionFilter>, window: usize) {
         self.seal_at(&share.into(), window);
     }
@@ -248,14 +258,15 @@ impl NamedBacklogs {
         }
     }
 
-    /// Removes the message at this place, because a member or another node has it now.
+    /// Removes the message at this position, because a member or another node has it now.
     pub fn remove(&mut self, share: &Arc<SubscriptionFilter>, place: u64) {
         self.change(share, |backlog| {
             let is_first = backlog.loaded_from(0).next().is_some_and(|first| first.place == place);
             if is_first {
                 return drop(backlog.pop());
             }
-            // An older message has come back meanwhile. So may this one have, and then the backlog has it twice.
+            // The message is not the first, because an older one has come back meanwhile. This one may have come back,
+            // too, and be in the backlog twice, so only one entry is removed.
             let mut is_found = false;
             backlog.take_if(|entry| entry.place == place && !std::mem::replace(&mut is_found, true));
             if !is_found {
@@ -267,8 +278,8 @@ impl NamedBacklogs {
         });
     }
 
-    /// Removes the messages at these places, which are in order, because a keeper has taken them over. A backlog
-    /// for which `stays` returns `true` keeps them.
+    /// Removes the messages in these sorted ranges of positions, because a keeper has taken them over. A backlog for
+    /// which `stays` returns `true` keeps its messages.
     pub fn remove_places(
         &mut self,
         places: &[RangeInclusive<u64>],
@@ -281,7 +292,7 @@ impl NamedBacklogs {
         for key in self.keys().into_iter().filter(goes) {
             self.change_group(&key, |Group { backlog, lent, .. }| {
                 lent.retain(|place, _| !is_taken(*place));
-                // Mostly it is all of the backlog, and its runs need not be read.
+                // Usually the whole backlog was taken over. Removing from the front avoids decoding the paged-out runs.
                 let oldest = backlog.first_number().filter(|first| is_taken(*first)).and_then(range_from);
                 oldest.into_iter().for_each(|range| backlog.remove_through(*range.end(), drop));
                 backlog.take_if(|entry| is_taken(entry.place));
@@ -292,7 +303,8 @@ impl NamedBacklogs {
         }
     }
 
-    /// Returns the exit of the messages that [`NamedBacklogs::drop_oldest`] drops next.
+    /// Returns how to report what [`NamedBacklogs::drop_oldest`] drops next: as a possible loss if a member may have
+    /// received the oldest message, or else as a certain loss.
     pub fn loss_of_oldest(&self, share: &SubscriptionFilter, reason: LossReason) -> Exit {
         let has_returned =
             |it: &Group| it.backlog.first_number().is_some_and(|first| first <= it.returned_through);
@@ -302,12 +314,14 @@ impl NamedBacklogs {
         }
     }
 
-    /// Drops the oldest message of a group, or its oldest run. Returns the messages.
+    /// Drops a group's oldest message, or the whole run of paged-out messages that has it. Returns the dropped
+    /// publishes.
     pub fn drop_oldest(&mut self, share: &Arc<SubscriptionFilter>) -> Publishes {
         self.change(share, |backlog| backlog.remove_oldest(drop))
     }
 
-    /// Replaces a run by its messages. Returns `false` if the backlog does not have the run any more.
+    /// Replaces a run of paged-out messages by its loaded `entries`. Returns `false` if the backlog no longer has the
+    /// run.
     pub fn handle_loaded(
         &mut self,
         share: &Arc<SubscriptionFilter>,
@@ -328,7 +342,7 @@ impl NamedBacklogs {
         is_needed
     }
 
-    /// Notes that a group has a member.
+    /// Notes that a group has a member, which cancels the expiry of its backlog.
     pub fn note_member(&mut self, share: &SubscriptionFilter) {
         self.groups.get_mut(share).into_iter().for_each(|group| group.ends_at = None);
     }
@@ -369,7 +383,7 @@ impl NamedBacklogs {
     pub fn adopt(&mut self, key: &BacklogKey, stored: StoredGroup) {
         let key = &match key {
             BacklogKey::Owed(_) => key.clone(),
-            // They get a backlog of their own, so that the pages of each one are in order.
+            // Adopted pages of a history get a new backlog, so that the pages within each backlog stay in order.
             BacklogKey::Records(part) => {
                 BacklogKey::Records(Arc::new(Part { copy: self.last_place + 1, ..Part::clone(part) }))
             }
@@ -388,7 +402,7 @@ impl NamedBacklogs {
         }
     }
 
-    /// Restores a group's messages from before a restart. Call this before any message gets a place.
+    /// Restores a group's messages from before a restart. Call this before any message gets a position.
     pub fn restore(&mut self, key: &BacklogKey, StoredGroup { loose, runs }: StoredGroup) {
         let last = loose.keys().copied().chain(runs.iter().map(Run::last)).max();
         self.last_place = self.last_place.max(last.unwrap_or_default());
@@ -405,17 +419,18 @@ impl NamedBacklogs {
         });
     }
 
-    /// Removes this number from the disk with the next batch.
+    /// Deletes the stored entry with this number with the next batch.
     pub fn discard(&mut self, number: u64) {
         drop(self.unsaved.get_or_insert_default().restore(number));
     }
 
-    /// Notes from now on what is not on disk.
+    /// Begins to track changes, so that they can be saved.
     pub fn begin_saving(&mut self) {
         self.unsaved.get_or_insert_default();
     }
 
-    /// Notes that all messages are to be written again, also those of the copies `held` that are stored.
+    /// Marks all messages to be written again for a new keeper. That includes the stored ones among `held`, the copies
+    /// of messages that were sent to other nodes.
     pub fn begin_resend<'a>(&mut self, held: impl Iterator<Item = &'a mut SharedMessage>) {
         let (keys, unsaved) = (self.keys(), self.unsaved.get_or_insert_default());
         held.filter(|it| it.entry.on_disk.is_some())
@@ -439,7 +454,7 @@ impl NamedBacklogs {
         })
     }
 
-    /// Reports the changes since the last call.
+    /// Calls `save` with each change to the stored backlogs since the last call.
     pub fn save(&mut self, mut save: impl FnMut(BacklogChange<'_>)) {
         self.close_pages();
         let Some(unsaved) = &mut self.unsaved else { return };
@@ -490,7 +505,7 @@ impl Unsaved {
         self.added.insert(number, (key, entry));
     }
 
-    /// Returns the place of a message that is written.
+    /// Returns a handle for the entry on disk with this number, and counts the entry as written.
     fn restore(&mut self, number: u64) -> OnDisk {
         self.last = self.last.max(number);
         self.last_written = self.last;

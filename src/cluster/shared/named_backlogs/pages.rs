@@ -1,8 +1,8 @@
-//! The backlogs that have the [pages](crate::history::Page) of histories. Nobody is owed these, so they are left out
-//! wherever backlogs are counted or listed.
+//! The backlogs that have the [pages](crate::history::Page) of histories. No receiver waits for pages, so they are left
+//! out wherever backlogs are counted or listed.
 //!
-//! A page has the stamp of its last record as its key. Each batch stores the records since the batch before as a small
-//! page. Small pages are joined and sealed when they fill a block, so a run has one page however slowly they came.
+//! A page's key is the timestamp of its last record. Each batch stores the new records as a small page. Small pages are
+//! joined and moved into a block when they fill one, so a run has one page however slowly the records came.
 
 use std::sync::Arc;
 
@@ -15,15 +15,15 @@ use crate::machine::clock;
 use crate::message::PublishId;
 use crate::message::{ApplicationMessage, Message};
 
-/// The most small pages of a part. A start reads them.
+/// The number of small pages in a history's backlog at which they are joined. A restart has to read all small pages.
 const SMALL_PAGES_MAX: usize = 1024;
 
-/// A page of a backlog.
+/// A page of a history's records, as found in a backlog.
 #[derive(Debug)]
 pub struct StoredPage {
-    /// The stamp of its last record.
+    /// The timestamp of the page's last record.
     pub last: u64,
-    /// The page, or a run that has nothing else.
+    /// The page if it is in memory, or else a run from which only this page can be loaded.
     pub content: Result<Page, Run>,
     place: u64,
 }
@@ -43,7 +43,7 @@ impl NamedBacklogs {
         }
     }
 
-    /// Puts all new records into their backlogs.
+    /// Closes the open pages of all histories, and appends them to their backlogs.
     pub fn close_pages(&mut self) {
         for ClosedPage { part: key, page, last, page_bytes } in self.tracks.close() {
             self.insert_page(&key, page, last, 0);
@@ -55,13 +55,14 @@ impl NamedBacklogs {
         }
     }
 
-    /// See [`Tracks::take_misdated`](crate::history::Tracks::take_misdated).
+    /// Takes a history's track whose records lie in the future since the clock was set back, with the microseconds by
+    /// which it is ahead. See [`Tracks::take_misdated`](crate::history::Tracks::take_misdated).
     pub fn take_misdated(&mut self, earliest: u64, now: u64) -> Option<(Arc<Part>, u64)> {
         self.tracks.follow_time(clock::moved_us());
         self.tracks.take_misdated(earliest, now).inspect(|_| self.close_pages())
     }
 
-    /// Joins and seals the small pages of the parts that get no further ones.
+    /// Joins the small pages of the history backlogs that get no further records, and moves them into blocks.
     pub fn join_pages_of_ended_tracks(&mut self) {
         let has_small_pages =
             |it: &Backlog<GroupEntry>| it.loose().back().is_some_and(|last| is_small(it, last));
@@ -71,7 +72,8 @@ impl NamedBacklogs {
         keys.iter().for_each(|key| self.join_pages(key));
     }
 
-    /// A joined page has the place of its last small one. A keeper that has taken that over has had all of them.
+    /// Joins consecutive small pages of a history's backlog, and moves them into a block. A joined page gets the
+    /// position of its last small page: a keeper that has taken over that position has had all of them.
     fn join_pages(&mut self, key: &Arc<Part>) {
         let (small, has_tombstone) = self.change_at(&key.into(), |backlog| {
             let sealed_through = backlog.runs().next_back().map_or(0, Run::last);
@@ -91,13 +93,13 @@ impl NamedBacklogs {
         }
     }
 
-    /// Appends a page that a backup has of a part, unless this node has it, or has had it.
+    /// Appends a page of a history from a backup, unless this node has the page or has already deleted it.
     pub fn import_page(&mut self, part: &Part, page: Page, last: u64) {
         let later = self.parts().filter(|(key, _)| key.track == part.track);
         let is_here = later
             .filter_map(|(key, _)| self.page_after(key, last.saturating_sub(1)))
             .any(|it| it.last == last || it.content.is_ok_and(|page| page.ended().is_some()));
-        // Each part of the backup has a backlog of its own, so its pages are in order.
+        // Each history backlog in the backup is imported into a separate backlog, so that its pages stay in order.
         let key = Arc::new(Part { copy: !part.copy, ..part.clone() });
         if !is_here && self.page_after(&key, last).is_none() {
             self.insert_page(&key, page, last, 0);
@@ -112,11 +114,12 @@ impl NamedBacklogs {
         self.parts.get(part).map(|it| &it.backlog).filter(|it| !it.is_empty())
     }
 
-    /// Returns the number of a part's records in the blocks that `counts` accepts. `None` stands for those in memory.
+    /// Returns how many records of a history's backlog are in the blocks that `counts` accepts. `counts(None)` decides
+    /// about the records in memory.
     pub fn count_records(&self, part: &Part, counts: impl Fn(Option<u64>) -> bool) -> u64 {
         let Some(pages) = self.pages(part) else { return 0 };
         let runs = pages.runs().filter(|run| run.blocks().iter().any(|it| counts(Some(it.name()))));
-        // Release 0.1.2 has not counted the records of a page.
+        // Pages from release 0.1.2 have no count of their records, and count as one record each.
         let sealed = runs
             .flat_map(Run::stubs)
             .filter(|it| counts(Some(it.block_name())))
@@ -126,7 +129,8 @@ impl NamedBacklogs {
             .sum()
     }
 
-    /// Returns about the number of a part's records. Beyond a thousand runs, it goes by the newest.
+    /// Estimates the number of records in a history's backlog. A long backlog is extrapolated from its newest thousand
+    /// runs.
     pub fn estimate_records(&self, part: &Part) -> u64 {
         let Some(pages) = self.pages(part) else { return 0 };
         let sealed = pages
@@ -144,7 +148,7 @@ impl NamedBacklogs {
         self.parts.iter().map(|(key, group)| (key, &group.backlog)).filter(|(_, backlog)| !backlog.is_empty())
     }
 
-    /// Returns the first page of a part that ends above this stamp.
+    /// Returns the first page of a history's backlog whose last record is later than `stamp`.
     pub fn page_after(&self, key: &Part, stamp: u64) -> Option<StoredPage> {
         let backlog = self.pages(key)?;
         let loose = backlog.loose().get(backlog.loose().partition_point(|entry| entry.key <= stamp));
@@ -158,7 +162,8 @@ impl NamedBacklogs {
         loose.into_iter().chain(sealed).min_by_key(|page| page.last)
     }
 
-    /// Returns the stamps between which a part has records: that of its tombstone or of its birth, and its last one.
+    /// Returns the timestamps between which a history's backlog has records: from the last deleted record, or the start
+    /// of the recording, to the newest record.
     pub fn stamps_of(&self, key: &Part) -> Option<(u64, u64)> {
         let backlog = self.pages(key)?;
         let sealed = backlog.runs().next_back().map(|run| last_of(run.last_how()));
@@ -166,12 +171,13 @@ impl NamedBacklogs {
         Some((tombstone_of(backlog).unwrap_or(key.born), last))
     }
 
-    /// Returns the oldest page of a part, other than its tombstone.
+    /// Returns the oldest page of a history's backlog, other than the tombstone that stands for deleted records.
     pub fn oldest_page(&self, key: &Part) -> Option<StoredPage> {
         self.page_after(key, tombstone_of(self.pages(key)?).unwrap_or_default())
     }
 
-    /// Ends that page at the time `now`. Returns the bytes that this frees, which are at least 1 if there was one.
+    /// Replaces the oldest page of a history's backlog by a tombstone dated `now`. Returns the freed bytes, which are
+    /// at least 1 if there was a page.
     pub fn end_oldest_page(&mut self, key: &Arc<Part>, now: u64) -> usize {
         let Some(StoredPage { last, place, .. }) = self.oldest_page(key) else { return 0 };
         let bytes = |shares: &NamedBacklogs| shares.pages(key).map_or(0, Backlog::bytes);
@@ -184,7 +190,7 @@ impl NamedBacklogs {
         before.saturating_sub(bytes(self)).max(1)
     }
 
-    /// Removes a part that has nothing but its tombstone.
+    /// Empties a history's backlog that has only the tombstone of its deleted records left.
     pub fn end_tombstone(&mut self, key: &Arc<Part>) {
         if self.oldest_page(key).is_none() {
             self.change_at(&key.into(), |backlog| backlog.remove_through(u64::MAX - 1, drop));
@@ -192,7 +198,8 @@ impl NamedBacklogs {
     }
 }
 
-/// The number in the name of the message is that of the records. A run has it, so it is known when the block is lost.
+/// Wraps a page in a message whose publish number is the count of its records. That number is stored outside the block,
+/// so the count is known even if the block is lost.
 fn message_of(page: Page) -> Arc<Message> {
     let name = PublishId { origin: 0, number: page.records() as u64 };
     let mut message = Message::of_row(page.0, clock::now());
@@ -204,17 +211,17 @@ fn page_of(entry: &GroupEntry) -> Page {
     Page(entry.message.payload().clone())
 }
 
-/// Returns whether a page of a backlog is one that would be joined.
+/// Returns whether a page is still to be joined with others: it is newer than all pages in blocks, and is no tombstone.
 fn is_small(backlog: &Backlog<GroupEntry>, entry: &GroupEntry) -> bool {
     backlog.runs().next_back().is_none_or(|run| run.last() < entry.place) && page_of(entry).ended().is_none()
 }
 
-/// Returns the stamp of a part's tombstone.
+/// Returns the timestamp up to which the records of a history's backlog were deleted, if any were.
 fn tombstone_of(backlog: &Backlog<GroupEntry>) -> Option<u64> {
     backlog.loose().front().filter(|first| page_of(first).ended().is_some()).map(|first| first.key)
 }
 
-/// Returns the key of a page in a run.
+/// Decodes the timestamp of a page's last record from the metadata that is kept while the page is in a block.
 fn last_of(how: &[u8]) -> u64 {
     how.try_into().map_or(0, u64::from_le_bytes)
 }

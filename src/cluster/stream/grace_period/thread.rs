@@ -6,44 +6,47 @@ use std::sync::atomic::{AtomicU32, AtomicU64, Ordering, fence};
 #[cfg(loom)]
 use loom::sync::atomic::{AtomicU32, AtomicU64, Ordering, fence};
 
-/// The readers of one thread. They have a cache line of their own, because the thread writes to it for every reader.
+/// Counts one thread's RCU readers: the sections in which it routes publishes. It has its own cache line, because the
+/// thread writes to it for every reader.
 #[repr(align(128))]
 #[derive(Debug, Default)]
 pub(super) struct Thread {
-    /// Number of running readers, which can be nested.
+    /// The number of RCU read sections that are open on this thread. They can be nested.
     depth: AtomicU32,
-    /// Number of outermost readers that are over.
+    /// The number of outermost RCU read sections that have ended on this thread.
     over: AtomicU64,
 }
 
 impl Thread {
-    /// Begins a reader, on this thread.
+    /// Begins an RCU read section, in which this thread routes publishes.
     #[inline]
     pub fn enter(&self) {
         self.depth.fetch_add(1, Ordering::SeqCst);
-        // Routes that are looked up after this are at least as new as those that `running` sees.
+        // Pairs with the fence in `running`: either that call sees this reader, or this reader sees the routes changed
+        // before it.
         fence(Ordering::SeqCst);
     }
 
-    /// Ends a reader, on this thread.
+    /// Ends an RCU read section of this thread.
     #[inline]
     pub fn leave(&self) {
-        // The count is increased before the reader ends. So a thread that sees the depth become zero need not check the
-        // count.
+        // `over` is increased before `depth` falls. So a thread that sees `depth` become zero need not check `over`.
         if self.depth.load(Ordering::Relaxed) == 1 {
             self.over.fetch_add(1, Ordering::Release);
         }
         self.depth.fetch_sub(1, Ordering::Release);
     }
 
-    /// Returns the number of the reader that is running. Later ones see what the caller has changed before.
+    /// Returns the number of the thread's open RCU read section, if any. Later sections see the caller's earlier
+    /// changes.
     pub fn running(&self) -> Option<u64> {
         fence(Ordering::SeqCst);
         let over = self.over.load(Ordering::Acquire);
         (self.depth.load(Ordering::SeqCst) > 0).then_some(over)
     }
 
-    /// Returns whether that reader still runs. If not, the caller sees all that it has done.
+    /// Returns whether the RCU read section `reader` is still open. If not, the caller sees all that the section has
+    /// done.
     pub fn is_running(&self, reader: u64) -> bool {
         self.depth.load(Ordering::Acquire) > 0 && self.over.load(Ordering::Acquire) == reader
     }

@@ -46,8 +46,8 @@ impl ForwardStream {
         waiting
     }
 
-    /// Like [`ForwardStream::give_up`], but the accepted forwards count among the bytes, and go first. Returns the
-    /// forwards of both kinds that plain subscribers have lost. Those for shared subscriptions go to other members.
+    /// Drops at least `bytes` of the oldest forwards, including accepted ones that are still kept. Returns the dropped
+    /// publishes for non-shared subscriptions. Those for shared subscriptions go to other members.
     pub fn free(&mut self, bytes: usize, done: &mut Vec<Receipt>) -> Publishes {
         let last = self.log.last_within(0, bytes).unwrap_or_default();
         let lost = self.log.publishes_if(0..=last, Forward::is_plain);
@@ -59,7 +59,7 @@ impl ForwardStream {
         lost
     }
 
-    /// Announces the forwards that were dropped for a limit or their age as lost to the node `to`.
+    /// Reports the forwards for the node `to` that were dropped for a limit or their age as possibly lost.
     pub fn note_loss(&mut self, reason: LossReason, to: &str) {
         let dropped = std::mem::take(&mut self.dropped);
         self.charge.budget().blocks().note_exit(Exit::PossibleLoss(reason), Receiver::Node(to), || dropped);
@@ -89,12 +89,12 @@ impl ForwardStream {
         std::mem::take(&mut self.expired)
     }
 
-    /// Returns the copies of shared messages that were dropped since the last call.
+    /// Returns the copy numbers of the shared-subscription messages that were dropped since the last call.
     pub fn take_lost(&mut self) -> Vec<u64> {
         self.lost.extract_if(.., |copy| LeaseId::of_copy(*copy).is_none()).collect()
     }
 
-    /// Like [`ForwardStream::take_lost`], for leases.
+    /// Returns the lease numbers of the queue jobs that were dropped from the stream since the last call.
     pub fn take_lost_leases(&mut self) -> Vec<u64> {
         self.lost.extract_if(.., |copy| LeaseId::of_copy(*copy).is_some()).collect()
     }
@@ -147,7 +147,8 @@ impl ForwardStream {
         }
     }
 
-    /// Drops all forwards up to this one, which is not accepted. Returns how many the destination does not get.
+    /// Drops all forwards up to `last`, which the destination has not accepted. Returns how many the destination will
+    /// not get.
     fn lose_through(&mut self, last: u64, done: &mut Vec<Receipt>) -> u64 {
         self.drop_accepted(self.first - 1);
         self.dropped.add(&self.log.publishes_if(0..=last, Forward::is_plain));
@@ -159,7 +160,8 @@ impl ForwardStream {
         (before - self.log.len()) as u64
     }
 
-    /// Settles a forward that is not sent. Its publisher is told with those that wait for storage.
+    /// Updates the counts for a dropped forward. Its receipt is queued to be confirmed with those that wait for
+    /// storage, and its shared subscriptions are marked as needing another member.
     fn note_dropped(&mut self, forward: &mut Forward) {
         if forward.sequence <= self.sent {
             self.under_way = self.under_way.saturating_sub(forward.size());

@@ -1,4 +1,4 @@
-//! The part of a stream that is not in memory.
+//! Moves a stream's forwards out of memory into blocks, and loads them again for sending.
 
 use std::time::{Duration, Instant};
 
@@ -7,12 +7,13 @@ use crate::backlog::{ClockSteps, Run};
 use crate::cluster::stream::log::Forward;
 use crate::machine::clock::Clocks;
 
-/// A destination releases a forward within this time, unless it has failed, or a session that is elsewhere needs it.
+/// A destination allows a forward's deletion within this time, unless it has failed, or a session elsewhere needs the
+/// forward.
 pub(super) const RELEASED_WITHIN: Duration = Duration::from_secs(1);
 
 impl ForwardStream {
-    /// Seals forwards that will wait for some time, and asks for the next run. Call this when forwards that no publisher
-    /// waits for were appended or sent, and periodically.
+    /// Moves forwards that will wait for some time into blocks, and asks to load those that are sent next. Call this
+    /// periodically, and after appending or sending forwards for which no publisher waits.
     pub fn page(&mut self, is_reachable: bool, now: Instant) {
         let blocks = self.charge.budget().blocks().clone();
         let budget = blocks.budget();
@@ -30,7 +31,7 @@ impl ForwardStream {
         }
     }
 
-    /// Wakes the task that loads runs, if one is needed soon.
+    /// Wakes the task that loads paged-out forwards, if any are to be sent soon.
     #[inline]
     pub fn ask_for_run(&self) {
         if self.log.has_runs() && self.log.wants_load(self.next_to_send(), self.window()) {
@@ -38,21 +39,22 @@ impl ForwardStream {
         }
     }
 
-    /// Returns whether no acknowledgement can come, because the oldest forward waits for its run, or behind the forwards of an
-    /// earlier start. That lasts for as long as a block cannot be read.
+    /// Returns whether the oldest forward cannot be sent, so that no acknowledgement can come. It is then not in
+    /// memory, or waits behind the forwards of an earlier incarnation. That lasts for as long as a block cannot be
+    /// read.
     pub fn is_blocked(&self) -> bool {
         !self.is_empty()
             && self.sent < self.first
             && (self.is_paused || self.log.loaded_from(self.first).next().is_none())
     }
 
-    /// Returns the run to load. Each is returned once.
+    /// Returns the next run of paged-out forwards that must be loaded for sending. Each run is returned once.
     pub fn poll_load(&mut self) -> Option<Run> {
         let (from, window) = (self.next_to_send(), self.window());
         self.log.backlog.poll_load(from, window)
     }
 
-    /// Takes the forwards of a run. Returns `false` if it is not needed any more.
+    /// Adds the `forwards` that were loaded for a paged-out run. Returns `false` if the run is not needed any more.
     pub fn handle_loaded(&mut self, run: &Run, forwards: Vec<Forward>) -> bool {
         self.has_expiring |= forwards.iter().any(|forward| forward.message.expires_at.is_some());
         let is_needed = self.log.backlog.handle_loaded(run, forwards);
@@ -60,7 +62,7 @@ impl ForwardStream {
         is_needed
     }
 
-    /// Drops the runs that were not sent, and whose messages have all expired.
+    /// Drops each unsent run of paged-out forwards in which all messages have expired.
     pub fn purge_runs(&mut self, clocks: Clocks, steps: &ClockSteps) {
         let from = self.next_to_send();
         let is_expired = |run: &Run| run.first() >= from && run.is_expired(clocks, steps);

@@ -1,5 +1,6 @@
-//! The part of a stream that is stored, on disk and on the keeper. It has the forwards that may be in no other place:
-//! those whose publishers have been told that they are safe, and those that the destination does not release.
+//! Decides which forwards of a stream are stored, on disk and on the keeper. These are the ones that no other node may
+//! have: those whose publishers are told that they are safe, and those that the destination does not allow to be
+//! deleted.
 
 use std::time::Instant;
 
@@ -10,9 +11,8 @@ use crate::cluster::host::Receipt;
 use crate::cluster::stream::log::{Forward, ForwardLog, SavedForward};
 
 impl ForwardStream {
-    /// Calls `save` with the number of each forward that has changed since the last call, and with the forward if it is
-    /// to be written. Otherwise it is to be deleted. Returns the number of the last forward that is stored then, once the
-    /// runs are.
+    /// Calls `save` for each forward that has changed since the last call: with the forward to write it, or with `None`
+    /// to delete it. Returns the position up to which the stream is stored once its paged-out runs are saved, too.
     pub fn save(&mut self, save: impl FnMut(u64, Option<SavedForward>)) -> u64 {
         let from = self.saved + 1;
         let sealed = self.log.runs().next_back().map_or(0, Run::last);
@@ -30,7 +30,8 @@ impl ForwardStream {
         self.to_store = self.last;
     }
 
-    /// Returns the copies of shared messages whose publishers wait only until this node has stored them.
+    /// Returns the copy numbers of the shared-subscription messages whose publishers wait until this node has stored
+    /// them.
     pub fn awaited_copies(&self) -> impl Iterator<Item = u64> {
         let forward = |(sequence, _): &(u64, Receipt)| {
             self.log.loose().get(self.log.index_of(*sequence)).filter(|it| it.sequence == *sequence)
@@ -39,20 +40,23 @@ impl ForwardStream {
         shares.flat_map(|shares| &shares.list).map(|share| share.copy)
     }
 
-    /// Returns the next forwards that are not stored and that no publisher waits for, at least after this position.
+    /// Returns the unaccepted, unstored forwards after the position `after`, up to the first one for which a publisher
+    /// waits.
     fn unsaved_late(&self, after: u64) -> impl Iterator<Item = &Forward> {
         let from = self.first.max(self.saved.max(after) + 1);
         self.log.loose().range(self.log.index_of(from)..).take_while(|forward| forward.receipt.is_none())
     }
 
-    /// Returns the forwards, for work on their stored part that the stream has no say in.
+    /// Returns the stream's log, for storing and restoring that does not affect sending.
     pub fn stored(&mut self) -> &mut ForwardLog {
         &mut self.log
     }
 
-    /// Notes whether the accepted forwards are to be stored, because their destination does not release them.
+    /// Marks the accepted forwards to be stored if the destination is unreachable, or is late in allowing their
+    /// deletion.
     pub fn review_accepted(&mut self, is_reachable: bool, now: Instant) {
-        // On a thin network, the destination's replica is only behind. A further one would slow it down.
+        // Waits much longer on a low-bandwidth network. The destination's replica only lags there, and replicating the
+        // forwards from here, too, would slow it down further.
         let patience = RELEASED_WITHIN * if self.delay().is_thin { 600 } else { 1 }
             + 8 * self.delay().total() * u32::from(!self.pace.is_far);
         let oldest = self.unsaved_accepted().next().map(|forward| forward.since);
