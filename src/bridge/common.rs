@@ -1,4 +1,5 @@
-//! The bridges of the cluster. The session of such a bridge has the same identifier on all nodes, and moves like a client's.
+//! The bridges in the cluster's shared configuration. The session of such a bridge has the same client identifier on
+//! all nodes, and moves between them like the session of a client.
 
 use std::collections::BTreeMap;
 
@@ -11,14 +12,14 @@ use crate::access::lane::Lane;
 use crate::broker::BRIDGE_CLIENTS;
 use crate::machine::spawn_in;
 
-/// Those of the cluster's bridges that run on this node. They end when this is dropped.
+/// The bridges of the cluster's configuration that run on this node. They end when this value is dropped.
 pub struct CommonBridges {
     node: Node,
     running: BTreeMap<String, RunningBridge>,
 }
 
 struct RunningBridge {
-    /// It differs if the configuration differs.
+    /// The `Debug` text of the bridge's configuration and options, which is compared to detect a change.
     shown: String,
     _stopping: watch::Sender<bool>,
     task: JoinSet<()>,
@@ -35,7 +36,8 @@ impl CommonBridges {
         format!("{BRIDGE_CLIENTS}{bridge}/{}", self.node.name)
     }
 
-    /// Runs these bridges and no others. Returns when their sessions keep messages, with the reasons why some do not run.
+    /// Runs the bridges in `configs`, and stops all others. Waits until their sessions queue messages, at most for
+    /// `WAIT_MAX`. Returns an error text for each bridge that cannot start.
     pub async fn run_only(&mut self, configs: &[&BridgeConfig], options: &OptionsByBridge) -> Vec<String> {
         let show = |config: &BridgeConfig| format!("{config:?} {:?}", options.get(&config.name));
         let stays = |name: &str, running: &mut RunningBridge| {
@@ -56,7 +58,7 @@ impl CommonBridges {
                 Ok(bridge) => {
                     tracing::info!(bridge = config.name, "a bridge of the cluster runs on this node");
                     let ((_stopping, stopping), mut task) = (watch::channel(false), JoinSet::new());
-                    // Each node would have a file of another age.
+                    // The bridge gets no state file: it moves between nodes, so a node's file could be outdated.
                     spawn_in(&mut task, bridge.run(None, preparing.clone(), stopping));
                     self.running
                         .insert(config.name.clone(), RunningBridge { shown: show(config), _stopping, task });
@@ -93,7 +95,7 @@ impl CommonBridges {
     }
 }
 
-/// Returns the text that the identifiers of these bridges have in place of a node's name.
+/// Returns the text that replaces the node's name in the client identifiers of the cluster's bridges.
 pub(super) fn owner(cluster: &str) -> String {
     format!("cluster-{cluster}")
 }

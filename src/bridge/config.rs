@@ -13,7 +13,7 @@ use crate::codec::packet::{ProtocolVersion, QoS};
 use crate::pki::ServerCheck;
 use crate::topic::{Topic, TopicFilter, discouraged_character};
 
-/// A bridge.
+/// The configuration of one bridge to another broker.
 #[derive(Clone, Debug, Deserialize)]
 #[serde(try_from = "Fields")]
 pub struct BridgeConfig {
@@ -32,9 +32,9 @@ pub struct BridgeConfig {
     pub password_file: Option<PathBuf>,
     /// TLS, if the other broker uses it.
     pub tls: Option<BridgeTls>,
-    /// Time between signs of life. After one and a half times this without any, the connection is opened anew.
+    /// The Keep Alive. The bridge reconnects if the other broker is silent for one and a half times this long.
     pub keep_alive: Duration,
-    /// The shared topics.
+    /// The topics that cross the bridge.
     pub topics: Vec<BridgeTopic>,
 }
 
@@ -42,7 +42,7 @@ pub struct BridgeConfig {
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct BridgeOptions {
-    /// The topics whose messages overtake the backlog, as this side names them.
+    /// The topics whose messages overtake the backlog, by their names on this node.
     pub urgent: Vec<TopicFilter>,
     /// Single topics that have another name on the other side.
     pub renamed: Vec<RenamedTopic>,
@@ -62,7 +62,7 @@ pub struct BridgeOptions {
     pub tls_alpn: Option<String>,
 }
 
-/// The options of bridges, by the names of these.
+/// The options of each bridge, by the bridge's name.
 pub type OptionsByBridge = BTreeMap<String, BridgeOptions>;
 
 /// A topic that is shared with the other broker under another name.
@@ -80,7 +80,8 @@ pub struct RenamedTopic {
     pub qos: QoS,
 }
 
-/// A table `[[bridge]]`. Programs write a [`BridgeConfig`] with all its fields, so that type cannot get another.
+/// A `[[bridge]]` table of the configuration file. The options are separate because embedding programs construct
+/// [`BridgeConfig`] with all its fields, so a new field there would break them.
 #[derive(Deserialize)]
 #[serde(try_from = "Fields")]
 pub(crate) struct BridgeTable {
@@ -213,7 +214,7 @@ impl BridgeOptions {
         }
     }
 
-    /// Returns all topics of a bridge with these options. A renamed topic comes first, so that no filter takes it.
+    /// Returns all topic mappings of `bridge`. Renamed topics come first, because the first matching mapping wins.
     pub(super) fn mappings(&self, bridge: &BridgeConfig) -> Vec<TopicMapping> {
         self.renamed
             .iter()
@@ -228,7 +229,8 @@ impl BridgeOptions {
         let sides = topics.iter().map(|it| Ok((parse(&it.local.filter)?, parse(&it.remote.filter)?)));
         let (local, remote): (Vec<_>, Vec<_>) = sides.collect::<Result<_, String>>()?;
         check_urgent(urgent, &local)?;
-        // The other broker cannot leave topics out of a subscription, so it would send them on both connections.
+        // Urgent topics have their own connection. A subscription cannot exclude topics, so if only a part of an
+        // incoming filter were urgent, the other broker would send that part on both connections.
         for (_, incoming) in topics.iter().zip(&remote).filter(|(topic, _)| topic.into) {
             let related = || local.iter().zip(&remote).filter(|it| it.1.overlaps(incoming)).map(|it| it.0);
             if related().any(|filter| urgent.iter().any(|it| it.overlaps(filter)))

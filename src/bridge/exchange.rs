@@ -1,11 +1,12 @@
-//! Joins the pure parts of a bridge for one pair of connections.
+//! Combines the state machines of a bridge for one pair of connections: to this node and to the other broker.
 //!
 //! ```text
 //! this node ----------> relay -> window -> gate -> the other broker
 //! this node <- window <- relay <------------------- the other broker
 //! ```
 //!
-//! `subscriptions` adds requests before the gate. `retained` watches both ways, and adds what an outage has lost.
+//! `subscriptions` adds SUBSCRIBE and UNSUBSCRIBE packets before the gate. `retained` watches both directions, and adds
+//! the retained messages that were missed during an outage.
 //!
 //! `handle_*` takes input, and `poll` gives output.
 
@@ -22,41 +23,43 @@ use super::topics::BridgedTopics;
 use crate::codec::packet::{Packet, Properties, Publish, QoS, ReasonCode};
 use crate::topic::Topic;
 
-/// The time between two polls while a part waits for a time or for this node.
+/// The polling interval while the gate or the comparison of retained messages has unfinished work.
 const TICK: Duration = Duration::from_millis(50);
 
 /// The state of a bridge that outlasts its connections.
 pub struct Lasting {
     /// The subscriptions at the other broker.
     pub subscriptions: Subscriptions,
-    /// The retained messages of both sides.
+    /// The digests of the retained messages that the bridge last saw on each side.
     pub ledger: Ledger,
-    /// The packets that the other broker may hang up on.
+    /// The packets that are suspected of making the other broker close the connection.
     pub suspects: Suspects,
 }
 
-/// The traffic of one pair of connections.
+/// The protocol state of a bridge for one pair of connections: to this node and to the other broker.
 pub struct BridgeExchange {
-    /// Has the counters.
+    /// Translates packets between the two sides, and counts the messages.
     pub relay: BridgeRelay,
-    /// Has the unfinished messages for the other broker.
+    /// The QoS 1 and 2 messages that the other broker has not yet accepted or finally refused.
     pub outward: SendWindow,
-    /// Has the unfinished messages for this node.
+    /// The QoS 1 and 2 messages that this node has not yet accepted or finally refused.
     pub inward: SendWindow,
-    /// Has the bytes for the other broker.
+    /// The last stage before the other broker. It holds the bytes to write to that connection.
     pub gate: Gate,
     catch_up: CatchUp,
-    /// The topics of this lane, outward and inward. A message of the other lane has waited here since before a change of
-    /// `urgent`. It loses its retain flag, because the other lane has brought a newer value, or will.
+    /// The outward and inward topics of this lane (the urgent or the ordinary connection of the bridge). A message on a
+    /// topic of the other lane was queued before the setting `urgent` changed. Such a message loses its retain flag,
+    /// because the other lane carries the newer values.
     own: (BridgedTopics, BridgedTopics),
     /// The Subscription Identifier of this connection.
     identifier: Option<NonZeroU32>,
     has_suback: bool,
-    /// The number of messages that have waited in the session, and have not come yet.
+    /// How many of the messages that the local session had at connect time have not reached the bridge yet.
     backlog: usize,
-    /// Whether a PINGREQ was sent since the other broker has been quiet.
+    /// Whether a PINGREQ was sent to check that the silent other broker has finished sending retained messages.
     has_asked: bool,
-    /// Whether the other broker was free to send a message since that PINGREQ, and has not.
+    /// Whether the other broker seems to have no backlog: all its messages were acknowledged when the bridge pinged it,
+    /// and it has sent no QoS 1 or 2 message or PUBREL since.
     is_drained: bool,
     /// The number of the other broker's PUBRELs that this node has not answered.
     releasing: usize,
@@ -102,7 +105,8 @@ impl BridgeExchange {
             &mut packet
             && self.own.0.rename(*topic).is_none()
         {
-            // The catch-up of the other lane does not know of a topic that was cleared before.
+            // The topic now belongs to the bridge's other lane (urgent or ordinary). Only a deletion that is still
+            // current keeps its retain flag, because that lane does not know of the deleted topic.
             *retain = !self.relay.peer().is_hub && payload.is_empty() && near.value(*topic) == NONE;
         }
         match &packet {
@@ -151,7 +155,8 @@ impl BridgeExchange {
                     AckVerdict::Accepted if ack.reason.is_error() => ack.reason = ReasonCode::Success,
                     AckVerdict::Accepted | AckVerdict::Lost { .. } => {}
                     AckVerdict::Kept { .. } => {
-                        // For the gate the message has ended, but its outcome is still open.
+                        // The gate counts the message as answered. Its event is dropped, because the message will be
+                        // sent again.
                         self.gate.handle_remote(&packet, &mut lasting.suspects, now);
                         self.gate.events.clear();
                         return Ok(());
@@ -170,7 +175,8 @@ impl BridgeExchange {
         self.catch_up.handle_delay(now);
     }
 
-    /// Handles the end of the connections. Returns whether the next ones should follow soon.
+    /// Handles the loss of both connections. Returns whether to reconnect soon, to go on looking for a packet that
+    /// makes the other broker disconnect.
     pub fn handle_break(
         &mut self,
         cause: Cause,
@@ -184,7 +190,8 @@ impl BridgeExchange {
 
     /// Does the work that is due. Returns when to call it again if no input comes.
     pub fn poll(&mut self, lasting: &mut Lasting, near: &impl Near, now: Instant) -> Option<Instant> {
-        // The catch-up's PINGREQ has to follow the acknowledgements.
+        // Acknowledgements go out first. The PINGREQ that tests whether the other broker has a backlog must follow
+        // them.
         self.forward(&mut lasting.ledger, now);
         let has_more = self.catch_up.is_busy() && self.poll_catch_up(lasting, near, now);
         let held_until = self.relay.poll_held(now);
@@ -195,7 +202,7 @@ impl BridgeExchange {
         self.gate.handle_output(&std::mem::take(&mut lasting.subscriptions.to_remote), |_| ());
         let paused_until = self.forward(&mut lasting.ledger, now);
         self.gate.poll(&mut lasting.suspects, now);
-        // A message that is held back or set aside makes room in the window.
+        // A message that the gate postpones or drops makes room in the send window, so another poll is due at once.
         let has_more = has_more || !self.gate.events.is_empty();
         self.handle_events(lasting, now);
         let tick = (self.gate.is_busy() || self.catch_up.is_busy()).then_some(now + TICK);
@@ -208,7 +215,7 @@ impl BridgeExchange {
         std::mem::take(&mut self.inward.output)
     }
 
-    /// Moves the relay's packets through the windows. Returns when the next pause ends.
+    /// Moves the relay's output through both send windows. Returns when the next pause after a refusal ends.
     fn forward(&mut self, ledger: &mut Ledger, now: Instant) -> Option<Instant> {
         self.inward.handle_output(&std::mem::take(&mut self.relay.to_local), now);
         self.outward.handle_output(&std::mem::take(&mut self.relay.to_remote), now);
@@ -242,7 +249,7 @@ impl BridgeExchange {
                 properties: Properties::NONE,
                 payload: &[],
             };
-            // Only a DISCONNECT is an error.
+            // This cannot fail: the relay returns an error only for a DISCONNECT.
             let _ = self.relay.handle_remote(&Packet::Publish(clear), now);
         }
         if self.backlog > 0 && near.backlog() > 0 || self.outward.is_behind() {
@@ -374,7 +381,7 @@ impl BridgeExchange {
     }
 }
 
-/// Logs a refusal by this side.
+/// Logs a warning if `verdict` says that `side` has refused a message permanently, or has begun to refuse temporarily.
 fn report(verdict: &AckVerdict, side: &str, reason: ReasonCode) {
     match verdict {
         AckVerdict::Kept { is_news: true } => tracing::warn!(

@@ -1,8 +1,9 @@
 //! The last step of packets on their way to the other broker. It is pure: `now` is an argument.
 //!
 //! The gate notes which messages and requests the other broker has not answered. Normally they pass at once. A
-//! [suspect](super::suspects) is sent alone: after everything before it is answered, and with nothing behind it. So if
-//! the other broker hangs up, it is known on what. Acknowledgements never wait.
+//! [suspect](super::suspects), a packet that may make the other broker disconnect, is sent alone: after everything
+//! before it is answered, and with nothing behind it. So if the other broker hangs up, the bridge knows which packet it
+//! last received. Acknowledgements never wait.
 //!
 //! `handle_*` takes input, and `poll` fills `to_remote` and `events`.
 
@@ -18,26 +19,30 @@ use crate::codec::packet::{Packet, PacketId, ProtocolVersion, QoS, ReasonCode};
 const PINGREQ: [u8; 2] = [0xC0, 0];
 /// The retain flag in the first byte of a PUBLISH.
 const RETAIN: u8 = 1;
-/// Most PINGREQs of a line test that are not answered yet.
+/// Most unanswered PINGREQs while the bridge tests a connection with a burst of pings.
 const PINGS_MAX: u64 = 16 << 10;
-/// Most messages with QoS 0 that are held back. The window limits the others.
+/// Most QoS 0 messages that are postponed because the other broker disconnects on them. The session's in-flight limit
+/// bounds the postponed QoS 1 and 2 messages.
 const HELD_MAX: usize = 8;
-/// How long a suspect, and the packets behind it, wait for a broker that answers PINGREQ but not an earlier packet.
+/// How long the gate waits for missing acknowledgements from a broker that answers PINGREQ, while it tests whether a
+/// packet causes disconnects. All later messages wait meanwhile.
 const ANSWER_MAX: Duration = Duration::from_secs(10);
 
-/// The gate of one connection.
+/// The last stage of the packets for the other broker. It tracks which packets are unanswered, and sends a packet alone
+/// if that packet may cause disconnects.
 pub struct Gate {
     version: ProtocolVersion,
     window: GateWindow,
     waiting: VecDeque<Item>,
     waiting_bytes: usize,
-    /// Convicted suspects. They wait until other messages show whether the other broker takes any.
+    /// Packets on which the other broker has repeatedly disconnected. They are postponed while other messages show
+    /// whether that broker accepts any message at all.
     held: Vec<Item>,
-    /// Each with the number of PINGREQs that were sent before it.
+    /// The sent packets that await an answer, each with the number of PINGREQs that were sent before it.
     unanswered: VecDeque<(GateSubject, u64)>,
     pings_sent: u64,
     pings_answered: u64,
-    /// Whether a packet was sent since the last PINGREQ that only a PINGRESP confirms.
+    /// Whether a retained QoS 0 message was sent since the last PINGREQ. Only a PINGRESP can confirm its arrival.
     needs_ping: bool,
     trial: Option<Trial>,
     answered_at: Instant,
@@ -45,48 +50,47 @@ pub struct Gate {
     pub to_remote: Vec<u8>,
     /// Messages wait while `to_remote` has this many bytes, so that pings and acknowledgements can overtake them.
     pub room: usize,
-    /// The outcomes since they were last taken.
+    /// The outcomes of packets, until the caller takes them.
     pub events: Vec<(GateSubject, GateOutcome)>,
 }
 
-/// The limits for unacknowledged messages of the bridge's session. At either limit, no further message comes.
+/// The in-flight limits of the bridge's local session. At either limit, the session gives the bridge no more messages.
 #[derive(Clone, Copy, Debug)]
 pub struct GateWindow {
-    /// The number of messages.
+    /// Most unacknowledged messages.
     pub messages: usize,
-    /// Their bytes.
+    /// Most bytes of unacknowledged messages.
     pub bytes: usize,
 }
 
-/// The description of a message or a request.
+/// A summary of a PUBLISH, SUBSCRIBE or UNSUBSCRIBE for the other broker, by which its outcome is tracked.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct GateSubject {
-    /// A number that is equal on every connection on which the packet is sent.
+    /// A hash that identifies the packet when it is sent again on a later connection.
     pub key: u64,
     /// The topic of a message, or the filter of a request.
     pub name: String,
     /// The QoS of a message; `None` for SUBSCRIBE and UNSUBSCRIBE.
     pub qos: Option<QoS>,
-    /// The packet identifier.
     pub packet_id: Option<PacketId>,
-    /// The payload of a message with the retain flag.
+    /// The digest of the payload, if the packet is a message with the retain flag.
     pub retained: Option<Digest>,
     /// Whether the retain flag was removed.
     pub is_stripped: bool,
-    /// Whether later messages may have overtaken it.
+    /// Whether the packet was postponed, so that later messages may have overtaken it.
     pub was_held: bool,
-    /// The bytes of the packet.
+    /// The length of the encoded packet.
     pub bytes: usize,
 }
 
-/// The outcome of a message or a request.
+/// The outcome of a PUBLISH, SUBSCRIBE or UNSUBSCRIBE for the other broker.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum GateOutcome {
     /// The other broker has answered with this reason code.
     Answered(ReasonCode),
-    /// The other broker hangs up on it. It is tried again later, and packets behind it go on.
+    /// The other broker disconnects on the packet. The packet is retried later, and the packets behind it go on.
     Held,
-    /// The other broker hangs up on it. It is not sent again.
+    /// The other broker disconnects on the packet, so the packet is dropped.
     SetAside,
 }
 
@@ -95,14 +99,15 @@ struct Item {
     subject: GateSubject,
 }
 
-/// The steps of sending a suspect.
+/// The steps of sending a packet alone, to test whether it makes the other broker disconnect.
 #[derive(Clone, Copy)]
 enum Trial {
     /// Waits until all earlier packets are answered.
     Quiet,
-    /// Tests the line with this many further PINGREQs, and until this time.
+    /// Checks that the connection is stable without the suspected packet: sends `pings` more PINGREQs, and waits for
+    /// `until`.
     LineTest { pings: u64, until: Instant },
-    /// Waits for the answer to the suspect.
+    /// Waits for the answer to the suspected packet `key`, which was sent at `at`.
     Sent { key: u64, at: Instant },
 }
 
@@ -127,7 +132,7 @@ impl Gate {
         }
     }
 
-    /// Handles whole packets for the other broker. Calls `note` with each message and request.
+    /// Queues whole encoded packets for the other broker. Calls `note` for each PUBLISH, SUBSCRIBE and UNSUBSCRIBE.
     pub fn handle_output(&mut self, mut frames: &[u8], mut note: impl FnMut(&GateSubject)) {
         while let Ok(Some(len)) = codec::frame_len(frames, u32::MAX)
             && let Some((frame, rest)) = frames.split_at_checked(len)
@@ -186,7 +191,7 @@ impl Gate {
         }
     }
 
-    /// Returns the bytes that wait for a suspect, or for room.
+    /// Returns the bytes of the packets that wait for room in `to_remote`, or for the test of a suspected packet.
     pub fn waiting_bytes(&self) -> usize {
         self.waiting_bytes
     }
@@ -198,6 +203,7 @@ impl Gate {
 
     /// Returns whether the other broker has answered every PINGREQ.
     pub fn is_ping_answered(&self) -> bool {
+        debug_assert!(self.pings_answered <= self.pings_sent, "more pings answered than sent");
         self.pings_answered == self.pings_sent
     }
 
@@ -207,7 +213,7 @@ impl Gate {
         self.unanswered.front().map(|(subject, _)| subject.bytes).or(ping)
     }
 
-    /// Returns the state in which the connection has ended.
+    /// Returns which packets were unanswered or under test. Call this when the connection has ended.
     pub fn at_break(&self, now: Instant) -> Break<'_> {
         match (self.trial, self.waiting.front(), self.unanswered.front()) {
             (Some(Trial::LineTest { .. }), Some(item), _) => Break::InLineTest(&item.subject),
@@ -218,7 +224,7 @@ impl Gate {
         }
     }
 
-    /// Takes one step. Returns whether another may follow at once.
+    /// Sends, postpones or drops the next waiting packet, or advances its test. Returns whether to call again at once.
     fn advance(&mut self, suspects: &mut Suspects, now: Instant) -> bool {
         if self.trial.is_some() && self.is_ping_answered() && now >= self.answered_at + ANSWER_MAX {
             self.unanswered.drain(..).for_each(|(subject, _)| suspects.forget(subject.key));
@@ -229,6 +235,7 @@ impl Gate {
             }
             self.trial = None;
         }
+        debug_assert!(self.waiting.is_empty() == (self.waiting_bytes == 0), "waiting bytes are miscounted");
         let Some(next) = self.waiting.front() else { return false };
         let plan = suspects.plan(&next.subject, now);
         let is_quiet = self.unanswered.is_empty() && self.is_ping_answered();
@@ -246,12 +253,12 @@ impl Gate {
             }
             (RetryPlan::Alone { .. }, _) if !is_quiet => return false,
             (RetryPlan::Alone { line_test: Some(time) }, Some(Trial::Quiet)) => {
-                // A PINGREQ has two bytes, so these are twice the bytes of the suspect.
+                // A PINGREQ has two bytes, so the test sends twice as many bytes as the suspected packet has.
                 self.trial = Some(Trial::LineTest { pings: next.frame.len() as u64, until: now + time });
                 return true;
             }
             (RetryPlan::Alone { .. }, Some(Trial::LineTest { until, .. })) if now < until => return false,
-            // A line that has broken meanwhile may only show it when it is written to.
+            // The test ends with a ping, because a broken connection may only fail when it is written to.
             (RetryPlan::Alone { .. }, Some(Trial::LineTest { until, .. })) if self.answered_at < until => {
                 self.ping();
                 return false;
@@ -279,7 +286,7 @@ impl Gate {
             subject.is_stripped = true;
         }
         self.to_remote.extend_from_slice(&frame);
-        // Other messages with QoS 0 are never sent again, so they cannot block the bridge.
+        // Non-retained QoS 0 messages are not tracked. They are never sent again, so they cannot block the bridge.
         if subject.packet_id.is_some() || subject.retained.is_some() {
             self.needs_ping |= subject.packet_id.is_none();
             self.unanswered.push_back((subject, self.pings_sent));
@@ -332,7 +339,7 @@ impl Gate {
 }
 
 impl GateSubject {
-    /// Describes a message or a request. Returns `None` for other packets.
+    /// Summarises a PUBLISH, SUBSCRIBE or UNSUBSCRIBE of length `bytes`. Returns `None` for other packets.
     fn of(packet: &Packet<'_>, bytes: usize) -> Option<GateSubject> {
         let mut hasher = DefaultHasher::new();
         std::mem::discriminant(packet).hash(&mut hasher);

@@ -15,20 +15,21 @@ use crate::codec::packet::{
 /// The number of unacknowledged messages for a broker that does not state its limit.
 const RECEIVE_MAXIMUM: NonZeroU16 = NonZeroU16::new(100).unwrap();
 
-/// The number of unfinished QoS 2 messages for a broker of 3.1.1. By default, Mosquitto acknowledges further ones and discards them.
+/// The number of unfinished QoS 2 messages for a broker of 3.1.1. By default, Mosquitto acknowledges further ones and
+/// discards them.
 const EXACTLY_ONCE_MAX: NonZeroU16 = NonZeroU16::new(20).unwrap();
 
-/// The limits of the other broker.
+/// The limits and features of the other broker, from its CONNACK.
 pub struct Accepted {
-    /// The data that the relay needs.
+    /// The limits and features that decide how messages are forwarded to the other broker.
     pub peer: RemoteBroker,
     /// Most unacknowledged messages at a time.
     pub receive_maximum: NonZeroU16,
-    /// Whether it has the bridge's session.
+    /// Whether the other broker still had the bridge's session.
     pub session_present: bool,
-    /// Whether it has Subscription Identifiers.
+    /// Whether the other broker supports Subscription Identifiers.
     pub has_identifiers: bool,
-    /// Time between signs of life.
+    /// The Keep Alive in effect: a nonzero Server Keep Alive, or else the configured value.
     pub keep_alive: Duration,
 }
 
@@ -64,7 +65,8 @@ impl Accepted {
         }
     }
 
-    /// Narrows the window for messages with QoS 2, if the other broker has no way to refuse one.
+    /// Lowers the in-flight limit for a bridge that sends QoS 2 to a 3.1.1 broker, which may silently discard the
+    /// excess.
     pub fn expect_exactly_once(&mut self) {
         if self.peer.version < ProtocolVersion::V500 {
             self.receive_maximum = EXACTLY_ONCE_MAX;
@@ -73,8 +75,8 @@ impl Accepted {
     }
 }
 
-/// Returns the mark that a RumorMQ adds to the CONNACK of a bridge: the name of its cluster, or an empty text if it has
-/// none.
+/// Returns the user property by which a RumorMQ identifies itself in the CONNACK to a bridge: its cluster name, which
+/// may be empty. Returns `None` for other brokers.
 pub fn mark<'a>(connack: &ConnAck<'a>) -> Option<&'a str> {
     let users = &connack.properties.user_properties;
     users.iter().find(|(name, _)| *name == BRIDGE_MARK).map(|(_, cluster)| *cluster)

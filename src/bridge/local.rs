@@ -28,7 +28,7 @@ const CLOSE_MAX: Duration = Duration::from_secs(1);
 /// Longest wait for the messages that other nodes have for the session of a removed bridge.
 const REPLAY_MAX: Duration = Duration::from_secs(10);
 
-/// The session of one bridge.
+/// The session through which a bridge is a client of this node. It queues the messages for the other broker.
 #[derive(Clone)]
 pub struct LocalSession {
     broker: Arc<Broker>,
@@ -36,7 +36,7 @@ pub struct LocalSession {
     id: String,
     /// The filters of the topics that go out.
     pub filters: Vec<(String, QoS)>,
-    /// The filters that it leaves to the urgent session.
+    /// The filters whose messages go to the bridge's separate session for urgent topics, and not to this session.
     pub diverted: Vec<String>,
     /// The topic that tells whether the bridge is connected.
     pub state_topic: Option<String>,
@@ -68,9 +68,9 @@ impl LocalSession {
         }
     }
 
-    /// Gives the session the configured subscriptions. From here on it keeps messages for the other
-    /// broker, whether or not that can be reached. Returns whether the session is one of an earlier start, and the
-    /// number of its messages that were dropped because their topics no longer go out.
+    /// Gives the session the configured subscriptions, so that it queues messages even while the other broker is
+    /// unreachable. Returns whether the session already existed, and how many queued messages were dropped because
+    /// `goes_out` rejects their topics.
     pub async fn prepare(&self, goes_out: impl Fn(Topic<'_>) -> bool) -> Result<(bool, usize), LocalError> {
         let (mut stream, was_present) = self.connect(NonZeroU16::MIN).await?;
         self.subscribe(&mut stream, QoS::ExactlyOnce);
@@ -85,8 +85,9 @@ impl LocalSession {
         Ok((was_present, self.broker.sessions.keep_queued(&self.id, goes_out)))
     }
 
-    /// Leaves the urgent topics to the urgent session, and takes the former ones back. Both sessions are prepared. Returns
-    /// `false` if it has to be called again, because other nodes still replay messages.
+    /// Hands the urgent topics from this ordinary session to `urgent`, and takes back topics that are no longer urgent.
+    /// Call `prepare` on both sessions first. Returns `false` if the call must be repeated, because other nodes still
+    /// replay messages for a session.
     pub fn divide_with(&self, urgent: Option<&LocalSession>) -> bool {
         let Broker { sessions, subscriptions, .. } = &*self.broker;
         let Some(client) = sessions.find(&self.id) else { return false };
@@ -112,7 +113,6 @@ impl LocalSession {
         self.broker.sessions.filters_of(&self.id).is_empty() && self.backlog() == 0
     }
 
-    /// Ends the session.
     pub fn end(&self) {
         self.broker.endings.kick(&self.id, Kick::Session);
     }
@@ -144,7 +144,7 @@ impl LocalSession {
         self.broker.sessions.forget_received(&self.id);
     }
 
-    /// Adds the message for the state topic to the output.
+    /// Queues a PUBLISH of `1` (connected) to the bridge's local state topic, if one is configured.
     pub fn report_connected(&self, stream: &mut PacketStream) {
         let retain = self.broker.context.limits().capabilities.retain_available;
         stream.output.extend_from_slice(&state_topic::connected(
@@ -196,7 +196,8 @@ impl LocalSession {
         }
     }
 
-    /// Adds the requests for the configured subscriptions to the output. Stored retained messages are left to the catch-up.
+    /// Queues a SUBSCRIBE for each outgoing filter. Only `$SYS/` filters request retained messages: `CatchUp` sends the
+    /// other retained messages if they have changed.
     pub fn subscribe(&self, stream: &mut PacketStream, maximum_qos: QoS) {
         for (filter, qos) in &self.filters {
             let retain_handling =
@@ -229,7 +230,8 @@ impl LocalSession {
         if self.broker.sessions.find(&self.id).is_none() {
             self.connect(NonZeroU16::MIN).await?;
         }
-        // After a move, other nodes may still have acknowledged messages for it. They need its subscriptions.
+        // After the session has moved here, other nodes may still have acknowledged messages for it. Its subscriptions
+        // must stay until those messages are replayed.
         let deadline = clock::now() + REPLAY_MAX;
         while self.awaits_replay() {
             if clock::now() >= deadline {
@@ -258,7 +260,8 @@ impl Near for LocalSession {
     }
 
     fn offer(&self, topic: Topic<'_>, qos: QoS) -> bool {
-        // The node's own values are not in the store, and must not count as cleared.
+        // The node's own `$SYS/` values are not in the retained store. They are skipped, or they would be sent as
+        // deletions.
         is_system(topic.as_str()) && self.value(topic) == NONE
             || self
                 .broker
@@ -277,8 +280,8 @@ fn is_system(topic: &str) -> bool {
     topic.starts_with("$SYS/")
 }
 
-/// Ends a connection after this node has handled its output, and has its will published. Messages that come meanwhile are sent
-/// again on the next.
+/// Closes the bridge's connection to this node after the node has handled the pending output. The node publishes the
+/// will. Messages that arrive meanwhile are sent again on the next connection.
 pub async fn close(mut stream: PacketStream) {
     let goodbye = Disconnect { reason: ReasonCode::DisconnectWithWill, properties: Properties::NONE };
     stream.output.extend_from_slice(&encoded(&Packet::Disconnect(goodbye), LOCAL_VERSION));
@@ -286,8 +289,8 @@ pub async fn close(mut stream: PacketStream) {
     let _ = tokio::time::timeout(CLOSE_MAX, closed).await;
 }
 
-/// Retires the sessions of this node's bridges whose names are not in `kept`, and adds their names. The name for an urgent
-/// session ends like its client identifier.
+/// Unsubscribes the sessions of this node's bridges whose names are not in `kept`, and adds those names to `kept`. A
+/// session for urgent topics is listed as the bridge's name with the suffix of its client identifier.
 pub async fn retire_others(broker: &Arc<Broker>, node: &str, kept: &mut HashSet<String>) {
     for id in broker.sessions.bridge_sessions() {
         let (lane, ordinary) = Lane::of_session(&id);

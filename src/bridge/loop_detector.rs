@@ -1,5 +1,5 @@
-//! Detects messages that loop between brokers without a mark: 3.1.1 cannot carry marks, so a message that comes back
-//! looks like a new one.
+//! Detects by their timing the messages that loop between brokers. MQTT 3.1.1 has no user property to mark where a
+//! message has been, so a message that comes back looks like a new one.
 //!
 //! A looping copy comes back only after it was passed on. So if the same topic and payload pass again and again, all
 //! messages in that direction are held for a moment and then passed on. Repeated messages of a device keep arriving
@@ -10,35 +10,36 @@
 use std::collections::HashMap;
 use std::time::{Duration, Instant};
 
-/// A message is suspected after it has passed this many times.
+/// A loop is suspected after the same topic and payload have passed this many times.
 const SUSPICIOUS: u32 = 256;
 /// Most topics and payloads that are counted. If there are more, all counters start again.
 const COUNTED_MAX: usize = 4096;
-/// The number of consistent trials that prove a loop.
+/// A loop is proved when a message has stopped arriving while held back, and returned on release, this many times.
 const TRIALS: u32 = 4;
-/// The duration of a trial, as a multiple of the mean time between two copies.
+/// How long messages are held back to test for a loop, as a multiple of the mean time between two duplicates.
 const PERIODS: u32 = 16;
-/// Most copies that may arrive while messages are held. These were on their way already.
+/// Most duplicates that may arrive while messages are held back. More must come from a publisher, not from a loop.
 const COPIES_MAX: u32 = 4;
-/// Messages are held at least for this share of the pause that would follow. So after each trial without a result, a
-/// loop may come back later than expected, for example because a broker is busy.
+/// A loop test holds messages for at least the pause between tests divided by this number. The pause grows, so each
+/// inconclusive test gives the next one more time, for example for a loop through a busy broker.
 const PAUSE_PARTS: u32 = 50;
-/// Most time for which messages are held although the mean time between two copies asks for less.
+/// The cap on the minimum hold time of a loop test, which grows with each inconclusive test.
 const SHORT_HOLD_MAX: Duration = Duration::from_millis(500);
 /// Longest time for which messages are held. Slower loops are not detected; they cause at most four messages a second.
 const HOLD_MAX: Duration = Duration::from_secs(4);
-/// The pause after a trial without a result. It doubles after each further one.
+/// The pause after the first loop test that proves no loop. It doubles after each further such test.
 const REST_MIN: Duration = Duration::from_secs(1);
-/// The longest pause.
+/// The longest pause between two loop tests.
 const REST_MAX: Duration = Duration::from_secs(3600);
 
-/// The detector for one direction.
+/// Detects looping messages in one direction of a bridge, by holding messages back and watching whether duplicates
+/// stop.
 #[derive(Debug)]
 pub struct LoopDetector {
     /// The counters, by a hash of topic and payload.
     counted: HashMap<u64, Counted>,
     trial: Option<Trial>,
-    /// No trial begins before this time.
+    /// No loop test begins before this time.
     next_trial: Option<Instant>,
     rest: Duration,
 }
@@ -56,17 +57,17 @@ struct Trial {
     /// The end of the phase.
     until: Instant,
     phase: Phase,
-    /// How often the message came back only after it was passed on.
+    /// How often the suspected message has come back right after the held messages were released.
     returns: u32,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Phase {
-    /// Messages are held. The number is that of the copies that have arrived.
+    /// Messages are held back. The number counts the arrivals of the suspected message in this phase.
     Holding(u32),
-    /// The messages were passed on, including this number of copies. If there is a loop, the message comes back now.
+    /// The held messages were released, with this many duplicates of the suspected one. In a loop, it comes back now.
     Waiting(u32),
-    /// The loop is proved. This number of copies must still be removed.
+    /// The loop is proved. This many duplicates of the message must still be dropped.
     Removing(u32),
 }
 
@@ -77,7 +78,7 @@ impl Default for LoopDetector {
 }
 
 impl LoopDetector {
-    /// Handles a message that is about to be passed on. Returns false if it loops and must be removed.
+    /// Handles the hash of a message that is about to be passed on. Returns false if it loops and must be removed.
     pub fn handle(&mut self, message: u64, now: Instant) -> bool {
         self.handle_time(now);
         match &mut self.trial {
@@ -97,7 +98,7 @@ impl LoopDetector {
         matches!(trial.phase, Phase::Holding(_)).then_some(trial.until)
     }
 
-    /// Ends a trial without a result, because no more messages can be held.
+    /// Abandons the current loop test, so that messages are no longer held back, and pauses before the next test.
     pub fn release(&mut self, now: Instant) {
         if self.trial.take().is_some() {
             self.rest_from(now);
@@ -134,6 +135,7 @@ impl LoopDetector {
                 true
             }
             Phase::Waiting(copies) => {
+                debug_assert!(trial.returns < TRIALS, "a proved loop is not tested again");
                 trial.returns += 1;
                 trial.until = now + trial.hold;
                 let is_proved = trial.returns == TRIALS;

@@ -1,5 +1,6 @@
-//! The file `bridge-NAME.json` in the data directory. It has what a bridge knows of the other broker: the filters of its
-//! session there, and the digests of retained messages. A bridge works without the file, but catches up less exactly.
+//! The file `bridge-NAME.json` in the data directory. It has what a bridge knows of the other broker: the filters of
+//! its session there, and the digests of retained messages. A bridge works without the file, but catches up less
+//! exactly.
 
 use std::collections::{BTreeSet, HashMap};
 use std::sync::Arc;
@@ -17,39 +18,40 @@ use crate::store::DataDir;
 
 const PREFIX: &str = "bridge-";
 const SUFFIX: &str = ".json";
-/// The end of the name in the file of the urgent lane. No name of a bridge has a `+`.
+/// The suffix in the name of the state file for a bridge's urgent topics. No bridge name contains a `+`.
 const URGENT: &str = "+urgent";
 /// The shortest time between two writes, and the further time for each retained topic.
 const INTERVAL: (Duration, Duration) = (Duration::from_secs(1), Duration::from_micros(100));
 
-/// The content of the file. A later version adds fields, which this one ignores.
+/// The content of a bridge's state file. Unknown fields, which a later release may add, are ignored.
 #[derive(Default, Serialize, Deserialize)]
 #[serde(default)]
 pub struct Saved {
     /// The address of the other broker.
     pub address: String,
-    /// The client identifier there.
+    /// The bridge's client identifier at the other broker.
     pub client_id: String,
-    /// The filters that the session there may have.
+    /// The filters to which the bridge's session at the other broker may be subscribed.
     pub filters: BTreeSet<String>,
-    /// The bridged topics for which `retained` holds.
+    /// The topic mappings at the time of writing. `retained` is discarded if they have changed.
     topics: Vec<String>,
-    /// The entries of the ledger.
+    /// The digests of the retained messages of both sides, by the topic at the other broker.
     pub retained: HashMap<String, RetainedEntry>,
 }
 
-/// The writer of one bridge's file.
+/// The writer of a bridge's state file, `bridge-NAME.json`.
 pub struct Memory {
     dir: Arc<DataDir>,
     name: String,
-    /// The last content, without `retained`.
+    /// The content that was last written to the file, without `retained`.
     head: Saved,
     next_write: Instant,
     writing: Option<BlockingTask<()>>,
 }
 
 impl Memory {
-    /// Reads the file of a bridge. Returns its writer, and the content that still holds.
+    /// Reads the state file of a bridge. Returns its writer and its content. The digests of retained messages are left
+    /// out if the bridged topics have changed.
     pub async fn open(
         dir: Arc<DataDir>,
         config: &BridgeConfig,
@@ -125,7 +127,7 @@ impl Memory {
         };
         let (dir, name) = (self.dir.clone(), self.name.clone());
         self.writing = Some(spawn_blocking(move || {
-            // Texts and numbers can always be written.
+            // Serialising strings and numbers cannot fail.
             if let Err(error) = dir.replace(&name, &serde_json::to_vec(&saved).unwrap_or_default()) {
                 tracing::warn!(%error, "the file of a bridge is not up to date: check the data directory");
             }
@@ -133,7 +135,8 @@ impl Memory {
     }
 }
 
-/// Removes the files of bridges that are not among `configured`, and names their sessions at other brokers. It blocks.
+/// Removes the state files of bridges that are not in `configured`, and warns of the sessions that these bridges leave
+/// at other brokers. It blocks.
 pub fn forget_others(dir: &DataDir, configured: &[String]) {
     for file in dir.files().names().unwrap_or_default() {
         let bridge = file.strip_prefix(PREFIX).and_then(|rest| rest.strip_suffix(SUFFIX));

@@ -1,17 +1,21 @@
 //! Bridges: connections to other brokers that share topics with this node. The operator lists the topics.
 //!
+//! For example, node `a` bridges `sensors/#` to a cloud broker. The client `s1` publishes to `sensors/1` with QoS 1.
+//! The message waits in the bridge's session on `a` until the cloud broker has acknowledged it.
+//!
 //! A bridge is a client of this node, through a pipe instead of a socket, and also a client of the other broker.
 //! `relay` passes each packet from one side to the other. It renames the topic and keeps the *packet identifier*, so an
-//! acknowledgement from one side is the acknowledgement for the other. Messages for the other broker
-//! wait in the bridge's own session on this node, with the usual limits of a session, until the other broker has
-//! acknowledged them. In the other direction they wait there. The bridge itself has only copies of those in flight, for
-//! a target that refuses them for now. If either connection breaks, both are opened again, and both sides send their
-//! unacknowledged messages again.
+//! acknowledgement from one side is the acknowledgement for the other. Messages for the other broker wait in the
+//! bridge's own session on this node, with the usual limits of a session, until the other broker has acknowledged them.
+//! In the other direction messages wait at the other broker. The bridge itself keeps only the messages in flight, to
+//! send them again after a temporary refusal. If either connection breaks, both are opened again, and both sides send
+//! their unacknowledged messages again.
 //!
-//! `run` is the task of a bridge, which has all this twice if some topics are urgent.
-//! `exchange` joins the pure parts that it feeds, and has their picture.
+//! `run` is the task of a bridge. One pair of connections with its sessions is a *lane*. Urgent topics get a second
+//! lane, so that they overtake the backlog. `exchange` combines the state machines of a lane, and has their diagram.
 //!
-//! Each node that has a bridge in its own configuration runs it. `common` runs those of the cluster that it is given. This module knows no routing and no cluster.
+//! Each node that has a bridge in its own configuration runs it. `common` runs the bridges of the cluster's
+//! configuration that are assigned to this node. This module knows no routing and no cluster.
 
 mod common;
 mod config;
@@ -56,8 +60,8 @@ use crate::thin::ThinCollect;
 
 /// Longest time for which the node waits for its bridges when it starts or stops. They may wait for a failing disk.
 const WAIT_MAX: Duration = Duration::from_secs(10);
-/// The pauses between further searches for removed bridges. Another node may continue such a session from its copy
-/// after this node has started.
+/// The pauses between repeated searches for the sessions of bridges that are no longer configured. Another node may
+/// restore such a session from its replica after this node has started.
 const RETIRE_PAUSES_SECS: [u64; 6] = [2, 4, 8, 16, 64, 256];
 
 /// The bridges of a node. They end when this is dropped.
@@ -66,7 +70,7 @@ pub struct Bridges {
     node: Option<Node>,
     dir: Option<Arc<DataDir>>,
     prepared: Vec<run::Bridge>,
-    /// Closed when all sessions on this node agree with the configuration.
+    /// A channel that closes when the local sessions of all bridges have the configured subscriptions.
     preparing: Option<mpsc::Receiver<()>>,
     stopping: watch::Sender<bool>,
     running: Vec<JoinHandle<()>>,
@@ -80,12 +84,12 @@ struct Node {
     name: String,
     /// The name of the cluster, which marks messages that have left it.
     cluster: String,
-    /// Whether the bridges are those of the cluster, whose sessions other nodes may take.
+    /// Whether the bridges come from the cluster's configuration, so that other nodes may take over their sessions.
     is_common: bool,
     metrics: Metrics,
 }
 
-/// Tells which bridges run on a node.
+/// Read access to the health and the loss counters of a node's bridges.
 pub struct BridgeStates(Node);
 
 #[derive(Clone)]
@@ -96,7 +100,8 @@ struct Metrics {
 }
 
 impl Bridges {
-    /// Prepares the own bridges of a node, and the place for those of its cluster. `name` is the node's name and `cluster` the name of its cluster.
+    /// Creates the bridges of the node's own configuration without starting them, and an empty set for the bridges of
+    /// the cluster's configuration. `name` is the node's name and `cluster` the name of its cluster.
     ///
     /// # Errors
     /// If the files of a bridge cannot be used.
@@ -133,7 +138,7 @@ impl Bridges {
         self
     }
 
-    /// Starts the bridges, and retires those that this node had at an earlier start and has no longer.
+    /// Starts the bridges, and cleans up the sessions and files of bridges that are no longer configured.
     pub fn start(&mut self) {
         let Some(Node { broker, name: node, .. }) = self.node.take() else { return };
         let (preparing, receiver) = mpsc::channel(1);
@@ -179,7 +184,7 @@ impl Bridges {
     }
 }
 
-/// Checks whether the files of a bridge can be used.
+/// Checks that the password and TLS files of a bridge can be used.
 pub fn check(config: &BridgeConfig, options: Option<&BridgeOptions>) -> Result<(), RemoteError> {
     remote::Remote::new(config, &options.cloned().unwrap_or_default()).map(drop)
 }
@@ -196,7 +201,8 @@ impl BridgeStates {
         counters.map(|counter| counter.get_counter().get_value() as u64).sum()
     }
 
-    /// Returns the bridges that have tried to connect, and whether each is connected and has no message older than `late`.
+    /// Returns the bridges that have tried to connect, and whether each is connected and has no message older than
+    /// `late`.
     pub fn working(&self, late: Duration) -> BTreeMap<String, bool> {
         let is_late = |bridge: &str, owner: &str| {
             let id = format!("{BRIDGE_CLIENTS}{bridge}/{owner}");
@@ -223,7 +229,7 @@ impl BridgeStates {
 }
 
 impl Node {
-    /// Counts the messages of a bridge, and announces those that are lost.
+    /// Adds `counts` to the metrics of a bridge, and reports the lost messages.
     fn count(&self, bridge: &str, counts: relay::RelayCounts) {
         self.metrics.count(bridge, counts);
         let lost = || Publishes::unnamed(counts.lost);
@@ -254,7 +260,7 @@ impl Metrics {
             messages: messages.expect("names are literals"),
             dropped: dropped.expect("names are literals"),
         };
-        // A second set of bridges on one broker would not be counted. No node has one.
+        // Registering fails only for a second `Bridges` on the same broker, which no node creates.
         let _ = registry.register(Box::new(metrics.up.clone()));
         let _ = registry.register(Box::new(metrics.messages.clone()));
         let _ = registry.register(Box::new(metrics.dropped.clone()));

@@ -22,63 +22,63 @@ pub const LOCAL_VERSION: ProtocolVersion = ProtocolVersion::V500;
 /// The properties of the other broker, once it has accepted the bridge.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct RemoteBroker {
-    /// The protocol version.
     pub version: ProtocolVersion,
-    /// Largest packet that it accepts.
+    /// Largest packet that the other broker accepts.
     pub max_packet_size: u32,
-    /// Highest QoS that it accepts.
+    /// Highest QoS that the other broker accepts.
     pub maximum_qos: QoS,
-    /// Most unacknowledged messages that it is sent.
+    /// Most unacknowledged messages that the bridge sends to the other broker.
     pub window: usize,
-    /// Whether it accepts retained messages.
+    /// Whether the other broker accepts retained messages.
     pub retain: bool,
-    /// Whether it is a RumorMQ. These keep the marks in messages.
+    /// Whether the other broker is a RumorMQ, which preserves the user properties that prevent loops.
     pub is_rumormq: bool,
-    /// The name of its cluster, if it states one.
+    /// The name of the other broker's cluster, if its CONNACK states one.
     pub cluster: Option<String>,
-    /// Whether it is the hub of this edge. Each topic then has one direction, so no message can come back.
+    /// Whether the other broker is the hub of this edge node. Each topic then has one direction, so no message can
+    /// loop.
     pub is_hub: bool,
-    /// Whether it is a hub of an earlier release, which would refuse certificates of Sparkplug.
+    /// Whether the other broker is a hub of an earlier release, which would refuse Sparkplug birth certificates.
     pub refuses_certificates: bool,
 }
 
-/// Passes packets between this side and the other.
+/// Forwards packets between this node and the other broker. It renames topics, and drops looping messages.
 pub struct BridgeRelay {
     outward: Way,
     inward: Way,
     /// The name of this side's cluster.
     cluster: String,
-    /// The mark of messages that have arrived in this cluster.
+    /// The user property value that marks a message as having arrived in this cluster over a bridge.
     arrival: String,
     peer: RemoteBroker,
     /// Bytes for the other broker.
     pub to_remote: Vec<u8>,
     /// Bytes for this node.
     pub to_local: Vec<u8>,
-    /// The messages since the counters were last read.
+    /// The message counters since the caller last took them.
     pub counts: RelayCounts,
     here: Here,
 }
 
-/// The messages in one direction.
+/// The forwarding state for one direction of a bridge.
 struct Way {
     topics: BridgedTopics,
-    /// Detects loops; `None` if the marks in messages show where they have been.
+    /// Detects loops by timing. `None` if the other broker is a RumorMQ, where user properties reveal loops.
     loop_detector: Option<LoopDetector>,
     hasher: RandomState,
     /// Publishes that the loop detector holds back, encoded.
     held: Vec<u8>,
-    /// The number of those that have QoS 1 or 2.
+    /// The number of QoS 1 and 2 messages that the loop detector holds back.
     held_unacknowledged: usize,
     /// The number of unacknowledged messages at which the source may send no more.
     window: usize,
-    /// Whether the operator was told of a message that looped.
+    /// Whether a warning about a looping message was logged.
     has_told: bool,
     /// Messages with QoS 2 that were passed on with QoS 1, and are not acknowledged yet.
     lowered: HashSet<PacketId>,
 }
 
-/// Most bytes that are held back.
+/// Most bytes of messages that are held back during a test for a loop.
 const HELD_MAX: usize = 256 << 10;
 /// A broker does not say how many unacknowledged messages it sends. The usual ones send at least this many.
 const REMOTE_WINDOW_MIN: usize = 10;
@@ -86,15 +86,15 @@ const REMOTE_WINDOW_MIN: usize = 10;
 /// The limits of this node.
 #[derive(Clone, Copy, Debug)]
 pub struct Here {
-    /// Largest packet that it accepts.
+    /// Largest packet that this node accepts.
     pub max_packet_size: u32,
-    /// Whether it accepts retained messages.
+    /// Whether this node accepts retained messages.
     pub retain: bool,
-    /// Highest QoS that it accepts.
+    /// Highest QoS that this node accepts.
     pub maximum_qos: QoS,
 }
 
-/// The counters of a relay.
+/// The numbers of messages that a bridge has forwarded or dropped.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct RelayCounts {
     /// Messages that the other broker has accepted, and those with QoS 0 that were sent to it.
@@ -111,31 +111,30 @@ pub struct RelayCounts {
     pub refused: u64,
     /// Messages that this node refused.
     pub refused_here: u64,
-    /// Messages that the other broker hangs up on.
+    /// Messages that were dropped because the other broker disconnects on them.
     pub set_aside: u64,
-    /// Retained messages that this side has had before.
+    /// Retained messages of the other broker that were skipped because this node already knew them.
     pub unchanged: u64,
-    /// Those of the dropped messages that had QoS 1 or 2 and were meant to arrive.
+    /// The dropped QoS 1 and 2 messages that should have crossed the bridge. They are reported as lost.
     pub lost: u64,
 }
 
-/// The reason why a relay ends.
+/// The reason why a bridge stops forwarding on its current connections.
 #[derive(Debug, thiserror::Error)]
 pub enum RelayError {
     /// A side sent bytes that are not valid MQTT.
     #[error("{side} sent a malformed packet: {error}")]
     Undecodable {
-        /// The side.
+        /// The sender: "this node" or "the other broker".
         side: &'static str,
-        /// The error.
         error: DecodeError,
     },
     /// A side ended the connection.
     #[error("{side} disconnects the bridge: {reason:?}")]
     Disconnected {
-        /// The side.
+        /// The sender: "this node" or "the other broker".
         side: &'static str,
-        /// The reason code.
+        /// The reason code of the DISCONNECT.
         reason: ReasonCode,
     },
 }
@@ -175,7 +174,8 @@ impl BridgeRelay {
     ) -> BridgeRelay {
         let (to_remote, to_local, counts) = (Vec::new(), Vec::new(), RelayCounts::default());
         let arrival = arrival(&cluster);
-        // Any other broker may pass messages on in 3.1.1, which cannot carry marks.
+        // A broker other than RumorMQ may forward over 3.1.1, which loses the user properties that prevent loops. Such
+        // a broker needs loop detection by timing.
         let outward = Way::new(outward, peer.is_rumormq, peer.window);
         let inward = Way::new(inward, peer.is_rumormq, REMOTE_WINDOW_MIN);
         BridgeRelay { outward, inward, cluster, arrival, peer, to_remote, to_local, counts, here }
@@ -236,21 +236,22 @@ impl BridgeRelay {
         true
     }
 
-    /// Ends the delivery of a message that was passed on with this QoS, and that the other broker hangs up on.
+    /// Drops a message on which the other broker disconnects, and acknowledges it to this node. `qos` is the QoS with
+    /// which it was forwarded.
     pub fn set_aside(&mut self, qos: QoS, packet_id: Option<PacketId>) {
         self.counts.set_aside += 1;
         let was_lowered = packet_id.is_some_and(|id| self.outward.lowered.remove(&id));
         self.lose(Side::Local, if was_lowered { QoS::ExactlyOnce } else { qos }, packet_id);
     }
 
-    /// Passes on messages that were held back for long enough. Returns when to call it again, if there are more.
+    /// Releases the messages that a loop test has held back for long enough. Returns when the next hold ends.
     pub fn poll_held(&mut self, now: Instant) -> Option<Instant> {
         let outward = self.outward.poll_held(&mut self.to_remote, now);
         let inward = self.inward.poll_held(&mut self.to_local, now);
         outward.into_iter().chain(inward).min()
     }
 
-    /// Returns whether messages of the other broker are held back.
+    /// Returns whether a loop test holds back messages from the other broker.
     pub fn holds_inward(&self) -> bool {
         !self.inward.held.is_empty()
     }
@@ -285,7 +286,7 @@ impl BridgeRelay {
             Packet::Disconnect(disconnect) => {
                 return Err(RelayError::Disconnected { side, reason: disconnect.reason });
             }
-            // These need no action, or are never sent by a broker.
+            // Other packets need no action, or are never sent by a broker.
             _ => {}
         }
         Ok(())
@@ -295,7 +296,8 @@ impl BridgeRelay {
         if self.peer.refuses_certificates
             && publish.topic.is_some_and(|it| it.as_str().starts_with(CERTIFICATES))
         {
-            // After its upgrade, the comparison of retained messages brings them.
+            // An older hub would refuse this Sparkplug certificate. After its upgrade, the hub gets the certificate
+            // from the comparison of retained messages.
             return self.end_delivery(from, publish.qos, publish.packet_id);
         }
         let users = &publish.properties.user_properties;
@@ -303,7 +305,7 @@ impl BridgeRelay {
             Side::Local => (&mut self.outward, &self.inward, Side::Remote),
             Side::Remote => (&mut self.inward, &self.outward, Side::Local),
         };
-        // The answer to a request takes the other way, and is renamed there.
+        // A response crosses the bridge in the opposite direction, so the Response Topic is mapped in reverse.
         let response = publish
             .properties
             .response_topic
@@ -312,7 +314,7 @@ impl BridgeRelay {
         let peer = self.peer.cluster.as_deref();
         let seen = match from {
             _ if self.peer.is_hub => false,
-            // A message that has arrived in this cluster and has not left it may leave.
+            // An outgoing message loops if it has left this cluster before, or has been in the other broker's cluster.
             Side::Local => {
                 has_mark(users, &self.cluster)
                     || peer.is_some_and(|peer| has_mark(users, peer) || has_mark(users, &arrival(peer)))
@@ -326,8 +328,8 @@ impl BridgeRelay {
                 true => self.counts.loops += 1,
                 false => self.counts.unmatched += 1,
             }
-            // The other broker sends such topics only for a subscription that is no longer wanted. A hub does so for
-            // messages that it had sent under a former grant.
+            // An unmatched message from this node is a loss, as is one that a hub sent under a former grant. From any
+            // other broker it is no loss, because it comes from a subscription that is no longer wanted.
             if !seen && (from == Side::Local || self.peer.is_hub) {
                 return self.lose(from, publish.qos, publish.packet_id);
             }
@@ -335,7 +337,8 @@ impl BridgeRelay {
         };
         if way.is_loop(topic, publish.payload, now) {
             self.counts.loops += 1;
-            // Unlike a mark, the timing does not prove that the message has arrived before.
+            // This counts as a loss, because detecting a loop by timing does not prove that the message has arrived
+            // before.
             return self.lose(from, publish.qos, publish.packet_id);
         }
         let mut set = PropertySet::clone(&publish.properties);
@@ -343,14 +346,14 @@ impl BridgeRelay {
         set.topic_alias = None;
         set.response_topic = response.as_deref().and_then(|it| Topic::new(it).ok()).or(set.response_topic);
         let marks = match from {
-            // All boxes may have the same name. The hub marks their messages.
+            // Edge nodes may all have the same cluster name, so the hub adds the properties that prevent loops.
             _ if self.peer.is_hub => [None; 2],
             Side::Local => [None, Some(self.cluster.as_str())],
             Side::Remote => [peer.filter(|peer| !has_mark(users, peer)), Some(self.arrival.as_str())],
         };
         set.user_properties.extend(marks.into_iter().flatten().map(|mark| (BRIDGE_MARK, mark)));
         let retain = publish.retain && if to == Side::Local { self.here.retain } else { self.peer.retain };
-        // The message may have been queued before the limit was known.
+        // The message may have been queued before the target's Maximum QoS was known.
         let qos =
             publish.qos.min(if to == Side::Local { self.here.maximum_qos } else { self.peer.maximum_qos });
         let packet_id = publish.packet_id.filter(|_| qos != QoS::AtMostOnce);
@@ -388,13 +391,13 @@ impl BridgeRelay {
         );
     }
 
-    /// Ends the delivery of a message that was meant to arrive, and will not.
+    /// Acknowledges a dropped message to its sender `from`, and counts it as lost if it has QoS 1 or 2.
     fn lose(&mut self, from: Side, qos: QoS, packet_id: Option<PacketId>) {
         self.counts.lost += u64::from(packet_id.is_some());
         self.end_delivery(from, qos, packet_id);
     }
 
-    /// Ends the delivery of a message whose acknowledgement does not come from the target side.
+    /// Acknowledges a message to its sender `from`, when the target side has no matching acknowledgement to forward.
     fn end_delivery(&mut self, from: Side, qos: QoS, packet_id: Option<PacketId>) {
         let Some(packet_id) = packet_id else { return };
         let ack = |reason| Ack { packet_id, reason, properties: Properties::NONE };
@@ -412,7 +415,7 @@ impl BridgeRelay {
         self.send(to, &packet(ack));
     }
 
-    /// Counts a message when its target has answered for good, because it may be sent many times until then.
+    /// Counts a message by the final answer of its target. Counting at the send would include retransmissions.
     fn count_outcome(&mut self, target: Side, reason: ReasonCode) {
         self.counts.lost += u64::from(reason.is_error());
         match (target, reason.is_error()) {
@@ -465,7 +468,8 @@ impl Way {
     /// Appends messages that were held back for long enough to `out`. Returns the time until which the rest is held.
     fn poll_held(&mut self, out: &mut Vec<u8>, now: Instant) -> Option<Instant> {
         let loop_detector = self.loop_detector.as_mut()?;
-        // The copies of a source that waits for acknowledgements also come only after the others were passed on.
+        // The loop test ends if too much is held. A sender whose in-flight window is full also pauses until the
+        // release, which would look like a loop.
         if self.held.len() > HELD_MAX || self.held_unacknowledged >= self.window {
             loop_detector.release(now);
         }
@@ -489,8 +493,8 @@ fn has_mark(users: &[(&str, &str)], mark: &str) -> bool {
     users.iter().any(|&(name, value)| name == BRIDGE_MARK && value == mark)
 }
 
-/// Returns the mark of a message that has arrived in a cluster. A message with this mark may leave the cluster, unless
-/// it has left it before.
+/// Returns the user property value that marks a message as having arrived in `cluster` over a bridge. Such a message
+/// may leave the cluster, unless it has left it before.
 fn arrival(cluster: &str) -> String {
     format!(">{cluster}")
 }

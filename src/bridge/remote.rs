@@ -21,7 +21,7 @@ pub enum RemoteError {
     Pem {
         /// The name of the bridge.
         bridge: String,
-        /// The error.
+        /// The file, and what is wrong with it.
         error: FileError,
     },
     /// The password file cannot be read.
@@ -29,7 +29,7 @@ pub enum RemoteError {
     Password {
         /// The name of the bridge.
         bridge: String,
-        /// The file.
+        /// The path of the password file.
         path: PathBuf,
         /// The error of the operating system.
         error: io::Error,
@@ -41,7 +41,7 @@ pub enum RemoteError {
         bridge: String,
         /// The address of the other broker.
         address: String,
-        /// The error.
+        /// Why TLS cannot be set up.
         reason: String,
     },
     /// The node cannot be an edge.
@@ -53,14 +53,14 @@ pub enum RemoteError {
 #[derive(Clone)]
 pub struct Remote {
     address: String,
-    /// It chooses the first of the addresses of a name.
+    /// Selects which of the host name's resolved addresses is tried first.
     turn: usize,
     tls: Option<(TlsConnector, ServerName<'static>)>,
     pub password: Option<Vec<u8>>,
 }
 
 impl Remote {
-    /// Reads the files of a bridge. It blocks.
+    /// Reads the password and TLS files of a bridge. It blocks.
     pub fn new(config: &BridgeConfig, options: &BridgeOptions) -> Result<Remote, RemoteError> {
         let tls = config.tls.as_ref().map(|tls| connector(config, tls, options)).transpose()?;
         let read = |path: &PathBuf| {
@@ -72,7 +72,8 @@ impl Remote {
         Ok(Remote { address: config.address.clone(), turn: 0, tls, password })
     }
 
-    /// Reads the files again, which may have been renewed. After an error the former content stays in use.
+    /// Reads the password and TLS files again, which may have been renewed. After an error the former content stays in
+    /// use.
     pub async fn read_again(&mut self, config: &BridgeConfig, options: &BridgeOptions) {
         if self.tls.is_none() && self.password.is_none() {
             return;
@@ -87,12 +88,13 @@ impl Remote {
         }
     }
 
-    /// Has later connections begin with another address of the name.
+    /// Makes later connections try another resolved address of the host name first.
     pub fn leave_address(&mut self) {
         self.turn += 1;
     }
 
-    /// Opens a connection. One that `shares_line` with another lane keeps the queues on its way short.
+    /// Connects to the other broker. With `shares_line`, the socket keeps its queues short, because the bridge's urgent
+    /// and ordinary connections share one WAN link.
     pub async fn connect(&self, shares_line: bool) -> io::Result<Box<dyn Stream>> {
         let stream = socket::connect_in_turn(&self.address, self.turn).await?;
         if shares_line {

@@ -7,7 +7,7 @@
 //! |---|---|
 //! | the other broker sends the value that the ledger has | it is not passed on again |
 //! | the other broker sends another value | it is passed on, also if this side has changed |
-//! | the other broker sends none, not even for a subscription to the topic alone while it has no backlog | it is cleared here |
+//! | the idle other broker sends none, even for a *probe* (a subscription to that one topic) | it is cleared here |
 //! | this side has another value than the ledger, or none | that is sent, after the messages that have waited |
 
 use std::collections::{HashMap, HashSet};
@@ -21,22 +21,25 @@ use super::topics::BridgedTopics;
 use crate::codec::packet::QoS;
 use crate::topic::Topic;
 
-/// Most topics in a ledger. Further ones are sent after each connect, and their clearing is not noticed.
+/// Most topics whose retained values a bridge remembers. The values of further topics are sent after each connect, and
+/// a deletion during an outage goes unnoticed.
 const ENTRIES_MAX: usize = 1_000_000;
 /// MQTT does not mark the last retained message of a subscription. This long a pause counts as the end.
 const QUIET: Duration = Duration::from_secs(1);
-/// For this time after the connect, any message ends a pause. Later only those that are a part of the catch-up do.
+/// For this long after connecting, any incoming message extends the wait for the other broker's retained messages.
+/// Later, only an expected retained message extends it.
 const BUSY_MAX: Duration = Duration::from_secs(10);
-/// Most topics that are probed at a time.
+/// Most topics that are subscribed to singly at a time, to check whether their retained messages were deleted.
 const PROBES_MAX: usize = 32;
-/// How often probes stay without an answer before that counts, if other messages come meanwhile.
+/// How often a subscription to one topic must bring no retained message before that message counts as deleted, if the
+/// other broker sends other messages meanwhile.
 const BUSY_PROBES: u32 = 3;
-/// The longest pause of probes after connections that ended during them.
+/// The longest delay of the single-topic subscriptions that check for deletions, after disconnects during such checks.
 const PROBE_PAUSE_MAX: Duration = Duration::from_secs(3600);
-/// Most topics that are compared in one turn.
+/// Most topics that one call of `poll_outward` compares.
 const TURN: usize = 256;
 
-/// The digest of a payload. It is stored, so it is the same in all versions.
+/// The hash of a retained payload. It is stored on disk, so the algorithm must not change between releases.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Digest(u64);
 
@@ -52,28 +55,30 @@ pub fn digest(payload: &[u8]) -> Digest {
     Digest(hash.as_ref().first_chunk().map_or(1, |bytes| u64::from_le_bytes(*bytes).max(1)))
 }
 
-/// This node, as far as the bridge's connection does not show it.
+/// Direct access to this node's retained messages and to the bridge's local session, outside the MQTT connection.
 pub trait Near {
-    /// Returns the value of a topic.
+    /// Returns the digest of this node's retained message on `topic`, or `NONE`.
     fn value(&self, topic: Topic<'_>) -> Digest;
-    /// Gives the value of a topic to the bridge's session. Returns `false` if that has no room now.
+    /// Queues the retained message of `topic`, or its deletion, in the bridge's session. Returns `false` if the session
+    /// has no room now.
     fn offer(&self, topic: Topic<'_>, qos: QoS) -> bool;
     /// Returns the number of messages in the bridge's session.
     fn backlog(&self) -> usize;
 }
 
-/// The values that the bridge has seen. It outlasts the connections.
+/// The digests of the retained messages that the bridge last saw on both sides. They are kept across reconnects.
 #[derive(Default)]
 pub struct Ledger {
-    /// By the topic at the other broker.
+    /// The digests of both sides' retained messages, by the topic's name at the other broker.
     pub entries: HashMap<String, RetainedEntry>,
-    /// Whether the entries have changed since this was reset.
+    /// Whether the entries have changed since they were last saved.
     pub has_changed: bool,
-    /// The pause before probes. Some brokers hang up on a subscription that their policy does not name.
+    /// The delay from a connect to the single-topic subscriptions that check for deleted retained messages. It grows
+    /// after disconnects, because some brokers disconnect on a subscription that their policy does not name.
     probe_pause: Duration,
 }
 
-/// The values of one topic.
+/// The last known digests of one topic's retained message: on this node (`near`) and at the other broker (`far`).
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RetainedEntry {
     near: Digest,
@@ -85,9 +90,9 @@ pub struct RetainedEntry {
 enum State {
     #[default]
     Settled,
-    /// `near` is on its way to the other broker.
+    /// This node's retained message is being sent, and the other broker has not confirmed it.
     Sending,
-    /// The value of this side has to be sent, whatever it is.
+    /// This node's retained message must be sent to the other broker, even if it has not changed.
     Owed,
     /// The other broker has lost the bridge's session, and perhaps its retained messages.
     Unknown,
@@ -98,79 +103,82 @@ enum State {
 pub struct IncomingRetained<'a> {
     /// The topic at the other broker.
     pub topic: Topic<'a>,
-    /// The payload.
+    /// The digest of the payload.
     pub value: Digest,
-    /// The QoS.
     pub qos: QoS,
-    /// How it relates to the subscriptions of this connection.
+    /// Whether the message comes for a subscription of this connection or of an earlier one.
     pub source: RetainedOrigin,
 }
 
-/// The subscription for which a message comes.
+/// The connection whose subscription has made the other broker send a message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum RetainedOrigin {
-    /// One of an earlier connection: the message has waited in the session.
+    /// A subscription of an earlier connection: the message was queued in the session.
     Earlier,
-    /// One of this connection.
+    /// A subscription that was made on this connection.
     Current,
-    /// It cannot be told without Subscription Identifiers.
+    /// The subscription is unknown, because the other broker has no Subscription Identifiers.
     Either,
 }
 
-/// The outcome of an incoming message.
+/// What the bridge has done with a retained message from the other broker.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Fate {
-    /// It is passed on.
+    /// The message was forwarded to this node.
     Passed,
-    /// It has come from here, or is a [repetition](CatchUp::is_repetition).
+    /// The message was dropped, because it came from this side or is a [repetition](CatchUp::is_repetition).
     Known,
-    /// It cannot be passed on.
+    /// The message was dropped, because it is too large or its topic is not bridged.
     Unfit,
 }
 
-/// The state of the other broker when it answers a PINGREQ after a pause.
+/// Whether the other broker may still have a backlog for the bridge, when it answers a PINGREQ after a silence.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Lull {
-    /// It had all acknowledgements and has sent no message with QoS 1 or 2, so none waits there.
+    /// The other broker has no backlog: it had all acknowledgements, yet has sent no QoS 1 or 2 message.
     Drained,
-    /// Messages may wait there, and the answers to probes behind them.
+    /// The other broker may have a backlog, and requested retained messages may wait behind it.
     Busy,
 }
 
-/// The comparison on one connection.
+/// Compares the retained messages of both sides after a connect, and repairs the changes missed during the outage.
 pub struct CatchUp {
     outward: BridgedTopics,
     inward: BridgedTopics,
-    /// The topics whose message the other broker has yet to send, with their last known values there.
+    /// The topics whose retained message the other broker has yet to send, with the digest that it last had.
     awaited: HashMap<String, Digest>,
-    /// Topics whose value was passed to this node, which may not have stored it yet: those after the PINGREQ to this
-    /// node, and those before it.
+    /// Topics whose retained message was forwarded to this node, and may not be stored yet. They move to `storing` when
+    /// a PINGREQ is sent to this node, whose PINGRESP confirms them.
     arrived: HashSet<String>,
     storing: HashSet<String>,
-    /// Topics of this side to compare: those that only go out, and those that wait for the other broker's value.
+    /// Local topics whose retained message may have to be sent. Topics that are also bridged inward wait in
+    /// `later_candidates` until the other broker has sent its retained messages.
     candidates: Vec<String>,
     later_candidates: Vec<String>,
-    /// Those that were added because a value has waited in the session, and is cleared by now.
+    /// Topics that were added to the comparison because the session had queued a retained message that is now deleted.
     outdated: HashSet<String>,
-    /// Topics to probe, and those of the current probes.
+    /// Topics whose expected retained message the other broker has not sent. They move to `probes` while the bridge
+    /// subscribes to them singly, to check for a deletion.
     missing: Vec<String>,
     probes: Vec<String>,
-    /// How often the current probes have had no answer, and whether messages have come since they were last sent.
+    /// How many rounds of single-topic subscriptions in a row have brought no retained message. `has_traffic` says
+    /// whether any message has arrived in the current round.
     silent_probes: u32,
     has_traffic: bool,
-    /// Whether the other broker had no backlog at the last lull, and whether a message that has waited has come since.
+    /// Whether the other broker had no backlog when it last fell silent. `has_backlog` says whether a message that was
+    /// queued before this connection has arrived since.
     is_drained: bool,
     has_backlog: bool,
     /// Whether the other broker has sent the retained messages of the subscriptions.
     is_settled: bool,
     began: Instant,
     quiet_since: Instant,
-    /// Topics at the other broker whose messages have to be cleared here.
+    /// Topics whose retained message the other broker has deleted, by their names there. The caller deletes them here.
     pub cleared: Vec<String>,
 }
 
 impl CatchUp {
-    /// Begins the comparison. `topics` are those of this side that have a retained message and go out.
+    /// Begins the comparison. `topics` are the local topics that have a retained message and are bridged outward.
     pub fn new(
         ledger: &mut Ledger,
         (outward, inward): (BridgedTopics, BridgedTopics),
@@ -189,7 +197,8 @@ impl CatchUp {
                 State::Settled if !session_present => State::Owed,
                 state => state,
             };
-            // If the topic comes in under another name, its value is not one that this side has to clear.
+            // Remembered topics are compared too, to find local deletions. A topic that comes in under a different
+            // local name is skipped, because this node must not delete its retained message at the other broker.
             let source =
                 outward.source(topic).filter(|source| comes_in.as_ref().is_none_or(|it| it == source));
             topics.extend(source);
@@ -231,13 +240,13 @@ impl CatchUp {
         }
     }
 
-    /// Notes that retained messages may still be on their way.
+    /// Restarts the wait for the other broker to fall silent, because retained messages may still be coming.
     pub fn handle_delay(&mut self, now: Instant) {
         self.quiet_since = now;
     }
 
-    /// Returns whether a message is only the answer to a subscription, and tells this side nothing new. In doubt it is
-    /// not, unless it would replace a newer value.
+    /// Returns whether the other broker sends a known retained message only because the bridge has subscribed again. In
+    /// doubt the result is `false`, unless the message would replace a newer local value.
     pub fn is_repetition(&self, ledger: &Ledger, message: IncomingRetained<'_>, near: &impl Near) -> bool {
         let IncomingRetained { topic, value, qos, source } = message;
         let Some(here) = self.near_value(ledger, topic, near).filter(|_| source != RetainedOrigin::Earlier)
@@ -250,11 +259,12 @@ impl CatchUp {
         };
         let was_known = value != NONE && (value == *awaited || value == entry.far);
         if value == here {
-            // The bridge has sent this value on this connection. One that has crossed it may not be stored here yet.
+            // Whether this is the echo of a value that the bridge has sent on this connection. The echo could overwrite
+            // a newer value that this node has not stored yet.
             let is_own = value == entry.far && value != *awaited && self.goes_back(topic);
             return was_known && (is_own || qos == QoS::AtMostOnce || source == RetainedOrigin::Current);
         }
-        // The value may be one of several that this side has sent without a confirmation.
+        // The message may be the echo of one of several unconfirmed values that the bridge has sent.
         let may_be_own = qos == QoS::AtMostOnce && matches!(entry.state, State::Sending | State::Owed);
         (was_known || may_be_own) && self.goes_back(topic)
     }
@@ -277,12 +287,13 @@ impl CatchUp {
         }
         let mut entry = ledger.entries.get(name).copied().unwrap_or_default();
         let has_crossed = entry.state == State::Sending || awaited.is_some_and(|far| far != entry.far);
-        // A value that was sent and accepted meanwhile has replaced this one there.
+        // Record the other broker's value, unless it is an old one that a value from this node has replaced meanwhile.
         if fate != Fate::Known || !has_crossed {
             entry.far = value;
         }
         match fate {
-            // The other broker ends with the value that has crossed this one, unless it gets this one back.
+            // Both sides have sent a value at once, and would end up swapped. The incoming value is sent back, so that
+            // both keep it.
             Fate::Passed if has_crossed && !self.is_settled => {
                 (entry.near, entry.state) = (value, State::Owed);
                 self.later_candidates.extend(self.inward.rename(topic));
@@ -303,7 +314,8 @@ impl CatchUp {
         }
     }
 
-    /// Returns whether a PINGREQ has to be sent to this node, behind the messages that were passed to it.
+    /// Returns whether to send this node a PINGREQ, whose answer shows that it has handled the forwarded retained
+    /// messages.
     pub fn poll_ping(&mut self) -> bool {
         let is_due = self.storing.is_empty() && !self.arrived.is_empty();
         if is_due {
@@ -312,8 +324,8 @@ impl CatchUp {
         is_due
     }
 
-    /// Handles the PINGRESP of this node. A value that it has refused, renamed or had no room for must not count as
-    /// changed here later.
+    /// Handles this node's PINGRESP: records what the node has really stored for the forwarded retained messages. A
+    /// message that it has refused, renamed or had no room for must not look like a local change later.
     pub fn handle_stored(&mut self, ledger: &mut Ledger, near: &impl Near) {
         for name in std::mem::take(&mut self.storing) {
             let here = Topic::new(&name).ok().and_then(|topic| self.near_value(ledger, topic, near));
@@ -323,8 +335,8 @@ impl CatchUp {
         }
     }
 
-    /// Handles a value of this side's topic that has waited in the session. Its clearing may have gone ahead with QoS 0
-    /// or been dropped, and then neither the store nor the ledger names the topic.
+    /// Handles a retained message from the local session's backlog, and compares its topic again if it is deleted by
+    /// now. The deletion may have overtaken it with QoS 0 or been dropped, and then no other record names the topic.
     pub fn handle_waited(&mut self, topic: Topic<'_>, near: &impl Near) {
         let name = topic.as_str();
         if near.value(topic) == NONE
@@ -336,7 +348,7 @@ impl CatchUp {
         }
     }
 
-    /// Handles a value that is about to be sent to this topic of the other broker.
+    /// Notes that a retained message with the digest `value` is about to be sent to `topic` at the other broker.
     pub fn handle_sending(&mut self, ledger: &mut Ledger, topic: &str, value: Digest) {
         self.arrived.remove(topic);
         self.storing.remove(topic);
@@ -344,7 +356,7 @@ impl CatchUp {
         ledger.set(topic, RetainedEntry { near: value, state: State::Sending, ..entry });
     }
 
-    /// Handles the end of a value's way to the other broker.
+    /// Records in `ledger` whether the other broker has accepted a retained message of the bridge.
     pub fn handle_sent(&mut self, ledger: &mut Ledger, subject: &GateSubject, is_accepted: bool) {
         let (topic, Some(value)) = (subject.name.as_str(), subject.retained) else { return };
         let is_retained = is_accepted && !subject.is_stripped;
@@ -354,7 +366,7 @@ impl CatchUp {
         }
         match entry.state {
             State::Sending if entry.near == value => entry.state = State::Settled,
-            // A message that was held back has replaced a newer value.
+            // A postponed message has overwritten a newer value at the other broker, so the newer value is sent again.
             State::Settled if is_retained && entry.near != value && subject.was_held => {
                 entry.state = State::Owed;
                 self.candidates.extend(Topic::new(topic).ok().and_then(|topic| self.outward.source(topic)));
@@ -365,8 +377,8 @@ impl CatchUp {
         ledger.set(topic, entry);
     }
 
-    /// Handles a subscription that the other broker refuses, so that nothing is known of its topics. `None` stands for
-    /// all topics.
+    /// Stops expecting the retained message of `topic`, because the other broker has refused the subscription. `None`
+    /// stands for all topics.
     pub fn handle_refused(&mut self, topic: Option<&str>) {
         match topic {
             Some(topic) => drop(self.awaited.remove(topic)),
@@ -383,13 +395,15 @@ impl CatchUp {
         }
     }
 
-    /// Returns whether the other broker has been quiet for long enough. A PINGRESP then shows that it is not just slow.
+    /// Returns whether retained messages are awaited and the other broker has sent none for `QUIET`. The caller then
+    /// pings that broker, to check that it is not just slow.
     pub fn is_quiet(&self, now: Instant) -> bool {
         !(self.is_settled && self.probes.is_empty() && self.missing.is_empty())
             && now >= self.quiet_since + QUIET
     }
 
-    /// Looks for messages that the other broker has cleared. A `lull` ends the wait for requested messages.
+    /// Looks for retained messages that the other broker has deleted. `lull` is set when that broker has answered a
+    /// ping after a silence, which ends the wait for the requested messages.
     pub fn poll_inward(
         &mut self,
         ledger: &mut Ledger,
@@ -428,8 +442,8 @@ impl CatchUp {
         }
     }
 
-    /// Offers some of the values that this side has changed. Call this only after the messages that have waited in the
-    /// session. Returns whether more can be done at once.
+    /// Queues a batch of locally changed retained messages for the other broker. Call this only after the session's
+    /// backlog was sent. Returns whether to call again at once.
     pub fn poll_outward(&mut self, ledger: &Ledger, near: &impl Near, maximum_qos: QoS) -> bool {
         for _ in 0..TURN {
             let Some(name) = self.candidates.pop() else { return false };
@@ -450,8 +464,10 @@ impl CatchUp {
         !(self.is_settled && self.candidates.is_empty() && self.missing.is_empty() && self.probes.is_empty())
     }
 
-    /// A broker drops the answer to a probe if its queue for the bridge is full, be it with other answers. So a topic
-    /// is probed again unless none of the probes was answered. Silence proves nothing while answers may still wait there.
+    /// Ends the current single-topic subscriptions, and decides whether their missing retained messages were deleted.
+    ///
+    /// A broker drops a retained message if its queue for the bridge is full, even of other retained messages. So the
+    /// topics are checked again unless none of them brought a message and the other broker has no backlog.
     fn end_probes(&mut self, ledger: &mut Ledger, subscriptions: &mut Subscriptions, near: &impl Near) {
         let is_silent = self.probes.iter().all(|topic| self.awaited.contains_key(topic));
         self.silent_probes = if is_silent { self.silent_probes + u32::from(self.is_drained) } else { 0 };
@@ -493,7 +509,8 @@ impl CatchUp {
         }
     }
 
-    /// Returns whether the other broker has not sent a value that this side still has from the last connection.
+    /// Returns whether the other broker has not sent again the retained message of `name`, which this node still has
+    /// unchanged from the last connection.
     fn is_missing(&self, ledger: &Ledger, name: &str, near: &impl Near) -> bool {
         let here = Topic::new(name).ok().and_then(|topic| self.near_value(ledger, topic, near));
         self.awaited.get(name).zip(ledger.entries.get(name)).is_some_and(|(awaited, entry)| {
@@ -501,7 +518,7 @@ impl CatchUp {
         })
     }
 
-    /// Returns whether the other broker has to get the value of this side's topic.
+    /// Returns whether the local retained message of `topic`, or its deletion, must be sent to the other broker.
     fn has_changed(&self, ledger: &Ledger, topic: Topic<'_>, near: &impl Near) -> bool {
         let Some(name) = self.outward.rename(topic) else { return false };
         let (entry, here) = (ledger.entries.get(&name).copied().unwrap_or_default(), near.value(topic));
@@ -513,7 +530,8 @@ impl CatchUp {
         entry.state == State::Owed || entry.near != here
     }
 
-    /// Returns this side's value for a topic of the other broker, or `None` if the topic does not come in.
+    /// Returns the digest of the local retained message for a topic of the other broker, or `None` if the topic is not
+    /// bridged inward.
     fn near_value(&self, ledger: &Ledger, topic: Topic<'_>, near: &impl Near) -> Option<Digest> {
         let name = self.inward.rename(topic)?;
         match self.arrived.contains(topic.as_str()) || self.storing.contains(topic.as_str()) {
@@ -529,7 +547,7 @@ impl CatchUp {
 }
 
 impl Ledger {
-    /// Creates a ledger with the entries of an earlier start.
+    /// Creates a ledger with the entries that an earlier incarnation has saved.
     pub fn with(entries: HashMap<String, RetainedEntry>) -> Ledger {
         Ledger { entries, ..Ledger::default() }
     }

@@ -1,4 +1,5 @@
-//! One lane of a bridge. It opens both connections, and relays packets between them. `lanes` runs the lanes of a bridge.
+//! One lane of a bridge: a connection to this node and one to the other broker, with the loop that forwards packets
+//! between them. A bridge has an ordinary lane, and may have a second one for urgent topics. `lanes` runs both.
 
 mod dialing;
 mod hub;
@@ -40,33 +41,35 @@ use crate::machine::{clock, spawn_blocking};
 use crate::net::packet_stream::{PacketStream, StreamProgress};
 use crate::store::DataDir;
 
-/// Most bytes that wait for one side. Above it the other side is not read.
+/// Most bytes that wait to be written to one side of the bridge. Above this limit, the opposite side is not read.
 const BACKLOG_MAX: usize = 256 << 10;
 /// Most bytes of messages that this node has not accepted yet. Above it the other broker is not read.
 const UNACCEPTED_MAX: usize = 32 << 20;
 
-/// One lane of a bridge. It passes on messages of all bridged topics, because they may have waited since before a change.
+/// A bridge's pair of connections for either its urgent or its ordinary topics. It forwards messages on all bridged
+/// topics, because they may have been queued before the list of urgent topics changed.
 struct BridgeLane {
     config: BridgeConfig,
     options: BridgeOptions,
     /// All bridged topics.
     mappings: Vec<TopicMapping>,
-    /// The topics for which it gets new messages.
+    /// The topics, urgent or ordinary, whose new messages take this pair of connections.
     topics: LaneTopics,
     node: Node,
     remote: Remote,
     /// The client identifier at the other broker.
     client_id: String,
     local: LocalSession,
-    /// The mark of messages if both clusters have the same name.
+    /// A random name that replaces the cluster name in the properties that prevent loops, if both clusters have the
+    /// same name.
     own_mark: String,
-    /// Whether the last attempt has connected without the bridge bit.
+    /// Whether the last attempt has connected without the bit in a 3.1.1 CONNECT that identifies a bridge.
     lacks_bridge_bit: bool,
     /// Whether the session on this node is new, and has not been used with the other broker.
     is_new: bool,
-    /// Whether the other broker had too much when the last connection ended.
+    /// Whether the other broker was signalling overload when the last connection ended.
     was_overloaded: bool,
-    /// Whether the next connection should follow soon, because it tests a suspect.
+    /// Whether to reconnect soon, to go on looking for a packet that makes the other broker disconnect.
     retries_soon: bool,
     lasting: Lasting,
     memory: Option<Memory>,
@@ -90,7 +93,7 @@ enum RunError {
     NoEdge,
     #[error("the other broker does not know the bridge bit of 3.1.1")]
     NoBridgeBit {
-        /// Whether it has said so. Otherwise it has only closed the connection.
+        /// Whether the other broker has refused the protocol version in a CONNACK, and not just failed to answer.
         is_certain: bool,
     },
     #[error("the other broker did not answer CONNECT with CONNACK")]
@@ -115,7 +118,7 @@ enum RunError {
 }
 
 impl RunError {
-    /// Returns whether the other side has ended the connection.
+    /// Classifies the error by whether the other broker has closed the connection.
     fn cause(&self) -> Cause {
         use io::ErrorKind::{BrokenPipe, ConnectionAborted, ConnectionReset, UnexpectedEof};
         match self {
@@ -138,13 +141,14 @@ impl RunError {
 }
 
 impl BridgeLane {
-    /// Creates the ordinary lane of a bridge. It reads files.
+    /// Creates the lane (pair of connections) for a bridge's non-urgent topics. It reads the password and TLS files.
     fn ordinary(config: BridgeConfig, options: BridgeOptions, node: Node) -> Result<BridgeLane, RemoteError> {
         let remote = Remote::new(&config, &options)?;
         Ok(BridgeLane::new(Lane::Ordinary, config, options, node, remote))
     }
 
-    /// Creates the urgent lane beside this one. The state topics belong to the ordinary lane, which connects last.
+    /// Creates the second lane (pair of connections), for urgent topics. It has no state topics: the ordinary lane
+    /// publishes the bridge's state, because it connects last.
     fn urgent(&self) -> BridgeLane {
         let (config, node) = (self.config.clone(), self.node.clone());
         let options =
@@ -193,12 +197,13 @@ impl BridgeLane {
         }
     }
 
-    /// Returns the session of a lane of this bridge on this node.
+    /// Returns this bridge's local session for its urgent or its ordinary topics.
     fn session(&self, lane: Lane) -> LocalSession {
         LocalSession::new(self.node.broker.clone(), &self.config.name, &self.node.name, lane)
     }
 
-    /// Takes over what an earlier start has left, as far as it agrees with the configuration.
+    /// Subscribes the local session and loads the state file, dropping what no longer fits the configuration. `own` has
+    /// the filters of this lane (urgent or ordinary), and `other` those of the other lane.
     async fn prepare(&mut self, own: &LaneShare, other: &LaneShare, dir: Option<Arc<DataDir>>) {
         self.local.filters.clone_from(&own.outward);
         let (name, outward) = (&self.config.name, BridgedTopics::outward(&self.mappings));
@@ -226,10 +231,12 @@ impl BridgeLane {
                 Memory::open(dir, &self.config, &self.mappings, &self.topics, &self.client_id).await;
             (self.memory, saved) = (Some(memory), content);
         }
-        // A node that has lost the session may have lost its retained messages, too. That must not clear them there.
+        // A node that has lost the session may have lost its retained messages, too. The saved digests are then
+        // discarded, or the bridge would delete those messages at the other broker.
         self.lasting.ledger = Ledger::with(if was_present { saved.retained } else { Default::default() });
         self.lasting.ledger.has_changed = !was_present;
-        // A bridge without a file does not know which lane has had a filter before.
+        // Without a state file, it is unknown whether the urgent or the ordinary session had a filter before. So each
+        // session unsubscribes from the filters of the other.
         saved.filters.extend(other.inward.iter().map(|(filter, _)| filter.clone()));
         self.lasting.subscriptions = Subscriptions::new(own.inward.clone(), saved.filters);
         self.flush().await;
@@ -265,7 +272,8 @@ impl BridgeLane {
         }
     }
 
-    /// Uses a connection until it ends, or until the lane is no longer needed. It sends the reports of an `uplink`.
+    /// Connects to this node, and forwards packets until a connection ends or this lane (pair of connections) is no
+    /// longer needed. With an `uplink`, it also sends the edge node's status reports to the hub.
     async fn serve(
         &mut self,
         (mut remote, accepted): (PacketStream, Accepted),
@@ -284,12 +292,12 @@ impl BridgeLane {
         remote.output.extend_from_slice(&state_topic::connected(topic, peer.retain, peer.version));
         let keep_alive = accepted.keep_alive;
         let mut exchange = self.begin_exchange(accepted).await;
-        // The ordinary lane connects last.
+        // The connection for ordinary topics opens after the one for urgent topics, so the whole bridge is up now.
         if self.topics.lane == Lane::Ordinary {
             self.node.metrics.up.with_label_values(&[&self.config.name]).set(1);
             tracing::info!(bridge = self.config.name, address = self.config.address, "bridge connected");
         }
-        // The pure parts do not know the bridge's name, which their lines in the log need.
+        // The span adds the bridge's name to the log entries of the state machines, which do not know it.
         let span = tracing::error_span!("bridge", name = self.config.name);
         let result = self
             .relay(&mut exchange, &mut remote, &mut local, keep_alive, uplink, states)
@@ -312,12 +320,12 @@ impl BridgeLane {
 
     async fn begin_exchange(&mut self, accepted: Accepted) -> BridgeExchange {
         let Accepted { mut peer, session_present, has_identifiers, .. } = accepted;
-        // If this node refuses a message, it closes the local connection, and the message would come again on the next
-        // one.
+        // The bridge applies this node's limits itself. Otherwise the node would close the local connection on a
+        // message, and that message would come again after each reconnect.
         let limits = self.node.broker.context.limits();
         let Capabilities { max_qos: maximum_qos, retain_available: retain, .. } = limits.capabilities;
         let here = Here { max_packet_size: limits.max_packet_size, retain, maximum_qos };
-        // An identifier of at most four bytes on the wire.
+        // A random Subscription Identifier for this connection. 28 bits fit a Variable Byte Integer.
         let identifier =
             NonZeroU32::new(getrandom::u32().unwrap_or_default() >> 4).filter(|_| has_identifiers);
         let retain_handling = if retain { RetainHandling::Send } else { RetainHandling::SendIfNew };
@@ -363,7 +371,8 @@ impl BridgeLane {
         )
     }
 
-    /// Passes packets on until a connection breaks, or until the lane is no longer needed.
+    /// Forwards packets until a connection breaks. Returns `Ok` when the connections for urgent topics are no longer
+    /// needed.
     async fn relay(
         &mut self,
         exchange: &mut BridgeExchange,
@@ -383,10 +392,10 @@ impl BridgeLane {
             remote.output.extend_from_slice(&uplink.report(self.waiting(), true));
         }
         if batcher.is_some() {
-            // Its answer shows the round trip.
+            // The PINGRESP lets the watchdog measure the round trip to the hub.
             exchange.gate.ping();
         }
-        // Messages that have waited there may have come together with CONNACK.
+        // Messages that the other broker had queued may have come together with CONNACK.
         self.read_remote(exchange, remote)?;
         loop {
             self.keep_in_step(states)?;
@@ -421,7 +430,8 @@ impl BridgeLane {
                     heard = clock::now();
                     self.read_remote(exchange, remote)?;
                 } else if batcher.is_some() && remote.output.len() > Batcher::room(0) {
-                    // A large message may take minutes, and the system takes its bytes only as they arrive.
+                    // Progress in writing counts as a sign of life: a large message may take minutes, and the kernel
+                    // accepts more bytes only as earlier ones reach the hub.
                     heard = clock::now();
                 },
                 progress = local.progress(read_local) => drop(progress.map_err(LocalError::Lost)?),
@@ -436,7 +446,8 @@ impl BridgeLane {
                         return Ok(());
                     }
                     if batcher.is_some() && !self.lasting.subscriptions.keeps_former {
-                        // A hub refuses this while other nodes replay messages for the session.
+                        // Retried, because a hub refuses to unsubscribe while other nodes replay messages for the
+                        // session.
                         self.lasting.subscriptions.unsubscribe_former();
                     }
                     exchange.gate.ping();
@@ -456,7 +467,8 @@ impl BridgeLane {
         }
     }
 
-    /// Tells the other lane when this one has subscribed, and follows that one.
+    /// Coordinates the bridge's urgent and ordinary connections (lanes). Publishes whether this lane has subscribed,
+    /// and ends its former subscriptions once the other lane has. Fails if the other lane has ended.
     fn keep_in_step(&mut self, states: &watch::Sender<LaneStates>) -> Result<(), RunError> {
         let (lane, subscriptions) = (self.topics.lane, &mut self.lasting.subscriptions);
         states.send_if_modified(|states| states.note_granted(lane, subscriptions.are_granted()));
@@ -467,7 +479,8 @@ impl BridgeLane {
         if states.has_ended { Err(RunError::OtherLane) } else { Ok(()) }
     }
 
-    /// Returns whether this is an urgent lane without topics, in which no message is known to wait on either side.
+    /// Returns whether these connections are for urgent topics, no topic is urgent any more, and no message is known to
+    /// wait on either side.
     fn is_unused(&self, exchange: &BridgeExchange) -> bool {
         self.topics.lane == Lane::Urgent
             && self.topics.urgent.is_empty()
@@ -477,7 +490,7 @@ impl BridgeLane {
             && self.local.is_unused()
     }
 
-    /// Returns the number of messages that wait on this node in both lanes.
+    /// Returns the number of messages in the bridge's urgent and ordinary sessions on this node.
     fn waiting(&self) -> usize {
         Lane::BOTH.into_iter().map(|lane| self.session(lane).backlog()).sum()
     }

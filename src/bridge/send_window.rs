@@ -1,8 +1,8 @@
-//! The QoS 1 and 2 messages of one direction, until their target has answered for good. It is pure.
+//! Keeps the QoS 1 and 2 messages of one direction until their target accepts or finally refuses them. It is pure.
 //!
-//! A refusal for now is not passed to the source, which would take it for the end of the delivery [MQTT-4.4.0-2]. The
-//! window waits for the answers to the other messages in flight, pauses, and sends the refused ones again in order.
-//! The connections stay open, so the other direction goes on.
+//! A temporary refusal is not passed to the source, which would take it for the end of the delivery [MQTT-4.4.0-2]. The
+//! window waits for the answers to the other messages in flight, pauses, and sends the refused ones again in order. The
+//! connections stay open, so the other direction goes on.
 //!
 //! | answer | the message is |
 //! |---|---|
@@ -11,8 +11,8 @@
 //! | any other error | lost |
 //!
 //! A RumorMQ that has refused a message with 0x97 accepts no later one before it, see
-//! [`KEEP_ORDER`](crate::broker::KEEP_ORDER). Another broker may. A message with QoS 1 that has overtaken in this way is
-//! sent again in its place.
+//! [`KEEP_ORDER`](crate::broker::KEEP_ORDER). Another broker may. A message with QoS 1 that has overtaken in this way
+//! is sent again in its place.
 //!
 //! `handle_*` takes input, and fills `output` as `poll` does.
 
@@ -25,32 +25,34 @@ use crate::codec;
 use crate::codec::packet::{Ack, PacketId, QoS, ReasonCode};
 use crate::codec::{AckKind, PlainAck};
 
-/// The pauses after refusals in a row.
+/// The pauses before refused messages are sent again. They grow with each round of refusals in a row.
 const PAUSES: Backoff = Backoff::from_millis(250, 5000);
-/// The time after a refusal for now in which messages go one at a time, so that none can overtake.
+/// How long messages are sent one at a time after the target has signalled overload, so that none can overtake.
 const CALM: Duration = Duration::from_secs(10);
-/// The number of refusals without a cause after which a message is lost if no other can be tried.
+/// After this many refusals, a further one with an unspecific reason code drops the message. This applies only to a
+/// window so small that refused messages could block all others.
 const REFUSALS_MAX: u32 = 8;
 /// The flags in the first byte of a PUBLISH.
 const RETAIN: u8 = 0b0001;
 const DUP: u8 = 0b1000;
 
-/// The window of one direction on one pair of connections.
+/// The QoS 1 and 2 messages in flight in one direction of a bridge. It resends temporarily refused messages in order.
 pub struct SendWindow {
     /// Most messages in flight.
     capacity: usize,
-    /// The messages, oldest first in each: those with an answer that are to be sent again, those in flight, and those
-    /// that are to be sent.
+    /// The messages that the target has answered and that must be sent again. `sent` has the messages in flight, and
+    /// `waiting` those still to send, oldest first.
     refused: Vec<Unfinished>,
     sent: VecDeque<Unfinished>,
     waiting: VecDeque<Unfinished>,
-    /// Messages that the [gate](super::gate) holds back. No other waits for them.
+    /// Messages that the [gate](super::gate) postpones because the other broker disconnects on them. They block no
+    /// others.
     held: Vec<Unfinished>,
-    /// The packet identifiers and the bytes of all these messages.
+    /// The packet identifiers of all messages in the window. `bytes` is the total size of these messages.
     ids: HashSet<PacketId>,
     bytes: usize,
     numbered: u64,
-    /// The pauses in a row, and the seed of their jitter.
+    /// The number of pauses after refusals since the target last accepted a message. `seed` varies their length.
     pauses: u32,
     seed: u64,
     paused_until: Instant,
@@ -60,7 +62,7 @@ pub struct SendWindow {
 }
 
 struct Unfinished {
-    /// The place in the order of messages.
+    /// The sequence number by which refused messages are put back in order.
     number: u64,
     id: PacketId,
     qos: QoS,
@@ -78,10 +80,10 @@ pub enum AckVerdict {
     Accepted,
     /// The message is sent again, so its source must not get the answer.
     Kept {
-        /// Whether the refusal is the first for some time.
+        /// Whether this is the first refusal for some time, and should be logged.
         is_news: bool,
     },
-    /// The message will not arrive.
+    /// The target has refused the message permanently.
     Lost {
         /// The topic at the target, if the message was sent on this connection.
         topic: Option<String>,
@@ -153,13 +155,13 @@ impl SendWindow {
         }
     }
 
-    /// Handles a message that the gate holds back.
+    /// Stops counting a message as in flight, because it is postponed after the other broker has disconnected on it.
     pub fn handle_held(&mut self, id: PacketId) {
         let message = self.take_sent(id);
         self.held.extend(message);
     }
 
-    /// Handles a message that the gate sets aside.
+    /// Removes a message that is dropped because the other broker disconnects on it.
     pub fn handle_set_aside(&mut self, id: PacketId) {
         if let Some(message) = self.take_sent(id) {
             self.finish(&message);
@@ -200,12 +202,13 @@ impl SendWindow {
         !(self.refused.is_empty() && self.waiting.is_empty())
     }
 
-    /// Returns the bytes of the messages that the target has not answered for good.
+    /// Returns the bytes of the messages that the target has not yet accepted or finally refused.
     pub fn bytes(&self) -> usize {
         self.bytes
     }
 
     fn push(&mut self, id: PacketId, qos: QoS, frame: &[u8], now: Instant) {
+        debug_assert!(qos != QoS::AtMostOnce, "a QoS 0 message must not enter the window");
         // Brokers of 3.1.1 may repeat a message whose acknowledgement is late.
         if !self.ids.insert(id) && frame[0] & DUP != 0 {
             return;
@@ -218,7 +221,7 @@ impl SendWindow {
     }
 
     fn pass(&mut self, frame: &[u8]) {
-        // A repetition that has crossed the PUBREC would be a new message after the PUBREL.
+        // A PUBREL removes a queued retransmission of its message, which the target would take for a new message.
         if let Some((ack, _)) = PlainAck::split(frame).filter(|(ack, _)| matches!(ack.kind, AckKind::PubRel))
             && let id = ack.to_ack().packet_id
             && self.ids.contains(&id)
@@ -277,7 +280,8 @@ impl SendWindow {
     }
 }
 
-/// Removes the retain flag from the `earlier` messages whose value the packet `newer` replaces.
+/// If `newer` is a retained PUBLISH, clears the retain flag of the `earlier` messages on its topic, so that resending
+/// them cannot overwrite it.
 fn supersede<'a>(earlier: impl Iterator<Item = &'a mut Unfinished>, newer: &[u8]) {
     if codec::is_publish(newer) && newer[0] & RETAIN != 0 {
         let topic = topic_of(newer);

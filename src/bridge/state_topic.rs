@@ -9,7 +9,8 @@ pub fn will(topic: Option<&str>, qos: QoS, retain: bool) -> Option<Will<'_>> {
     Some(Will { topic: Topic::new(topic?).ok()?, payload: b"0", qos, retain, properties: Properties::NONE })
 }
 
-/// Returns the PUBLISH that follows CONNACK, or nothing. It has QoS 0, because all packet identifiers belong to the other side.
+/// Returns the encoded PUBLISH of `1` (connected), or no bytes without a state topic. It has QoS 0, because the bridge
+/// forwards packet identifiers unchanged and has none of its own.
 pub fn connected(topic: Option<&str>, retain: bool, version: ProtocolVersion) -> Vec<u8> {
     let Some(Will { topic, properties, .. }) = will(topic, QoS::AtMostOnce, retain) else {
         return Vec::new();

@@ -17,20 +17,22 @@ use crate::codec::packet::{
 };
 use crate::topic::{Topic, TopicFilter};
 
-/// Most filters that are tried for one topic. These are all filters that match a topic of up to six levels.
+/// Most filters that the bridge guesses and unsubscribes from, to stop one unwanted topic. This covers all filters that
+/// match a topic of up to six levels.
 const GUESSES_MAX: usize = 256;
-/// Most filters that are tried within [`GUESS_PERIOD`].
+/// Most guessed filters that the bridge unsubscribes from within [`GUESS_PERIOD`].
 const GUESSED_MAX: usize = 4096;
 const GUESS_PERIOD: Duration = Duration::from_secs(600);
-/// Most topics that wait for their filters to be tried.
+/// Most unwanted topics that wait for the bridge to unsubscribe from the filters that could match them.
 const UNMATCHED_MAX: usize = 64;
 
 /// The subscriptions at the other broker. They outlast the connections.
 pub struct Subscriptions {
     configured: Vec<(String, QoS)>,
-    /// The filters that the session may have.
+    /// The filters to which the bridge's session at the other broker may be subscribed.
     pub known: BTreeSet<String>,
-    /// Whether a new connection keeps the former filters, because the other lane may not have taken them over.
+    /// Whether to stay subscribed to filters that are no longer configured, because the bridge's other session (urgent
+    /// or ordinary) may not have taken them over yet.
     pub keeps_former: bool,
     has_refusal: bool,
     /// Topics of messages that no configured filter matches.
@@ -45,10 +47,9 @@ pub struct Subscriptions {
     pub to_remote: Vec<u8>,
 }
 
-/// The form of the requests on one connection.
+/// The options for the SUBSCRIBE packets on one connection.
 #[derive(Clone, Copy)]
 pub struct Options {
-    /// The protocol version.
     pub version: ProtocolVersion,
     /// Highest QoS.
     pub maximum_qos: QoS,
@@ -58,7 +59,7 @@ pub struct Options {
     pub identifier: Option<NonZeroU32>,
 }
 
-/// The purpose of a request.
+/// The purpose of a SUBSCRIBE or UNSUBSCRIBE that the bridge sends to the other broker.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum RequestPurpose {
     /// Subscribes to a configured filter.
@@ -70,7 +71,7 @@ pub enum RequestPurpose {
 }
 
 impl Subscriptions {
-    /// Creates the subscriptions of a bridge. `known` has the filters of earlier starts of the node.
+    /// Creates the subscriptions of a bridge. `known` has the filters of earlier incarnations of the node.
     pub fn new(configured: Vec<(String, QoS)>, mut known: BTreeSet<String>) -> Subscriptions {
         known.extend(configured.iter().map(|(filter, _)| filter.clone()));
         Subscriptions {
@@ -125,15 +126,16 @@ impl Subscriptions {
             .then_some(!self.has_refusal)
     }
 
-    /// Handles a message that no configured filter matches.
+    /// Notes a topic that no configured filter matches, so that `poll` unsubscribes from the filters that could match
+    /// it.
     pub fn handle_unmatched(&mut self, topic: Topic<'_>) {
         if self.unmatched.len() < UNMATCHED_MAX && !self.guessed.contains(topic.as_str()) {
             self.unmatched.insert(topic.as_str().to_owned());
         }
     }
 
-    /// Handles the end of a request for a filter. `reason` is `None` if the other broker hangs up on the request.
-    /// Returns its purpose.
+    /// Handles the outcome of a SUBSCRIBE or UNSUBSCRIBE, and returns its purpose. `reason` is `None` if the other
+    /// broker disconnects on the packet.
     pub fn handle_outcome(
         &mut self,
         id: PacketId,
@@ -143,7 +145,7 @@ impl Subscriptions {
         let request = self.pending.remove(&id)?;
         self.has_refusal |= request == RequestPurpose::Configured && reason.is_none_or(ReasonCode::is_error);
         if request == RequestPurpose::Probe {
-            // The answer to the removal of an earlier probe may have come after this one was sent.
+            // A late UNSUBACK for an earlier subscription to this topic may have removed the filter from `known`.
             self.known.insert(filter.to_owned());
         }
         if request == RequestPurpose::Removal && reason.is_some_and(|reason| !reason.is_error()) {
@@ -165,14 +167,14 @@ impl Subscriptions {
         self.subscribe(topic, configured.map_or(qos, |(_, qos)| *qos), RequestPurpose::Probe);
     }
 
-    /// Ends the subscription of a probe.
+    /// Ends the temporary subscription that `begin_probe` has made, unless `topic` is also a configured filter.
     pub fn end_probe(&mut self, topic: &str) {
         if !self.is_configured(topic) {
             self.unsubscribe(topic);
         }
     }
 
-    /// Returns whether all requests have ended.
+    /// Returns whether no SUBSCRIBE or UNSUBSCRIBE awaits its answer.
     pub fn is_answered(&self) -> bool {
         self.pending.is_empty()
     }
@@ -215,7 +217,8 @@ impl Subscriptions {
         self.to_remote.extend(encoded(&Packet::Unsubscribe(packet), self.options.version));
     }
 
-    /// Returns the packet identifier of a new request. They count down, because those of messages count up.
+    /// Registers a request, and returns its packet identifier. These count down, to avoid those of messages, which
+    /// count up.
     fn begin(&mut self, request: RequestPurpose) -> PacketId {
         let packet_id = PacketId::new(self.last_id.wrapping_sub(1)).unwrap_or(PacketId::MAX);
         self.last_id = packet_id.get();
@@ -227,7 +230,7 @@ impl Subscriptions {
 /// Returns filters that match a topic, those with few `+` first.
 fn matching_filters(topic: &str) -> Vec<String> {
     let levels: Vec<&str> = topic.split('/').collect();
-    // Each filter has the first level that may still become `+`, so that none is made twice.
+    // Each filter is paired with the index of its first level that may still become `+`, so that none is made twice.
     let mut filters = vec![(levels.clone(), 0)];
     let prefixes = (0..=levels.len()).take(GUESSES_MAX - 1);
     filters.extend(prefixes.map(|len| ([&levels[..len], &["#"]].concat(), 0)));

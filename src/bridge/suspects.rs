@@ -1,18 +1,18 @@
-//! Finds the packet that the other broker hangs up on, and tells that from a line that breaks. It is pure.
+//! Finds a packet that makes the other broker disconnect (hang up), and tells that from a failing network. It is pure.
 //!
 //! Packets become suspects when two connections in a row have ended without an answer to them. The [gate](super::gate)
 //! sends each suspect alone. An answer ends the suspicion at any stage.
 //!
 //! | stage | the suspect is | after a hang-up |
 //! |---|---|---|
-//! | `Tried` | sent alone; every third time after a line test | `Stripped` or `Held`, if it is the ninth |
+//! | `Tried` | sent alone; every third time after a connection test | `Stripped` or `Held`, if it is the ninth |
 //! | `Stripped` | sent without its retain flag | `Held` |
 //! | `Held` | sent again after a growing pause; other packets go on | `Held`; but `Last` once another message is accepted |
 //! | `Last` | sent once more | `SetAside` |
 //!
-//! A line test shows that the connection carries twice the bytes of the suspect, and lasts much longer than it did
-//! with the suspect. A break during the test shows that the line is at fault: the count begins again, and more hang-ups
-//! are needed. Requests stay `Held`, because they block nothing.
+//! A connection test shows that the connection carries twice the bytes of the suspect, and lasts much longer than it
+//! did with the suspect. A break during the test shows that the network is at fault: the count begins again, and more
+//! hang-ups are needed. SUBSCRIBE and UNSUBSCRIBE stay `Held`, because they block nothing.
 
 use std::collections::{HashMap, HashSet};
 use std::time::{Duration, Instant};
@@ -23,35 +23,38 @@ use crate::codec::packet::ReasonCode;
 use crate::expiring_map::{ExpiringMap, WhenFull};
 use crate::suspicion::Suspicion;
 
-/// If more messages than this fail alike and none passes, the other broker is at fault, and all wait. If fewer fill its
-/// window, no other can be tried, so the oldest is given up.
+/// If more messages than this fail and none is accepted, the bridge blames the other broker and keeps them all. If at
+/// most this many failing messages fill the in-flight window, no further message can be tried, so the bridge drops the
+/// oldest.
 pub const FAILING_ALIKE_MAX: usize = 8;
-/// One of this many trials begins with a line test.
+/// One in this many retries of a suspected packet begins with a test of the connection by pings.
 const ROUND: u32 = 3;
-/// The number of hang-ups that convict a suspect, and the most after breaks in line tests.
+/// How many disconnects prove that a packet causes them: at first, and at most. The number rises whenever the
+/// connection also breaks in a test without the packet.
 const HANG_UPS: (u32, u32) = (3 * ROUND, 10 * ROUND);
-/// A line test lasts this many times as long as the last trial.
+/// A connection test lasts this many times as long as the last connection survived the suspected packet.
 const LINE_TEST_FACTOR: u32 = 8;
-/// The shortest line test and the longest.
+/// The shortest and the longest test of whether a connection is stable without the suspected packet.
 const LINE_TEST: (Duration, Duration) = (Duration::from_secs(1), Duration::from_secs(600));
-/// The first pause of a held suspect, and the longest. It doubles after each hang-up.
+/// The pauses before a packet that causes disconnects is retried. They double with each disconnect.
 const PAUSE: Backoff = Backoff::from_millis(10_000, 600_000);
-/// How long a topic's messages go without the retain flag, before the flag is tried again.
+/// How long the retain flag is left out for a topic, after the other broker has disconnected because of the flag.
 const STRIPPED_FOR: Duration = Duration::from_secs(3600);
-/// Most suspects, and most topics without the retain flag. Beyond it, all suspects or the oldest topic are forgotten.
+/// Most packets suspected of causing disconnects, and most topics that are sent without the retain flag. Beyond the
+/// limit, all suspected packets or the oldest topic are forgotten.
 const ENTRIES_MAX: usize = 65_536;
 
-/// The suspects of a bridge. They outlast its connections.
+/// The packets that are suspected of making the other broker disconnect. They are remembered across reconnects.
 pub struct Suspects {
     stages: HashMap<u64, Stage>,
     /// The packets without an answer when the last connection ended.
     unanswered: HashSet<u64>,
     /// The topics that the other broker accepts only without the retain flag, and until when that is assumed.
     stripped: ExpiringMap<String, ()>,
-    /// Until when that is assumed for all topics.
+    /// Until when the retain flag is left out on all topics, because the other broker seems to accept it on none.
     all_stripped: Option<Instant>,
     has_accepted_retained: bool,
-    /// Whether a suspect may be a `Held` message.
+    /// Whether any PUBLISH may be in the stage `Held`. The flag saves a search of `stages` on each acknowledgement.
     holds_messages: bool,
 }
 
@@ -77,43 +80,43 @@ enum Stage {
     SetAside,
 }
 
-/// The treatment of a packet.
+/// How to send a packet, depending on whether it is suspected of making the other broker disconnect.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum RetryPlan {
-    /// It is sent with others.
+    /// The packet is sent normally, together with others.
     Pass,
-    /// It is sent alone.
+    /// The packet is sent with no other packet in flight, to see whether it causes a disconnect.
     Alone {
-        /// The duration of the line test before it, if there is one.
+        /// How long to test the connection with pings before the packet is sent, if at all.
         line_test: Option<Duration>,
     },
-    /// It is held back.
+    /// The packet is postponed, and later packets overtake it.
     Hold,
-    /// It is never sent.
+    /// The packet is dropped.
     SetAside,
 }
 
-/// The state in which a connection has ended.
+/// What the bridge was waiting for when its connection to the other broker ended.
 pub enum Break<'a> {
     /// The packets with these keys had no answer, oldest first.
     Unanswered(Vec<u64>),
-    /// The line was tested for this suspect.
+    /// The connection broke while pings were testing it, before this suspected packet was sent.
     InLineTest(&'a GateSubject),
-    /// This suspect had been on its way alone for this time.
+    /// This suspected packet was the only one in flight, and had been sent this long before.
     InTrial(&'a GateSubject, Duration),
 }
 
 /// The way in which a connection has ended.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Cause {
-    /// The other side has closed it, with the reason code of its DISCONNECT if it has sent one.
+    /// The other broker has closed the connection, with the reason code of its DISCONNECT if it has sent one.
     HangUp(Option<ReasonCode>),
-    /// Anything else, such as silence.
+    /// The connection has ended in another way, such as a timeout.
     Other,
 }
 
 impl Suspects {
-    /// Returns the treatment of a packet.
+    /// Returns whether to send a packet normally, send it alone, postpone it or drop it.
     pub fn plan(&self, subject: &GateSubject, now: Instant) -> RetryPlan {
         match self.stages.get(&subject.key) {
             None => RetryPlan::Pass,
@@ -136,7 +139,8 @@ impl Suspects {
                 || self.all_stripped > Some(now))
     }
 
-    /// Handles the answer to a packet.
+    /// Stops suspecting a packet that the other broker has answered. An accepted message also shows that this broker
+    /// works, so postponed messages get their last try.
     pub fn handle_answer(&mut self, subject: &GateSubject, is_accepted: bool, now: Instant) {
         self.unanswered.remove(&subject.key);
         let stage = self.stages.remove(&subject.key);
@@ -154,13 +158,13 @@ impl Suspects {
         }
     }
 
-    /// Ends the suspicion of a packet.
+    /// Stops suspecting the packet `key` of causing disconnects.
     pub fn forget(&mut self, key: u64) {
         self.stages.remove(&key);
     }
 
-    /// Handles the end of a connection. Returns whether the search has come nearer to its end, so that the next
-    /// connection should follow soon.
+    /// Handles the end of a connection. Returns whether a packet may have caused it, so that the bridge should
+    /// reconnect soon to find out.
     pub fn handle_break(&mut self, state: Break<'_>, cause: Cause, now: Instant) -> bool {
         match (state, cause) {
             (Break::InLineTest(subject), _) => {
@@ -212,7 +216,7 @@ impl Suspects {
             is_message,
         };
         *stage = match *stage {
-            // A line sends no DISCONNECT.
+            // A reason code comes from the broker and not from a network fault, so it needs no further tests.
             _ if has_flag && reason == Some(ReasonCode::RetainNotSupported) => Stage::Stripped,
             _ if is_message && reason.is_some_and(blames_message) => Stage::SetAside,
             Stage::Tried { mut hang_ups, needed, .. } => match hang_ups.handle_failure(needed - 1, PAUSE) {
@@ -242,7 +246,7 @@ impl Suspects {
 }
 
 impl Cause {
-    /// Returns whether the other broker has said that it gets too much.
+    /// Returns whether the other broker's DISCONNECT has reported overload or an exceeded quota.
     pub fn is_overload(self) -> bool {
         use ReasonCode::{MessageRateTooHigh, QuotaExceeded, ReceiveMaximumExceeded, ServerBusy};
         matches!(

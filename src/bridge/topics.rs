@@ -5,7 +5,7 @@ use crate::access::lane::LaneTopics;
 use crate::codec::packet::QoS;
 use crate::topic::{Topic, TopicFilter};
 
-/// The first levels of the topics that are more than names to a node or to Mosquitto.
+/// The first topic levels that have a special meaning to RumorMQ or to Mosquitto.
 const SPECIAL_LEVELS: [&str; 6] = ["$SYS", "$CONTROL", "$delayed", "$sparkplug", "$share", "$queue"];
 
 /// Topics that cross the bridge. One side's prefix is replaced by the other's.
@@ -28,12 +28,12 @@ pub struct MappedSide {
     prefix: String,
 }
 
-/// The topics in one direction.
+/// The rules that select and rename the topics in one direction of a bridge.
 #[derive(Clone, Default)]
 pub struct BridgedTopics {
     rules: Vec<Rule>,
     is_outward: bool,
-    /// Topics of the other lane get no name.
+    /// Restricts the rules to the urgent or the ordinary topics. `rename` returns `None` for the others.
     lane: LaneTopics,
 }
 
@@ -86,7 +86,7 @@ impl BridgedTopics {
         BridgedTopics { rules: rules.collect(), is_outward: false, lane: LaneTopics::default() }
     }
 
-    /// Returns those of the topics that take one lane.
+    /// Returns these rules, restricted to the urgent or the ordinary topics as `lane` says.
     pub fn of_lane(&self, lane: &LaneTopics) -> BridgedTopics {
         BridgedTopics { lane: lane.clone(), ..self.clone() }
     }
@@ -101,7 +101,7 @@ impl BridgedTopics {
         })
     }
 
-    /// Returns the topic that gets this name on the target side.
+    /// Returns the source topic that `rename` turns into `target`, if there is one.
     pub fn source(&self, target: Topic<'_>) -> Option<String> {
         self.rules.iter().find_map(|rule| {
             let source = rule.to.name_on(&rule.from, target)?;
@@ -125,14 +125,16 @@ impl Rule {
 }
 
 impl RuleSide {
-    /// Returns the topic without the prefix, if the filter matches it. `a/#` also matches `a`, which keeps its name as in Mosquitto.
+    /// Returns the topic without the prefix, if the filter matches it. `a/#` also matches `a`, which keeps its name as
+    /// in Mosquitto.
     fn rest<'a>(&self, topic: Topic<'a>) -> Option<&'a str> {
         self.filter
             .matches(topic)
             .then(|| topic.as_str().strip_prefix(&self.prefix).unwrap_or(topic.as_str()))
     }
 
-    /// Returns the name of a topic on the other side. No wildcard leads to a topic that has a meaning for a broker.
+    /// Renames `topic` for the side `other`. A special name such as `$SYS/x` is returned only if the filter of `other`
+    /// spells out that first level.
     fn name_on(&self, other: &RuleSide, topic: Topic<'_>) -> Option<String> {
         let name = format!("{}{}", other.prefix, self.rest(topic)?);
         let is_special = name.split('/').next().is_some_and(|level| SPECIAL_LEVELS.contains(&level));

@@ -1,26 +1,29 @@
-//! Tells a hub that hangs from a thin line, sooner than the Keep Alive does. It is pure: `now` is an argument.
+//! Detects a hanging hub sooner than the Keep Alive does, and allows for a slow WAN link. It is pure: `now` is an
+//! argument.
 //!
 //! The hub answers each message and each ping. How long that may take follows from the answers so far.
 
 use std::time::{Duration, Instant};
 
-/// The time that the hub has for an answer, beside the time on the line.
+/// The time that the hub has for an answer, besides the time on the WAN link.
 const ANSWER_MAX: Duration = Duration::from_secs(8);
-/// The bytes that a line carries in the time of a round trip, at least: those of two small packets with their headers.
+/// The bytes that a WAN link carries in the time of a round trip, at least: those of two small packets with their
+/// headers.
 const ROUND_TRIP_BYTES: usize = 256;
 /// The bytes that may have to arrive before any can be read: a compressed block, or a record of TLS.
 const BLOCK_BYTES: usize = 16 << 10;
-/// The time after a verdict in which there is no other. It may have been wrong, so the line is measured anew.
+/// After the watchdog has closed a silent connection, it closes no other for this long. The WAN link may only have
+/// become slower, so it is measured anew.
 const LEARNING: Duration = Duration::from_secs(120);
 
-/// The watchdog of the connections of one session.
+/// Decides when an edge node gives up a connection on which its hub does not answer.
 #[derive(Default)]
 pub struct Watchdog {
     /// The shortest round trip of this connection.
     round_trip: Duration,
     /// The longest recent silence that an answer has ended.
     slowest: Duration,
-    /// Since when an answer is owed, and since when nothing has happened meanwhile.
+    /// While a packet is unanswered: when the wait began, and when the hub's current silence began.
     waiting: Option<(Instant, Instant)>,
     last_verdict: Option<Instant>,
 }
@@ -31,7 +34,7 @@ impl Watchdog {
         (self.round_trip, self.waiting) = (handshakes / 2, None);
     }
 
-    /// Handles a sign of life.
+    /// Notes a sign of life from the hub, which restarts the wait for its answer.
     pub fn handle_progress(&mut self, now: Instant) {
         if let Some((_, silent_since)) = &mut self.waiting {
             self.slowest = self.slowest.max(now.saturating_duration_since(*silent_since));

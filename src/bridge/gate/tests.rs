@@ -1,4 +1,4 @@
-//! A gate between a session and a simulated broker, on a line that may break.
+//! A gate between a session and a simulated broker, on a connection that may break.
 
 use std::collections::BTreeMap;
 
@@ -154,7 +154,7 @@ fn a_broker_that_hangs_up_on_a_whole_window_loses_none() {
     assert_eq!((world.arrived.len(), world.set_aside.len()), (20, 0));
 }
 
-/// Each line breaks after a random number of bytes or a random time. Some never carry the large message.
+/// Each connection breaks after a random number of bytes or a random time. Some never carry the large message.
 #[test]
 fn a_line_that_breaks_often_sets_nothing_aside() {
     let large = "x".repeat(300);

@@ -1,4 +1,4 @@
-//! Opens the connection of a lane to another broker, and finds the protocol that this one speaks.
+//! Opens a bridge's connection to the other broker, and finds out which protocol version to use.
 
 use std::io;
 use std::time::Duration;
@@ -19,8 +19,8 @@ const QUESTION_MAX: Duration = Duration::from_secs(3);
 const SESSION_SECS: u32 = 7 * 24 * 3600;
 
 impl BridgeLane {
-    /// Opens the connection to the other broker, up to CONNACK. It goes without the bridge bit only if the broker is known not to
-    /// take that, because the broker then sends the bridge's own messages back.
+    /// Opens the connection to the other broker, up to CONNACK. The bit in a 3.1.1 CONNECT that identifies a bridge is
+    /// left out only if the broker is known to reject it, because the broker then echoes the bridge's own messages.
     pub(super) async fn connect_remote(&mut self) -> Result<(PacketStream, Accepted), RunError> {
         self.remote.read_again(&self.config, &self.options).await;
         if !std::mem::take(&mut self.lacks_bridge_bit) {
@@ -28,7 +28,8 @@ impl BridgeLane {
             loop {
                 match self.attempt(true).await {
                     Err(RunError::NoBridgeBit { is_certain }) if is_certain || is_tried_without => break,
-                    // The broker may have been down for that attempt, behind a proxy that has accepted the connection.
+                    // The broker may just have been down, behind a proxy that accepted the connection. So after a test
+                    // connection without the bridge bit, the bit is tried once more.
                     Err(RunError::NoBridgeBit { .. }) => say_goodbye(self.attempt(false).await?).await,
                     opened => return opened,
                 }
@@ -56,8 +57,8 @@ impl BridgeLane {
         let mut remote = PacketStream::new(stream, limits.max_packet_size);
         let connect = Connect {
             version,
-            // The other broker may have packet identifiers of a session that is gone, and would take new messages for
-            // repetitions. But messages that wait there for the bridge must not be lost.
+            // A new local session needs Clean Start, or the other broker could take reused packet identifiers for
+            // retransmissions. A bridge with incoming topics omits it, to keep the messages queued there.
             clean_start: self.options.clean_session
                 || self.is_new && !self.mappings.iter().any(|topic| topic.into),
             keep_alive_secs: u16::try_from(self.config.keep_alive.as_secs()).unwrap_or(u16::MAX),
@@ -83,7 +84,7 @@ impl BridgeLane {
         if has_bit {
             codec::set_bridge_bit(&mut frame);
         }
-        // Some brokers refuse the bit, others close the connection.
+        // A broker without support for the bridge bit of 3.1.1 either refuses the CONNECT or closes the connection.
         let or_bit = |error| match has_bit {
             true => RunError::NoBridgeBit { is_certain: matches!(error, RunError::Refused(_)) },
             false => error,
@@ -112,7 +113,7 @@ impl BridgeLane {
     }
 
     /// Returns the protocol version for the other broker. Another RumorMQ gets 5.0 even if 3.1.1 is configured, because
-    /// only 5.0 messages carry the marks that end loops.
+    /// only 5.0 messages carry the user properties that prevent loops.
     ///
     /// It is an error if the broker cannot be reached: it may be a RumorMQ that listens a moment later.
     async fn version(&self) -> io::Result<ProtocolVersion> {
@@ -145,7 +146,7 @@ impl BridgeLane {
         };
         let answer = remote.ask(&encoded(&Packet::Connect(Box::new(connect)), version)).await?;
         remote.output.extend_from_slice(&goodbye(version));
-        // A broker without 5.0 may answer anything. That means no.
+        // A broker without 5.0 may answer anything. Only a CONNACK with the `BRIDGE_MARK` property shows a RumorMQ.
         let says_so =
             |packet: Packet<'_>| matches!(packet, Packet::ConnAck(connack) if mark(&connack).is_some());
         let is_rumormq = codec::decode(&answer, version).is_ok_and(says_so);
@@ -154,9 +155,9 @@ impl BridgeLane {
     }
 }
 
-/// Ends a connection that was only a trial.
+/// Sends DISCONNECT on a connection that was opened only to test whether the broker is up.
 async fn say_goodbye((mut remote, accepted): (PacketStream, Accepted)) {
     remote.output.extend_from_slice(&goodbye(accepted.peer.version));
-    // Without the DISCONNECT, the broker only publishes the state that the bridge has anyway.
+    // A lost DISCONNECT is harmless: the will only says that the bridge is disconnected, which is true.
     let _ = tokio::time::timeout(QUESTION_MAX, remote.progress(false)).await;
 }

@@ -1,6 +1,7 @@
-//! The bridge from an edge to its hub. Its topics are those of the grant, and the hub makes its ordinary subscriptions there.
+//! The bridge from an edge node to its hub. It carries the topics of the grant. The hub itself subscribes the edge to
+//! the non-urgent topics.
 //!
-//! It never takes a message for the cause of a hang-up: the hub answers for each, so only the line can be at fault.
+//! This bridge never blames a message for a disconnect: the hub answers each one, so only the WAN link can be at fault.
 
 use std::time::{Duration, Instant};
 
@@ -22,21 +23,24 @@ use crate::net::packet_stream::PacketStream;
 use crate::sparkplug::CERTIFICATES;
 use crate::topic::TopicFilter;
 
-/// The name of this bridge, which no other can have.
+/// The name of the bridge to the hub. No configured bridge can have a `$` in its name.
 const NAME: &str = "$edge";
-/// The longest time for a connect. It has several round trips of a poor line, and all boxes may return at once.
+/// The timeout for connecting to the hub. That takes several round trips on a poor WAN link, and all edge nodes may
+/// reconnect at once.
 const CONNECT_MAX: Duration = Duration::from_secs(30);
 /// The most bytes that are given to the connection at a time.
 const UNSENT_MAX: usize = 16 << 10;
-/// The most bytes of messages that wait for that. This node's acknowledgements come behind them.
+/// The most bytes that wait to be written to the hub before the bridge stops reading from this node. The limit is high
+/// because this node's acknowledgements are read behind its messages.
 pub(super) const WAITING_MAX: usize = 1 << 20;
-/// Small writes cost more than their messages. After a few, they have this distance.
+/// The interval between small writes after a burst of `WRITES_AT_ONCE`. Their packet headers cost more than their
+/// messages.
 const WRITE_EVERY: Duration = Duration::from_millis(100);
 const WRITES_AT_ONCE: u32 = 4;
 
 /// Gathers the output of one connection into few writes.
 pub(super) struct Batcher {
-    /// When all writes so far would have been made at their distance.
+    /// When the writes so far would have ended if they were spaced `WRITE_EVERY` apart.
     even_at: Instant,
 }
 
@@ -55,7 +59,7 @@ pub(super) fn config(uplink: &Uplink) -> BridgeConfig {
     }
 }
 
-/// Returns the topics of the lanes by a grant.
+/// Derives the topic mappings, and the urgent and ordinary subscriptions, from the grant of an edge.
 pub(super) fn plan(granted: &EdgeTopics) -> LanePlan {
     let bridged = |(prefix, filter): (&str, &TopicFilter), out, into| BridgeTopic {
         filter: filter.clone(),
@@ -66,7 +70,8 @@ pub(super) fn plan(granted: &EdgeTopics) -> LanePlan {
         remote_prefix: prefix.to_owned(),
     };
     let up = granted.upward().map(|it| bridged(it, true, false));
-    // Births of Sparkplug have QoS 0. Their certificates wait with the data, in the lane of the birth.
+    // Sparkplug births have QoS 0 and are not queued. So their certificates are bridged with QoS 1, in the same session
+    // (urgent or ordinary) as the birth's topic.
     let certificates = granted.upward().map(|it| BridgeTopic {
         local_prefix: CERTIFICATES.to_owned(),
         remote_prefix: format!("{CERTIFICATES}{}", granted.prefix),
@@ -80,14 +85,14 @@ pub(super) fn plan(granted: &EdgeTopics) -> LanePlan {
     );
     plan.topics.extend(granted.downward().map(|it| TopicMapping::from(&bridged(it, false, true))));
     plan.urgent.inward = granted.urgent_downward().into_iter().map(|it| (it, QoS::AtLeastOnce)).collect();
-    // These messages are put into the sessions without a subscription.
+    // Control messages between edge and hub are queued directly, so they need a mapping but no subscription.
     let control = TopicFilter::parse(EDGE_CONTROL).expect("it is a filter");
     plan.topics.push(TopicMapping::from(&bridged(("", &control), true, true)));
     plan
 }
 
 impl BridgeLane {
-    /// Opens the connection to the hub, up to CONNACK, and saves the grant in that.
+    /// Opens the connection to the hub, up to CONNACK, and saves the grant that the CONNACK carries.
     pub(super) async fn connect_hub(
         &mut self,
         uplink: &mut Uplink,
@@ -95,7 +100,8 @@ impl BridgeLane {
     ) -> Result<(PacketStream, Accepted), RunError> {
         let (limits, lane) = (self.node.broker.context.limits(), self.topics.lane);
         let diverts = states.urgent_granted == Some(true);
-        // An address that is used again may lead to a node that has begun to hang, and the speed of the line is known.
+        // A reconnect to the same address gets a shorter timeout: the hub's node there may hang, and the speed of the
+        // WAN link is known.
         let is_repeated = std::mem::take(&mut self.was_connected) && uplink.repeats_address();
         let limit = if is_repeated { self.watchdog.patience(0).min(CONNECT_MAX) } else { CONNECT_MAX };
         let began = clock::now();
@@ -145,12 +151,12 @@ impl Batcher {
         Batcher { even_at: now }
     }
 
-    /// Returns how many bytes the gate may release, if the connection has still to write these.
+    /// Returns how many more bytes may be given to a connection that has `unsent` bytes still to write.
     pub fn room(unsent: usize) -> usize {
         UNSENT_MAX.saturating_sub(unsent)
     }
 
-    /// Returns until when the gate's output has to wait. Otherwise it counts as written.
+    /// Returns until when to delay a small write of `gate.to_remote`. After `None`, the caller must write it now.
     pub fn hold(&mut self, gate: &Gate, now: Instant) -> Option<Instant> {
         if gate.to_remote.is_empty() || gate.to_remote.len() + gate.waiting_bytes() >= UNSENT_MAX {
             return None;

@@ -1,7 +1,8 @@
-//! The task of a bridge. It runs the ordinary lane, and the urgent one while that has topics or messages.
+//! The task of a bridge. It runs a lane (a pair of connections with their sessions) for ordinary topics, and a second
+//! lane while there are urgent topics or messages.
 //!
-//! The lanes connect and end together. A topic changes its lane without a gap, because they take these steps in order, on
-//! this node and at the other broker:
+//! The lanes connect and end together. A topic changes its lane without a gap, because they take these steps in order,
+//! on this node and at the other broker:
 //!
 //! 1. The urgent session subscribes to its filters.
 //! 2. The ordinary session subscribes to its filters, and gives up the urgent ones.
@@ -29,7 +30,7 @@ use crate::topic::TopicFilter;
 
 /// The pauses between attempts to connect.
 const RETRY: Backoff = Backoff::from_millis(250, 30_000);
-/// The time between two tries to divide the topics between the sessions on this node.
+/// The interval between attempts to move topics between a bridge's urgent and ordinary sessions on this node.
 const DIVIDE_EVERY: Duration = Duration::from_millis(100);
 
 /// A bridge of this node.
@@ -38,11 +39,11 @@ pub struct Bridge {
     urgent: Option<BridgeLane>,
     /// Set if the other broker is the hub of this edge.
     uplink: Option<Uplink>,
-    /// The task that waits until the topics can be divided.
+    /// The task that retries moving topics between the urgent and ordinary sessions while other nodes replay messages.
     dividing: JoinSet<()>,
 }
 
-/// The topics of a bridge, and the subscriptions of its lanes.
+/// The topic mappings of a bridge, and the subscriptions of its urgent and ordinary sessions.
 pub(super) struct LanePlan {
     pub topics: Vec<TopicMapping>,
     urgent_filters: Vec<TopicFilter>,
@@ -50,22 +51,22 @@ pub(super) struct LanePlan {
     pub urgent: LaneShare,
 }
 
-/// The filters of one lane: on this node, and at the other broker.
+/// The urgent or the ordinary subscriptions of a bridge: `outward` on this node, and `inward` at the other broker.
 #[derive(Default)]
 pub(super) struct LaneShare {
     pub outward: Vec<(String, QoS)>,
     pub inward: Vec<(String, QoS)>,
 }
 
-/// The progress of the lanes in one attempt.
+/// The progress of a bridge's urgent and ordinary connections in one attempt to connect.
 #[derive(Clone, Copy, Default)]
 pub(super) struct LaneStates {
-    /// Whether the urgent lane has connected.
+    /// Whether the connection for urgent topics has opened.
     pub has_urgent: bool,
-    /// Whether the other broker has granted all subscriptions of each lane, once it has answered.
+    /// Whether the other broker has granted all urgent subscriptions. `None` until it has answered.
     pub urgent_granted: Option<bool>,
     ordinary_granted: Option<bool>,
-    /// Whether a lane has failed.
+    /// Whether the urgent or the ordinary connection has failed, which ends the other one, too.
     pub has_ended: bool,
 }
 
@@ -89,7 +90,8 @@ impl Bridge {
         &self.ordinary.config.name
     }
 
-    /// Runs the bridge until `stopping` changes. `preparing` is dropped when its sessions keep messages.
+    /// Runs the bridge until `stopping` changes. `preparing` is dropped once the bridge's local sessions have
+    /// subscribed.
     pub async fn run(
         mut self,
         dir: Option<Arc<DataDir>>,
@@ -149,7 +151,7 @@ impl Bridge {
 
     async fn keep_connected(&mut self) {
         let (name, mut pauses) = (self.name().to_owned(), 0_u32);
-        // A connection would take the session back from the node that runs the bridge now.
+        // Stop if a bridge of the cluster has moved to another node. Reconnecting would take its session back.
         while !self.ordinary.node.is_common || self.ordinary.local.is_here() {
             let began = clock::now();
             let (lane, error) = self.connect_and_relay().await;
@@ -189,14 +191,16 @@ impl Bridge {
         }
     }
 
-    /// Runs the lanes until one fails. Returns that one, and its error.
+    /// Connects for urgent and ordinary topics, and forwards until either connection fails. Returns which, and the
+    /// error.
     async fn connect_and_relay(&mut self) -> (Lane, RunError) {
         let Bridge { ordinary, urgent, uplink, .. } = self;
         let mut opened = None;
         if let Some(urgent) = urgent {
             match urgent.connect(uplink.as_mut(), LaneStates::default()).await {
                 Ok(connection) => opened = Some(connection),
-                // A hub of an earlier release has no urgent lane. The ordinary one learns that from its grant.
+                // A hub of an earlier release refuses a connection for urgent topics. The ordinary connection goes on
+                // to the same address, and learns that from its grant.
                 Err(RunError::NoEdge) => uplink.iter_mut().for_each(Uplink::keep_address),
                 Err(error) => return (Lane::Urgent, error),
             }
@@ -219,7 +223,8 @@ impl Bridge {
                 return Err(RunError::OtherLane);
             }
             let mut opened = ordinary.connect(uplink.as_mut(), so_far).await;
-            // A load balancer that takes two nodes by turns would give this lane the broken one in each attempt.
+            // Retry at once. A round-robin load balancer with two nodes would otherwise give the urgent connection the
+            // working node and the ordinary connection the broken node, every time.
             if so_far.has_urgent
                 && !states.borrow().has_ended
                 && matches!(opened, Err(RunError::Silent | RunError::Unreachable(_)))
@@ -237,7 +242,7 @@ impl Bridge {
 }
 
 impl LanePlan {
-    /// Divides topics. One that comes in takes one lane as a whole.
+    /// Divides `topics` into urgent and ordinary subscriptions. An incoming filter is urgent as a whole or not at all.
     pub fn new(topics: Vec<TopicMapping>, urgent_filters: Vec<TopicFilter>) -> LanePlan {
         let (mut ordinary, mut urgent) = (LaneShare::default(), LaneShare::default());
         for topic in &topics {
@@ -253,7 +258,7 @@ impl LanePlan {
                 urgent.outward.extend(parts);
             }
         }
-        // Two topics may have the same urgent part, which then has the higher QoS.
+        // Two mappings may yield the same urgent filter. The one with the higher QoS is kept.
         urgent.outward.thin_sort_by(|one, other| other.cmp(one));
         urgent.outward.dedup_by(|one, other| one.0 == other.0);
         LanePlan { topics, urgent_filters, ordinary, urgent }
@@ -261,13 +266,14 @@ impl LanePlan {
 }
 
 impl LaneStates {
-    /// Notes the answer to the subscriptions of a lane. Returns whether that is new.
+    /// Records whether the other broker has granted the subscriptions of `lane`. Returns whether the value has changed.
     pub fn note_granted(&mut self, lane: Lane, are_granted: Option<bool>) -> bool {
         let known = if lane == Lane::Urgent { &mut self.urgent_granted } else { &mut self.ordinary_granted };
         std::mem::replace(known, are_granted) != are_granted
     }
 
-    /// Returns whether the other lane has all its subscriptions, so that this one may end its former ones.
+    /// Returns whether the session of `lane` (urgent or ordinary) may end its former subscriptions. The bridge's other
+    /// session must have subscribed first, so that a moved topic has no gap.
     pub fn may_unsubscribe(&self, lane: Lane) -> bool {
         let other = if lane == Lane::Urgent { self.ordinary_granted } else { self.urgent_granted };
         !self.has_urgent || other == Some(true)

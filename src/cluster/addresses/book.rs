@@ -9,12 +9,12 @@ use rumormq_gossip::{Incarnation, NodeName, ReplicaId};
 use super::ADDRESSES_MAX;
 use crate::thin::ThinSort;
 
-/// The hints for each node. `handle_*` takes news.
+/// The addresses at which each node may be reachable, from gossip, mDNS and links. `handle_*` takes input.
 #[derive(Debug, Default)]
 pub struct AddressBook {
     own: Hints,
     members: BTreeMap<NodeName, Member>,
-    /// The answers by mDNS, also those of nodes that are no members.
+    /// The addresses of the nodes that answer by mDNS, including nodes that are not members.
     found: BTreeMap<NodeName, Hints>,
     /// The addresses of members behind NAT.
     pub outer: super::OuterAddresses,
@@ -24,7 +24,7 @@ pub struct AddressBook {
 struct Member {
     start: Option<Incarnation>,
     announced: Hints,
-    /// The address of its last link.
+    /// The member's address on the last link to it.
     proven: Option<SocketAddr>,
 }
 
@@ -37,7 +37,7 @@ struct Hints {
 
 impl Hints {
     fn replace(&mut self, addresses: Vec<SocketAddr>, now: Instant) {
-        // The first news is no change, or each start of a node would count as a move.
+        // The first addresses of a node are no change, or every node that starts would seem to have moved.
         if std::mem::replace(&mut self.is_known, true) && self.addresses != addresses {
             self.changed = Some(now);
         }
@@ -54,12 +54,13 @@ impl AddressBook {
     /// Handles the addresses that a member announces by gossip.
     pub fn handle_announced(&mut self, of: &ReplicaId, addresses: Vec<SocketAddr>, now: Instant) {
         let Some(member) = self.member(of) else { return };
-        // A link may be newer than the gossip, so its address goes only when the member withdraws it.
+        // The address of the last link may be newer than the gossip. It is dropped only if the member has announced it
+        // before, and no longer does.
         member.proven.take_if(|at| member.announced.addresses.contains(at) && !addresses.contains(at));
         member.announced.replace(addresses, now);
     }
 
-    /// Handles a link to a member at this address. The member's HELLO has said that it `listens_at` these.
+    /// Records that a link has reached a member at `at`. `listens_at` has the addresses from the member's HELLO.
     pub fn handle_link(&mut self, to: &ReplicaId, at: SocketAddr, listens_at: &[SocketAddr]) {
         let Some(member) = self.member(to) else { return };
         member.proven = Some(at);
@@ -73,7 +74,7 @@ impl AddressBook {
         let has_changed = !self.found.iter().map(|(name, hints)| (name, &hints.addresses)).eq(&found);
         self.found.retain(|name, _| found.contains_key(name));
         for (name, addresses) in found {
-            // A member that answers again has withdrawn its former addresses.
+            // A known member that reappears in mDNS had withdrawn its former addresses, so this counts as a change.
             let is_known = self.members.contains_key(&name);
             self.found.entry(name).or_insert(Hints { is_known, ..Hints::default() }).replace(addresses, now);
         }
@@ -101,7 +102,7 @@ impl AddressBook {
         self.members.get(name)?.proven
     }
 
-    /// Like [`AddressBook::proven`], unless the member keeps to the one address that it advertises.
+    /// Like [`AddressBook::proven`], but `None` for a member that only has a fixed advertised address.
     pub fn last_seen_at(&self, name: &NodeName) -> Option<SocketAddr> {
         self.members.get(name).filter(|it| !it.announced.addresses.is_empty())?.proven
     }
@@ -111,7 +112,7 @@ impl AddressBook {
         self.members.get(name).is_some_and(|it| !it.announced.addresses.is_empty())
     }
 
-    /// Returns when the addresses of this node or of the other one have last changed.
+    /// Returns when the addresses of this node or of the node `name` have last changed.
     pub fn changed(&self, name: &NodeName) -> Option<Instant> {
         let announced = self.members.get(name).map(|it| &it.announced);
         [Some(&self.own), announced, self.found.get(name)]
@@ -144,14 +145,15 @@ impl AddressBook {
         if let Some(address) = self.last_seen_at(name) {
             return vec![address];
         }
-        // An advertised address that the machine lacks may be a former one, or that of a NAT.
+        // If the member's machine lacks the advertised address, that is outdated or belongs to a NAT. Gossip then also
+        // goes to an address that the member announces.
         let announced = self.members.get(name).map_or(&[][..], |it| &it.announced.addresses);
         let is_stale = !announced.contains(&advertised) || self.own().contains(&advertised);
         let other = announced.iter().find(|it| is_stale && !self.own().contains(it));
         other.copied().into_iter().chain([advertised]).collect()
     }
 
-    /// Returns the entry of a member, unless it is that of a later start.
+    /// Returns or creates the entry of a member. Returns `None` if a later incarnation of the member is known.
     fn member(&mut self, replica: &ReplicaId) -> Option<&mut Member> {
         let (member, start) =
             (self.members.entry(replica.name.clone()).or_default(), Some(replica.incarnation));

@@ -16,27 +16,28 @@ pub const NODE_SERVICE: &str = "_rumormq._tcp.local.";
 const MQTT_SERVICE: &str = "_mqtt._tcp.local.";
 /// The most bytes of a label in DNS.
 const LABEL_MAX: usize = 63;
-/// The seconds for which a node's records are cached. Before they expire, all other nodes ask for them at the same moment. So
-/// the time is long, and differs from node to node.
+/// The seconds for which a node's records are cached. Before they expire, all other nodes ask for them at the same
+/// moment. So the time is long, and differs from node to node.
 const TTL: Range<u32> = 3600..4500;
 
-/// The signs by which the nodes of one site of one cluster know each other. Two clusters may have the same name, but not
-/// the same cookie.
+/// Makes and checks the mDNS records by which the nodes of one site recognise each other. The records carry tags
+/// derived from the cookie, because two clusters may have the same name.
 pub struct Beacon {
     me: NodeName,
     site: String,
-    /// One for each accepted cookie, so that nodes find each other while the cookie changes.
+    /// One HMAC key for each accepted cookie, so that nodes find each other while the cookie changes.
     keys: Vec<hmac::Key>,
 }
 
 impl Beacon {
-    /// Creates the beacon of a node with these keys for links.
+    /// Creates the mDNS identity of the node `me`. `keys` are the link keys of the accepted cookies.
     pub fn new(me: NodeName, site: &str, keys: &[LinkPsk]) -> Beacon {
         let keys = keys.iter().map(|key| hmac::Key::new(hmac::HMAC_SHA256, key.as_bytes())).collect();
         Beacon { me, site: site.to_owned(), keys }
     }
 
-    /// Returns the service of this node. With other addresses or keys it is another instance, so no cache has an older form of it.
+    /// Returns the mDNS service that announces this node. Its instance name changes with the addresses and keys, so
+    /// that no cache has outdated records under that name.
     pub fn service(&self, at: &[SocketAddr]) -> Option<Service> {
         let tags = Vec::from_iter(self.tags(&self.me)).join(" ");
         let instance = format!(
@@ -72,7 +73,8 @@ impl Beacon {
         is_member.then_some(name)
     }
 
-    /// Returns the tags of a node. A stranger can repeat them, but cannot make up further nodes.
+    /// Returns an HMAC of the site and `name` for each accepted cookie. An outsider can replay these tags, but cannot
+    /// forge tags for other names.
     fn tags(&self, name: &NodeName) -> impl Iterator<Item = String> {
         let text = format!("rumormq mdns {} {name}", self.site);
         self.keys.iter().map(move |key| hex::encode(&hmac::sign(key, text.as_bytes()).as_ref()[..8]))
@@ -102,7 +104,7 @@ fn is_of_one_host(ip: IpAddr) -> bool {
     !(ip.is_unspecified() || ip.is_multicast() || needs_interface)
 }
 
-/// Reads a service of a stranger. Each line is an address or `KEY=VALUE`; missing keys are those of a member.
+/// Fuzzes the reading of mDNS records. Each line of `data` adds an address or a `KEY=VALUE` to a member's valid record.
 #[cfg(any(test, fuzzing))]
 pub fn fuzz(data: &[u8]) {
     let beacon = |name| Beacon::new(NodeName::parse(name).expect("a name"), "", &[[1; 32].into()]);

@@ -1,4 +1,5 @@
-//! Sends membership gossip to where its members are now. It knows each of them only by the address of its start.
+//! Redirects membership gossip to the current addresses of members. The gossip protocol knows each member only by the
+//! address that it had when it started.
 
 use std::collections::BTreeMap;
 use std::io;
@@ -10,25 +11,29 @@ use parking_lot::Mutex;
 use prometheus::IntCounter;
 use rumormq_gossip::chitchat::Datagrams;
 
-/// The flow label that marks an address as the sender of a datagram. It never leaves the process.
+/// The IPv6 flow label that marks the source address of a received datagram, so that the reply is not redirected. It
+/// never leaves the process.
 const SENDER: u32 = u32::MAX;
 
-/// The present addresses for each former one. Several members may have started at one address, and gossip suits any of them.
+/// Maps the address that a member had at its start to its current addresses. If several members have started at one
+/// address, the gossip goes to all of them.
 #[derive(Debug, Default)]
 pub struct Redirections(Mutex<BTreeMap<SocketAddr, Vec<SocketAddr>>>);
 
-/// A socket that follows redirections. An answer goes to the sender, even if that has the former address of another member.
+/// A socket that sends gossip to the current address of a member that has moved. A reply always goes to the datagram's
+/// sender, even if the sender has the former address of another member.
 pub struct GossipSocket {
-    /// The socket below.
+    /// The underlying UDP socket.
     pub socket: Arc<dyn Datagrams>,
-    /// The redirections.
+    /// The current addresses of the members that have moved.
     pub redirections: Arc<Redirections>,
     /// The counter of the bytes that the socket sends.
     pub sent: IntCounter,
 }
 
 impl Redirections {
-    /// Replaces the redirections by those of these members, each with the address of its start and its present ones.
+    /// Replaces all redirections. `members` yields the address that each member had at its start, with its current
+    /// ones.
     pub fn replace(&self, members: impl Iterator<Item = (SocketAddr, Vec<SocketAddr>)>) {
         let mut all = BTreeMap::<_, Vec<_>>::new();
         members.for_each(|(former, present)| all.entry(former).or_default().extend(present));
@@ -40,7 +45,8 @@ impl Redirections {
         *self.0.lock() = all;
     }
 
-    /// Returns the form in which gossip sees the sender with this address.
+    /// Returns the source address to show to the gossip protocol. An address that would be redirected is marked, so
+    /// that replies still go to it.
     pub fn sender(&self, address: SocketAddr) -> SocketAddr {
         let ip = match address.ip() {
             _ if !self.0.lock().contains_key(&address) => return address,

@@ -1,4 +1,7 @@
-//! A node is its name, and addresses are hints.
+//! Tracks the addresses at which nodes can be reached. A node is identified by its name, and addresses are only hints.
+//!
+//! For example, DHCP gives node `b` a new address. Node `a` learns it by gossip or mDNS and dials it, so messages on
+//! `alarms/1` reach the client `panel` on `b` again.
 //!
 //! | source of a hint | what it proves |
 //! |---|---|
@@ -34,11 +37,11 @@ pub const ADDRESSES_MAX: usize = 16;
 /// The settings for a node's own addresses.
 #[derive(Clone, Debug)]
 pub struct Addressing {
-    /// The bound address for other nodes.
+    /// The address to which the cluster port is bound.
     pub bound: SocketAddr,
     /// Whether the node announces the addresses of its machine, and follows their changes.
     pub announces: bool,
-    /// Whether the first of them is the advertised address: for nodes, for MQTT and for HTTP.
+    /// Whether the advertised cluster, MQTT and HTTP addresses, in this order, follow the machine's first IP address.
     pub advertises_first: [bool; 3],
     /// Whether the node finds members by mDNS.
     pub discovers: bool,
@@ -46,7 +49,7 @@ pub struct Addressing {
     pub mqtt_service: Option<SocketAddr>,
 }
 
-/// Returns the addresses at which a listener is reached, on a machine with these.
+/// Returns the addresses at which a listener bound to `bound` is reached. `machine` has the machine's IP addresses.
 pub fn listening_at(bound: SocketAddr, machine: &[std::net::IpAddr]) -> Vec<SocketAddr> {
     if !bound.ip().is_unspecified() {
         return vec![bound];

@@ -1,4 +1,5 @@
-//! The outer addresses of members behind NAT. A node cannot know its own, so the members that see it tell all others.
+//! The public (outer) addresses of members behind NAT. A node cannot know its own public address, so the members that
+//! see it tell all others.
 
 use std::collections::BTreeMap;
 use std::net::SocketAddr;
@@ -6,24 +7,26 @@ use std::time::Instant;
 
 use rumormq_gossip::NodeName;
 
-/// The longest announcement, in bytes.
+/// The most bytes in the list of members' public addresses that a node gossips.
 const TEXT_MAX: usize = 1000;
-/// The most addresses that are kept of one member.
+/// The most public addresses of one member that are kept from other nodes' gossip.
 const TOLD_MAX: usize = 3;
 /// The most members of which addresses are kept.
 const MEMBERS_MAX: usize = 4000;
 
-/// The addresses that this node has seen, and those that it was told.
+/// The public addresses of members behind NAT, as seen by this node or gossiped by others.
 #[derive(Debug, Default)]
 pub struct OuterAddresses {
-    /// Each address with whether this node has dialled it. Otherwise its port is a guess.
+    /// The public address of each member, and whether this node has dialled it successfully. If not, the port is a
+    /// guess.
     seen: BTreeMap<NodeName, (SocketAddr, bool)>,
-    /// The addresses of each member, the latest first, and when the last new one came.
+    /// Each member's public addresses according to other nodes, the latest first, and when the latest was learned.
     told: BTreeMap<NodeName, (Vec<SocketAddr>, Instant)>,
 }
 
 impl OuterAddresses {
-    /// Handles a link to a member that `listens_at` these addresses. Returns whether the announcement may have changed.
+    /// Notes a member's public address if the IP address of its link, `remote`, is not in `listens_at`. Returns whether
+    /// the result of `announcement` may have changed.
     pub fn handle_link(
         &mut self,
         to: &NodeName,
@@ -43,7 +46,7 @@ impl OuterAddresses {
         self.seen.insert(to.clone(), outer) != Some(outer)
     }
 
-    /// Returns the value that this node announces.
+    /// Returns the public addresses that this node has seen, as `NAME=ADDRESS` entries for gossip.
     pub fn announcement(&self) -> String {
         let entries = self.seen.iter().map(|(name, (address, _))| format!("{name}={address} "));
         entries.fold(
@@ -52,7 +55,7 @@ impl OuterAddresses {
         )
     }
 
-    /// Handles the announcement of another node.
+    /// Records the public addresses that another node gossips as `NAME=ADDRESS` entries.
     pub fn handle_announcement(&mut self, text: &str, now: Instant) {
         for (name, address) in text.split(' ').filter_map(|entry| entry.rsplit_once('=')) {
             let (Ok(name), Ok(address)) = (NodeName::parse(name), address.parse()) else { continue };
@@ -73,7 +76,7 @@ impl OuterAddresses {
         self.seen.retain(|name, _| is_member(name));
     }
 
-    /// Returns the outer addresses of a member.
+    /// Returns the known public addresses of a member behind NAT.
     pub fn of(&self, name: &NodeName) -> impl Iterator<Item = SocketAddr> + use<'_> {
         let told = self.told.get(name).into_iter().flat_map(|(addresses, _)| addresses);
         self.seen.get(name).map(|(address, _)| address).into_iter().chain(told).copied()

@@ -5,20 +5,22 @@ use std::time::{Duration, Instant};
 
 use rumormq_gossip::NodeName;
 
-/// The least time between two restarts. On an overloaded network members come and go, and queries would add to the load.
+/// The least time between two restarts of the mDNS queries. On an overloaded network members come and go, and queries
+/// would add to the load.
 const RESTART_PAUSE: Duration = Duration::from_secs(60);
 
-/// The search for members, while this node's addresses stay the same.
+/// Decides when to restart the mDNS queries for members. It is used until this node's addresses change.
 #[derive(Debug, Default)]
 pub struct Search {
     started: Option<Instant>,
-    /// The members that have been missing ever since then.
+    /// The members that have been missing ever since the mDNS queries were last restarted.
     sought: BTreeSet<NodeName>,
     is_restart_wanted: bool,
 }
 
 impl Search {
-    /// Returns whether to restart the queries now: at first, for a member that is newly missing, or if they have ended.
+    /// Returns whether to restart the mDNS queries now: on the first call, if a member is newly missing, or if no query
+    /// is running (`is_asking`). Restarts are at least `RESTART_PAUSE` apart.
     pub fn poll_restart(&mut self, missing: BTreeSet<NodeName>, is_asking: bool, now: Instant) -> bool {
         self.sought.retain(|name| missing.contains(name));
         self.is_restart_wanted = self.sought != missing || !is_asking;
@@ -29,7 +31,7 @@ impl Search {
         is_due
     }
 
-    /// Returns the time of a restart that has to wait.
+    /// Returns when a postponed restart of the mDNS queries is due.
     pub fn poll_timeout(&self) -> Option<Instant> {
         self.started.filter(|_| self.is_restart_wanted).map(|at| at + RESTART_PAUSE)
     }

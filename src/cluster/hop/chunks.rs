@@ -1,4 +1,5 @@
-//! The three streams of a hop as one: chunks, each behind its length and its stream, and compressed together.
+//! Multiplexes the three byte streams of a hop (urgent records, other records, forwarded publishes) into one. Each
+//! chunk is prefixed with its length and stream number, and all chunks may be compressed together.
 
 use std::io::{self, Write};
 
@@ -7,30 +8,30 @@ use zstd::stream::write::Encoder;
 
 use crate::cluster::link::MalformedLine;
 
-/// The level of compression.
+/// The zstd compression level.
 const LEVEL: i32 = 3;
-/// The most bytes that one step of reading gives.
+/// The most uncompressed bytes that one call of `ChunkReader::read` produces.
 const STEP: usize = 64 << 10;
-/// The longest chunk.
+/// The most bytes in one chunk of a multiplexed stream.
 const CHUNK_MAX: usize = 32 << 10;
 
-/// The bits of the distance over which compression finds repetitions.
+/// The size of the zstd window, as a power of two.
 #[derive(Clone, Copy, Debug)]
 pub enum Compression {
-    /// For links within a site, of which a node has many.
+    /// 128 KiB, which saves memory on the many links within a site.
     Small = 17,
     Large = 21,
 }
 
-/// The sending end.
+/// Multiplexes three byte streams into one, and optionally compresses it.
 pub struct ChunkWriter(Option<Encoder<'static, Vec<u8>>>);
 
-/// The receiving end.
+/// Decompresses the bytes of a link, and splits them into their three streams.
 pub struct ChunkReader {
     decoder: Option<Decoder<'static>>,
     /// The bytes of a chunk that is not complete.
     plain: Vec<u8>,
-    /// Whether the last step has given all that it may.
+    /// Whether the last read has reached its output limit, so that the decompressor may hold more.
     was_full: bool,
     /// The bytes of each stream that were not taken yet.
     pub streams: [Vec<u8>; 3],
@@ -48,7 +49,7 @@ impl ChunkWriter {
         Ok(ChunkWriter(Some(encoder)))
     }
 
-    /// Returns the bytes from which the other end can read all of these.
+    /// Multiplexes and compresses `streams`. The result is flushed, so the receiver can decode all of it at once.
     pub fn write(&mut self, streams: [&[u8]; 3]) -> io::Result<Vec<u8>> {
         let mut plain = Vec::with_capacity(streams.iter().map(|it| it.len() + 4).sum());
         for (stream, bytes) in streams.into_iter().enumerate() {

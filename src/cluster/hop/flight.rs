@@ -1,17 +1,19 @@
-//! Limits how much of a long frame is under way. TCP would fill the queue of the network with it, and nothing overtakes there.
-//! Each part goes with a ping, whose answer confirms it. Short frames need none of this: their streams have windows.
+//! Limits how many bytes of a long frame are in flight. TCP would otherwise fill the network's queue, where urgent
+//! frames cannot overtake. Each write goes with a ping, whose answer confirms it. Short frames need no such limit,
+//! because their streams have flow control.
 
 use std::collections::VecDeque;
 use std::time::{Duration, Instant};
 
 use crate::cluster::mesh::LinkProof;
 
-/// The smallest window, which is also the first, and the largest.
+/// The lowest and highest limit on the unconfirmed bytes of long frames. A link starts with the lowest.
 const WINDOW: (usize, usize) = (8 << 10, 8 << 20);
-/// The window aims at answers within this time and three of the shortest round trips, which leaves room to repair a loss.
+/// The limit on bytes in flight is adjusted so that pings are answered within this time plus three shortest round
+/// trips. That leaves time to retransmit a lost packet.
 const QUEUE: Duration = Duration::from_millis(100);
 
-/// The parts that are not confirmed.
+/// A congestion window for long frames: the writes that no ping answer has confirmed yet, and a limit on their bytes.
 pub struct Flight {
     window: usize,
     /// The time and the bytes of each write.
@@ -28,7 +30,8 @@ impl Flight {
         self.parts.push_back((now, bytes));
     }
 
-    /// Handles the last answer on a link with this shortest round trip. Returns whether the next part has to wait.
+    /// Confirms the writes up to the last answered ping, and adjusts the window. `shortest` is the link's shortest
+    /// round trip. Returns whether the next write of a long frame must wait.
     pub fn is_full(&mut self, LinkProof { answered, asked }: LinkProof, shortest: Duration) -> bool {
         let was_limited = 2 * self.bytes() >= self.window;
         // The times in pings are rounded down.

@@ -1,6 +1,9 @@
-//! The frames of many pairs of nodes on one hop: a link, or a line between sites. The folder does no I/O.
+//! Queues and encodes the frames of many pairs of nodes on one hop: a link or a WAN link. The folder does no I/O.
 //!
-//! No hop answers for a routed frame. It drops what it has no room for, and the origin sends that again.
+//! For example, node `a` reaches `c` and `d` only through `b`. A client's publish to `news` with subscribers on both
+//! crosses the hop from `a` to `b` once. The second frame only refers to the first.
+//!
+//! A hop does not guarantee delivery. It drops routed frames when its queue is full, and their origin sends them again.
 //!
 //! | file | job |
 //! |---|---|
@@ -10,7 +13,7 @@
 //! | `flight` | keeps a long message from filling the queue of the network |
 //! | `packer` | turns the frames of a fast link into records, while the link carries any for further nodes |
 
-// Peers write what is read here, and none of them may end the node.
+// This module reads input from peers, which must never cause a panic.
 #![cfg_attr(not(test), warn(clippy::expect_used, clippy::indexing_slicing, clippy::unwrap_used))]
 
 mod chunks;
@@ -29,7 +32,7 @@ pub use queue::HopQueue;
 pub use records::{Control, Decoded, Decoder};
 pub use streams::{PART_MAX, PartSize, Source, StreamReader, StreamWriter};
 
-/// Reads bytes as the other end of a hop would send them.
+/// Fuzzes the decoders with `data` as the bytes received from a peer.
 #[cfg(any(test, fuzzing))]
 pub(crate) fn fuzz(data: &[u8]) {
     let ignore = |_: Decoded<'_>| Ok::<_, crate::cluster::link::MalformedLine>(());

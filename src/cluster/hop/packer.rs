@@ -1,4 +1,5 @@
-//! Packs what a link carries for further nodes. A link that carries only the frames of its two ends writes them as they are.
+//! Encodes the frames that a link relays as records, which carry a message for several nodes only once. A link that
+//! carries only the frames of its two ends writes them unchanged.
 
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -11,29 +12,31 @@ use crate::cluster::wire::{BytesByPurpose, Purpose, kind};
 
 /// The most bytes of records in one frame. A record may go on in the next frame.
 const FRAME_MAX: usize = 256 << 10;
-/// For this long after this node has sent frames through the peer, those for the peer itself are records, too. They may have
-/// the same messages.
+/// For this long after this node has routed frames through a peer, the frames for that peer itself are deduplicated
+/// too, because they may carry the same messages.
 const SHARED_FOR: Duration = Duration::from_secs(1);
-/// After this time without records, both ends drop the messages that they remember.
+/// After this long without relayed frames, both ends of a link drop their deduplication cache.
 const FORGOTTEN_AFTER: Duration = Duration::from_secs(10);
 
-/// The frames for one write, in their order.
+/// The frames for one write to a link, which are sent in the order of these fields.
 pub struct Batch<'a> {
-    /// This node's frames for further nodes. The peer passes them on before it reads what this node has told it later.
+    /// This node's frames that the peer relays. They go first, so that the peer passes them on before it reads later
+    /// frames for itself.
     pub carried: Vec<(Arc<RoutedHead>, Vec<u8>)>,
-    /// This node's frames for the peer. The packed batch replaces them.
+    /// This node's frames for the peer itself. `Packer::pack` also leaves its output in this buffer.
     pub own: &'a mut Vec<u8>,
-    /// The frames of other nodes. They stay behind the changes of the replicated sets that have come before them.
+    /// The frames that this node relays for others. They go last, so that they cannot overtake earlier changes of the
+    /// replicated sets.
     pub passing: Vec<Queued>,
 }
 
-/// The packing end of a link.
+/// Encodes the relayed frames of a link, so that a message for several nodes is sent only once.
 #[derive(Debug)]
 pub struct Packer {
-    /// The head that stands for the link itself.
+    /// The routing header for frames that go to the peer itself.
     direct: Arc<RoutedHead>,
     encoder: Encoder,
-    /// When there were last any records, and when any with this node's frames for further nodes.
+    /// When records were last written. `carried` is when this node last routed its own frames through the peer.
     used: Option<Instant>,
     carried: Option<Instant>,
 }
@@ -44,7 +47,7 @@ impl Packer {
         Packer { direct: Arc::new(direct), encoder: Encoder::default(), used: None, carried: None }
     }
 
-    /// Packs a batch into the place of its `own` frames.
+    /// Encodes the frames of a batch, and leaves the bytes to write in its buffer `own`.
     pub fn pack(&mut self, Batch { carried, own, passing }: Batch<'_>, now: Instant) {
         carried.iter().for_each(|(head, frames)| self.encoder.encode_frames(head, frames));
         self.carried =
@@ -54,7 +57,7 @@ impl Packer {
             own.clear();
         }
         passing.iter().for_each(|queued| self.encoder.encode_frame(&queued.head, &queued.frame));
-        // Frames of these sizes fit.
+        // Appending cannot fail, because `FRAME_MAX` is below the size limit of a frame.
         let mut append = |records: &[u8]| {
             _ = frame::append(own, kind::RECORDS, false, |out| out.extend_from_slice(records))
         };
@@ -67,7 +70,8 @@ impl Packer {
         }
     }
 
-    /// Returns the content of a write: the batch that was packed last, and any frames behind it.
+    /// Returns the bytes of a write by purpose, for the traffic metrics. `frames` has the last output of `pack`, and
+    /// any frames appended to it.
     pub fn take_content(&mut self, mut frames: &[u8]) -> BytesByPurpose {
         let mut content = std::mem::take(&mut self.encoder.uncounted);
         while let Ok(Some((frame, length))) = Frame::parse(frames) {

@@ -1,5 +1,5 @@
-//! The frames that wait for a hop. Acknowledgements overtake all others. Forwards go in the order of their arrival, until an
-//! origin has had its share.
+//! The frames that wait for a hop. Acknowledgements overtake all others. Forwarded publishes go in order of arrival,
+//! but each origin gets an equal share of bytes per round.
 
 use std::collections::{BTreeMap, VecDeque};
 use std::sync::Arc;
@@ -12,19 +12,21 @@ use crate::cluster::wire::frame::Frame;
 use crate::cluster::wire::relay::RoutedHead;
 use crate::cluster::wire::{kind, origin_of};
 
-/// The most bytes that wait, and of these the most with QoS 0. Streams keep far less in flight, and repeat what is dropped.
+/// The most bytes in the queue of a hop; the next constant limits QoS 0 within that. Origins keep far fewer QoS 1 and 2
+/// messages in flight, and resend dropped ones.
 const BYTES_MAX: usize = 64 << 20;
 const AT_MOST_ONCE_MAX: usize = 8 << 20;
-/// The further bytes for acknowledgements. Without them, origins would repeat what has arrived.
+/// Extra room in a full queue for acknowledgements. If these were dropped, origins would resend messages that have
+/// arrived.
 const URGENT_RESERVE: usize = 4 << 20;
-/// The longest wait of a message with QoS 0.
+/// A QoS 0 message is dropped after it has waited this long in the queue.
 const AT_MOST_ONCE_WAITS: Duration = Duration::from_secs(10);
-/// The most messages of the line itself that wait.
+/// The most queued control messages of a WAN link, such as pings.
 const CONTROLS_MAX: usize = 4096;
-/// The bytes of a flow in one round.
+/// The bytes that one origin may send in a round of fair queueing. QoS 0 has a share of its own.
 const SHARE: isize = 8 << 10;
 
-/// A frame with its way.
+/// A frame that waits for a hop, with its routing header.
 #[derive(Debug)]
 pub struct Queued {
     pub head: Arc<RoutedHead>,
@@ -38,9 +40,9 @@ pub struct Queued {
 pub struct HopQueue {
     controls: Vec<Control>,
     urgent: VecDeque<Queued>,
-    /// The frames that are no forwards and not urgent: sessions that move, copies, questions.
+    /// The frames that are neither publishes nor urgent, such as moving sessions, replicas and requests.
     others: VecDeque<Queued>,
-    /// The flows that have frames, by origin and class.
+    /// The waiting publishes, in one queue for each origin and class. Empty queues are removed.
     flows: BTreeMap<(u64, Class), Flow>,
     bytes: usize,
     at_most_once_bytes: usize,
@@ -48,7 +50,7 @@ pub struct HopQueue {
     arrivals: u64,
 }
 
-/// Frames of one origin and class keep their order.
+/// The scheduling class of a frame. Frames of one origin and class keep their order.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 enum Class {
     Urgent,
@@ -60,14 +62,15 @@ enum Class {
 #[derive(Debug)]
 struct Flow {
     frames: VecDeque<Queued>,
-    /// The bytes that it may still send in this round.
+    /// The bytes that this origin's queue may still send in the current round of fair queueing.
     credit: isize,
 }
 
 impl Class {
     fn of(frame: Frame<'_>, is_direct: bool) -> Class {
         match frame.kind {
-            // The offer of a session must stay before the acknowledgement of the claim on it.
+            // `LETTER` shares the class of `GOSSIP` to keep their order: the offer of a session must arrive before the
+            // acknowledgement of the claim on it.
             kind::PING | kind::PONG | kind::GOSSIP | kind::LETTER | kind::WANT_QUIC if is_direct => {
                 Class::Urgent
             }
@@ -86,8 +89,8 @@ impl Class {
 }
 
 impl HopQueue {
-    /// Adds whole frames. Returns the number of those for which there is no room. Frames between the two ends of a link are never
-    /// dropped, so its writer must limit their [bytes](HopQueue::direct_bytes).
+    /// Adds whole frames. Returns how many were dropped for lack of room. Frames between the two ends of a link are
+    /// never dropped, so its writer must limit their [bytes](HopQueue::direct_bytes).
     pub fn push(&mut self, head: &RoutedHead, frames: &[u8], now: Instant) -> u64 {
         let (origin, head, mut rest, mut dropped) =
             (origin_of(&head.from), Arc::new(head.clone()), Bytes::copy_from_slice(frames), 0);
@@ -123,8 +126,8 @@ impl HopQueue {
         dropped
     }
 
-    /// Takes the urgent frames, and about `bytes` each of the forwards and of the other frames. Messages with QoS 0 that have
-    /// waited too long are counted in `dropped`.
+    /// Takes the urgent frames, and about `bytes` each of the forwarded publishes and of the other frames. Messages
+    /// with QoS 0 that have waited too long are counted in `dropped`.
     pub fn take(&mut self, bytes: usize, dropped: &mut u64, now: Instant) -> Vec<Queued> {
         if self.bytes == 0 {
             return Vec::new();
@@ -142,26 +145,27 @@ impl HopQueue {
         taken
     }
 
-    /// Adds a message of the line itself.
+    /// Queues a control message of the WAN link, such as a ping. Drops it if too many are waiting.
     pub fn push_control(&mut self, control: Control) {
         if self.controls.len() < CONTROLS_MAX {
             self.controls.push(control);
         }
     }
 
-    /// Takes the messages of the line itself, and the urgent frames.
+    /// Takes the control messages of the WAN link, and the urgent frames such as acknowledgements.
     pub fn take_urgent(&mut self) -> (Vec<Control>, VecDeque<Queued>) {
         let urgent = std::mem::take(&mut self.urgent);
         urgent.iter().for_each(|queued| self.count_taken(queued));
         (std::mem::take(&mut self.controls), urgent)
     }
 
-    /// Takes the next frame that is neither urgent nor a forward.
+    /// Takes the next frame that is neither urgent nor a forwarded publish.
     pub fn pop_other(&mut self) -> Option<Queued> {
         self.others.pop_front().inspect(|queued| self.count_taken(queued))
     }
 
-    /// Takes the next forward. Messages with QoS 0 that have waited too long are counted in `dropped`.
+    /// Takes the next forwarded publish, fairly among origins. QoS 0 messages that have waited too long are dropped,
+    /// and counted in `dropped`.
     pub fn pop(&mut self, dropped: &mut u64, now: Instant) -> Option<Queued> {
         loop {
             let most = self.flows.values().map(|flow| flow.credit).max()?;
@@ -171,6 +175,7 @@ impl HopQueue {
             }
             let entitled = self.flows.iter_mut().filter(|(_, flow)| flow.credit > 0);
             let (&key, flow) = entitled.min_by_key(|(_, flow)| flow.frames.front().map(|it| it.arrival))?;
+            debug_assert!(!flow.frames.is_empty(), "an empty flow must have been removed");
             let queued = flow.frames.pop_front()?;
             let is_stale = key.1 == Class::AtMostOnce && now > queued.since + AT_MOST_ONCE_WAITS;
             flow.credit -= if is_stale { 0 } else { queued.frame.len() as isize };
@@ -191,7 +196,7 @@ impl HopQueue {
         self.direct_bytes
     }
 
-    /// Returns the bytes of all other waiting frames.
+    /// Returns the bytes of the waiting frames that are routed, and not just between the two ends of a link.
     pub fn routed_bytes(&self) -> usize {
         self.bytes - self.direct_bytes
     }

@@ -1,5 +1,6 @@
-//! The records of a link, or of one stream of a line, each behind its length. Both ends remember the same recent messages, so a message
-//! for a further node takes a few bytes. Numbers are sent as steps, which repeat and therefore compress to nearly nothing.
+//! Encodes frames as length-prefixed records, on a link or on one stream of a WAN link. Both ends cache the same recent
+//! messages, so sending a message again for another node takes a few bytes. Numbers are sent as deltas, which repeat
+//! and therefore compress to nearly nothing.
 
 use std::collections::{BTreeMap, HashMap, VecDeque};
 use std::sync::Arc;
@@ -14,23 +15,23 @@ use crate::cluster::wire::relay::RoutedHead;
 use crate::cluster::wire::{BytesByPurpose, Purpose, kind};
 use crate::machine::FastHasher;
 
-/// The bytes of the messages that are remembered. The last one is, whatever its size.
+/// The size of the cache of recent messages, in bytes. The newest message is always cached, whatever its size.
 const REMEMBERED: usize = 2 << 20;
-/// The bytes that each of them counts for besides its own.
+/// The overhead that each cached message counts for, besides its own bytes.
 const ENTRY_BYTES: usize = 64;
-/// The most pairs of nodes that have numbers. Beyond that, the numbers begin anew.
+/// The most pairs of source and destination that have a short channel number. Beyond that, the numbering restarts.
 const CHANNELS_MAX: usize = 1 << 16;
-/// The bytes of frames after which these are passed on.
+/// Decoded frames are handed to the caller in batches of about this many bytes.
 const BATCH_MAX: usize = 256 << 10;
-/// The longest record.
+/// The most bytes in one record: the largest frame body, with room for the record's header.
 const RECORD_MAX: usize = frame::MAX_BODY_LEN + 4096;
 
-/// A message of the line itself.
+/// A control message between the two ends of a WAN link, which is not routed further.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub enum Control {
     /// Asks for `Pong`. It has the sender's time and its last round trip, in microseconds.
     Ping(u64, u64),
-    /// Repeats that time, plus the time for which the answer has waited.
+    /// Answers a `Ping` with its timestamp, plus the time for which the answer has waited.
     Pong(u64),
     /// A message of the replicated sets.
     Gossip(Message),
@@ -40,34 +41,37 @@ pub enum Control {
 
 #[derive(Serialize, Deserialize)]
 enum Record<'a> {
-    /// A forward with a new message: its channel, its flags, the steps of its position and of its publish, and the rest.
+    /// A forwarded publish that is not cached yet: the channel, the frame's flags, the deltas of the stream position
+    /// and of the publish number, and the rest of the frame's body.
     Forward(u32, u8, i64, i64, #[serde(with = "serde_bytes")] &'a [u8]),
-    /// A forward with a remembered message: its channel, its flags, and the steps of its position and of the message's index.
+    /// A forwarded publish that is cached: the channel, the frame's flags, and the deltas of the stream position and of
+    /// the cache index.
     Repeat(u32, u8, i64, i64),
     /// Any other frame: its channel, its type, its flags and its body.
     Frame(u32, u8, u8, #[serde(with = "serde_bytes")] &'a [u8]),
-    /// Gives the next number to a pair of nodes.
+    /// Assigns the next channel number to a source and destination, so that later records need no routing header.
     Channel(RoutedHead),
     Control(Control),
 }
 
-/// The content of some records.
+/// One result of decoding the records of a hop.
 #[derive(Debug, PartialEq)]
 pub enum Decoded<'a> {
-    /// Whole frames on one way.
+    /// Whole frames that share this routing header.
     Frames(&'a RoutedHead, &'a [u8]),
     Control(Control),
 }
 
-/// The meaning of a record.
+/// The result of decoding one record.
 enum Applied {
-    /// A frame on this way. It was appended to the output.
+    /// A frame with this routing header was appended to the output.
     Frame(Arc<RoutedHead>),
     Control(Control),
     Nothing,
 }
 
-/// The last numbers of a channel. The position of a forward with QoS 0 is 0, and leaves `position` as it is.
+/// The last numbers sent for one pair of nodes, against which the next ones are delta-encoded. A QoS 0 publish has no
+/// stream position, and leaves `position` unchanged.
 #[derive(Clone, Copy, Debug, Default)]
 struct Steps {
     position: u64,
@@ -75,7 +79,7 @@ struct Steps {
     index: u64,
 }
 
-/// The recent messages, each with the number of its publish before it.
+/// The cache of recent messages that both ends of a hop keep alike. Each entry begins with the number of its publish.
 #[derive(Debug, Default)]
 struct Recent {
     messages: VecDeque<Bytes>,
@@ -83,7 +87,7 @@ struct Recent {
     bytes: usize,
 }
 
-/// The sending end of a stream.
+/// Encodes frames as records, and replaces a recently sent message by a reference to it.
 #[derive(Debug, Default)]
 pub struct Encoder {
     channels: BTreeMap<Arc<RoutedHead>, (u32, Steps)>,
@@ -91,22 +95,22 @@ pub struct Encoder {
     indexes: HashMap<Bytes, u64, FastHasher>,
     /// The records that were not taken yet.
     pub out: VecDeque<u8>,
-    /// The bytes of the records that were not counted as sent yet.
+    /// The encoded bytes, by purpose, that the traffic metrics have not counted yet.
     pub uncounted: BytesByPurpose,
 }
 
-/// The receiving end of a stream.
+/// Turns records back into frames, and resolves the references to recently received messages.
 #[derive(Debug, Default)]
 pub struct Decoder {
     channels: Vec<(Arc<RoutedHead>, Steps)>,
     recent: Recent,
 }
 
-/// The flag of a record that marks a forward with QoS 0. Frames do not use this bit.
+/// The flag of a record that marks a forwarded publish with QoS 0. Frames do not use this bit.
 const AT_MOST_ONCE: u8 = 0x80;
 
 impl Recent {
-    /// Adds a message, and returns its index. `forget` is called with those that make room.
+    /// Caches a message, and returns its index. Calls `forget` with each evicted message.
     fn push(&mut self, message: Bytes, mut forget: impl FnMut(Bytes)) -> u64 {
         self.bytes += message.len() + ENTRY_BYTES;
         self.messages.push_back(message);
@@ -121,31 +125,31 @@ impl Recent {
     }
 }
 
-/// Returns the step to a number, which becomes the last one.
+/// Returns the delta from `last` to `number`, and stores `number` in `last`.
 fn step_to(last: &mut u64, number: u64) -> i64 {
     number.wrapping_sub(std::mem::replace(last, number)).cast_signed()
 }
 
-/// Takes a step, and returns the number.
+/// Adds the delta `step` to `last`, and returns the result.
 fn take_step(last: &mut u64, step: i64) -> u64 {
     *last = last.wrapping_add_signed(step);
     *last
 }
 
-/// Encodes a value. Writing to memory what serde can express does not fail.
+/// Encodes a value with postcard. That cannot fail for the types used here.
 fn encoded(value: &impl Serialize) -> Vec<u8> {
     postcard::to_stdvec(value).unwrap_or_default()
 }
 
 impl Encoder {
-    /// Appends a message of the line itself. Returns its length.
+    /// Appends a control message to `out`, and returns its encoded length.
     pub fn encode_control(&mut self, control: Control) -> usize {
         let purpose =
             if matches!(control, Control::Gossip(_)) { Purpose::Repair } else { Purpose::Membership };
         self.append(&Record::Control(control), purpose)
     }
 
-    /// Appends whole frames.
+    /// Encodes whole frames with the routing header `head`, and appends them to `out`.
     pub fn encode_frames(&mut self, head: &Arc<RoutedHead>, mut frames: &[u8]) {
         while let Ok(Some((_, length))) = Frame::parse(frames) {
             let (frame, rest) = frames.split_at(length);
@@ -154,7 +158,7 @@ impl Encoder {
         }
     }
 
-    /// Appends a whole frame.
+    /// Encodes one whole frame with the routing header `head`, and appends it to `out`.
     pub fn encode_frame(&mut self, head: &Arc<RoutedHead>, bytes: &[u8]) {
         let (Ok(Some((frame, _))), Some(&flags)) = (Frame::parse(bytes), bytes.get(frame::HEAD_LEN - 1))
         else {

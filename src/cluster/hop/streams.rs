@@ -1,5 +1,5 @@
-//! The three streams of a slow hop: urgent records, forwards, and all others. Each write has all urgent records and a part of the
-//! other two streams, so nothing waits behind a long message.
+//! The three streams of a slow hop: urgent records, forwarded publishes, and all others. Each write has all urgent
+//! records and a limited piece of the other two streams, so nothing waits behind a long message.
 
 use std::io;
 use std::time::{Duration, Instant};
@@ -13,24 +13,26 @@ use super::records::{Control, Decoded, Decoder, Encoder};
 use crate::cluster::link::MalformedLine;
 use crate::cluster::wire::BytesByPurpose;
 
-/// The least and the most bytes of a stream in one write. Urgent records wait for the write before them.
+/// The lowest and highest limit on the bytes that one write takes from a non-urgent stream. Small writes matter because
+/// urgent records wait for the write in progress.
 const PART_MIN: usize = 2 << 10;
 pub const PART_MAX: usize = 64 << 10;
-/// A stream with more encoded bytes than this, and than two parts, is within a long frame.
+/// A stream counts as sending a long frame if its unsent bytes exceed both this number and two writes.
 const LONG_FROM: usize = 16 << 10;
 /// If a write takes longer than this, the next one is smaller.
 const WRITE_TAKES: Duration = Duration::from_millis(100);
 
-/// The node, as the source of what a hop carries.
+/// Supplies this node's own frames, and the changes of the replicated sets, to the writer of a hop.
 pub trait Source {
     /// Moves the node's own frames into the queue of the hop. Returns whether there were any.
     fn refill(&mut self, now: Instant) -> bool;
 
-    /// Returns the next message of the replicated sets, if these do not send frames.
+    /// Returns the next urgent or non-urgent message of the replicated sets, on a hop that does not carry these in
+    /// frames.
     fn poll_sets(&mut self, is_urgent: bool, now: Instant) -> Option<Message>;
 }
 
-/// The sending end.
+/// Builds the writes for a slow hop. It splits long frames, so that urgent frames can overtake them.
 pub struct StreamWriter {
     chunks: ChunkWriter,
     urgent: Encoder,
@@ -38,39 +40,40 @@ pub struct StreamWriter {
     forwards: Encoder,
     /// The most bytes of a stream in the present write.
     part: usize,
-    /// Whether the last write has had a whole part.
+    /// Whether the last write was cut short by a limit, so that more bytes may be waiting.
     was_full: bool,
-    /// Whether the rest of long frames has to wait.
+    /// Whether to pause long frames, because too many of their bytes are in flight.
     pub holds_long: bool,
-    /// The bytes that frames may take before the replicated sets have their next turn.
+    /// The bytes of publishes that go before the next non-urgent message of the replicated sets, so that both share the
+    /// hop.
     frames_owed: usize,
     /// The time to which the times in pings are relative.
     started: Instant,
 }
 
-/// The bytes of a stream in one write. They follow the rate of the hop.
+/// The most bytes that one write takes from each non-urgent stream. The size adapts to the speed of the hop.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct PartSize(usize);
 
-/// One write.
+/// The bytes for one write to a slow hop, with counters for the metrics.
 #[derive(Debug, Default)]
 pub struct Part {
     /// The bytes to write. There are none if nothing waits.
     pub bytes: Vec<u8>,
     pub content: BytesByPurpose,
-    /// The bytes of the frames that have left the queue.
+    /// The uncompressed bytes of the frames and control messages that were encoded for this write.
     pub plain: usize,
-    /// The messages with QoS 0 that have waited too long.
+    /// The number of QoS 0 messages that were dropped because they had waited too long.
     pub dropped: u64,
 }
 
-/// The receiving end.
+/// Decodes the bytes of a `StreamWriter` into frames and control messages.
 pub struct StreamReader {
     chunks: ChunkReader,
     decoders: [Decoder; 3],
 }
 
-/// A source without anything.
+/// A source that supplies no frames and no messages.
 impl Source for () {
     fn refill(&mut self, _: Instant) -> bool {
         false
@@ -83,10 +86,11 @@ impl Source for () {
 
 impl PartSize {
     pub const FIRST: PartSize = PartSize(PART_MIN);
-    /// More than the queue of a hop holds.
+    /// A size larger than the queue of a hop, so that one write takes everything.
     pub const WHOLE: PartSize = PartSize(256 << 20);
 
-    /// Handles the time that a write has taken. Returns whether the hop is so fast that it needs no parts.
+    /// Adapts the size to how long a write `took`; `was_full` says whether that write reached the size. Returns whether
+    /// the hop is so fast that writes need no limit.
     pub fn handle_written(&mut self, was_full: bool, took: Duration) -> bool {
         if took > WRITE_TAKES {
             self.0 = (self.0 / 2).max(PART_MIN);
@@ -114,7 +118,7 @@ impl StreamWriter {
         })
     }
 
-    /// Returns the next write, with at most `size` of the forwards and of the other records.
+    /// Returns the next write: all urgent records, and at most `size` bytes each of publishes and of other records.
     pub fn poll_part(
         &mut self,
         size: PartSize,
@@ -131,7 +135,8 @@ impl StreamWriter {
         {
             part.plain += encode(&mut self.others, &queued);
         }
-        // The routes that were known before a forward go before it.
+        // Urgent records are encoded last but written first, so that route changes arrive before the publishes that
+        // followed them.
         source.refill(now);
         self.encode_urgent(queue, source, &mut part, now);
         let most = [&self.others, &self.forwards]
@@ -158,7 +163,7 @@ impl StreamWriter {
         self.was_full
     }
 
-    /// Returns whether a stream is within a long frame.
+    /// Returns whether much of a long frame is still to be written.
     pub fn has_long(&self) -> bool {
         self.is_long(&self.others) || self.is_long(&self.forwards)
     }
@@ -190,7 +195,7 @@ impl StreamWriter {
         }
     }
 
-    /// Encodes the next change of the sets that are not urgent. Returns whether there is one.
+    /// Encodes the next non-urgent message of the replicated sets. Returns whether there was one.
     fn encode_sets(&mut self, source: &mut dyn Source, part: &mut Part, now: Instant) -> bool {
         let bytes = source.poll_sets(false, now).map(|it| self.forwards.encode_control(Control::Gossip(it)));
         part.plain += bytes.unwrap_or_default();
@@ -211,7 +216,8 @@ impl StreamWriter {
         let micros = now.saturating_duration_since(self.started).as_micros() as u64;
         let (controls, frames) = queue.lock().take_urgent();
         for mut control in controls {
-            // The wait in the queue is no part of the round trip. For a pong, the reader has subtracted the time of the ping's arrival.
+            // The current time is added only here, so that the wait in the queue does not count as round trip. For a
+            // pong, the reader has subtracted the time of the ping's arrival.
             if let Control::Ping(sent, _) | Control::Pong(sent) = &mut control {
                 *sent = sent.wrapping_add(micros);
             }
@@ -232,7 +238,8 @@ impl StreamReader {
         Ok(StreamReader { chunks: ChunkReader::new(is_compressed)?, decoders: Default::default() })
     }
 
-    /// Reads a bounded part of `input`, and gives the complete records to `handle`. Returns whether another call may give more.
+    /// Reads a bounded part of `input`, and gives the complete records to `handle`. Returns whether another call may
+    /// give more.
     pub fn read<E: From<MalformedLine>>(
         &mut self,
         input: &mut &[u8],

@@ -1,4 +1,5 @@
-//! A link as one of its ends publishes it. Its values have few steps, so that a quiet network changes nothing in the set.
+//! The quality of a link, as one of its ends publishes it to the other nodes. The values are coarse, so that a stable
+//! network causes no updates.
 
 use std::collections::BTreeMap;
 use std::ops::Add;
@@ -6,8 +7,8 @@ use std::time::Duration;
 
 use serde::{Deserialize, Serialize};
 
-/// The cost of a hop without delay and loss, in milliseconds of round trip. It is high, because a node in between is one more
-/// that can fail.
+/// The cost of a hop without delay and loss, in milliseconds of round trip. It is high, because a node in between is
+/// one more that can fail.
 const HOP: u64 = 100;
 /// The least time in which a transport notices and repairs a lost packet, besides the round trip.
 const REPAIR: Duration = Duration::from_millis(10);
@@ -15,10 +16,10 @@ const REPAIR: Duration = Duration::from_millis(10);
 /// The links of one node, by the [numbers](crate::cluster::wire::origin_of) of their other ends.
 pub type Links = BTreeMap<u64, LinkEntry>;
 
-/// A link as one of its ends publishes it.
+/// The quality of a link, as one of its ends publishes it so that all nodes can compute paths.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct LinkEntry {
-    /// A number that changes when the link is replaced, which loses frames.
+    /// A number that changes when the connection is replaced, which tells origins that frames may have been lost.
     pub(super) id: u32,
     pub(super) grade: Grade,
     pub(super) round_trip_ms: u16,
@@ -41,42 +42,43 @@ pub enum Grade {
     Silent,
 }
 
-/// The time that a question and its answer take on a path.
+/// The time that a request and its response take on a path.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Delay {
-    /// The time without loss.
+    /// The round trip if no packet is lost.
     pub round_trip: Duration,
-    /// The further time that lost packets often take.
+    /// The extra time that retransmitting lost packets often takes.
     pub repair: Duration,
-    /// The further time in the queue of a full network.
+    /// The extra time spent in the queues of a congested network.
     pub queue: Duration,
-    /// Whether the network has been full lately.
+    /// Whether the network has been congested lately.
     pub is_thin: bool,
 }
 
 impl LinkEntry {
-    /// Reads an element of the set. Returns `None` for one of a later version.
+    /// Decodes an element of the replicated set of links into the number of the link's other end and its entry. Returns
+    /// `None` for an unknown format, such as that of a later release.
     pub fn read(key: &[u8], value: &[u8]) -> Option<(u64, LinkEntry)> {
         Some((u64::from_le_bytes(key.try_into().ok()?), postcard::from_bytes(value).ok()?))
     }
 
-    /// Returns the key of the element for the link to a node.
+    /// Returns the key, in the replicated set of links, of the link to the node with the number `end`.
     pub fn key(end: u64) -> [u8; 8] {
         end.to_le_bytes()
     }
 
-    /// Returns the value of the element. Writing to memory does not fail.
+    /// Encodes this entry as a value for the replicated set of links. Encoding cannot fail.
     pub fn value(&self) -> Vec<u8> {
         // Protocol 7 ends the value with a flag that is never set.
         postcard::to_stdvec(&(self, false)).unwrap_or_default()
     }
 
-    /// Returns whether the link answers.
+    /// Returns whether pings on the link are answered.
     pub fn is_sound(&self) -> bool {
         self.grade != Grade::Silent
     }
 
-    /// Returns the link with the worse of what its two ends say.
+    /// Combines the entries of a link's two ends, taking the worse grade and the longer round trip.
     pub(super) fn with(self, other: &LinkEntry) -> LinkEntry {
         let round_trip_ms = self.round_trip_ms.max(other.round_trip_ms);
         LinkEntry { grade: self.grade.max(other.grade), round_trip_ms, ..self }
@@ -107,7 +109,7 @@ impl LinkEntry {
 }
 
 impl Delay {
-    /// Returns whether the way is thin, or so long that it may turn out to be.
+    /// Returns whether the path was congested lately, or has so long a round trip that its bandwidth may be low.
     pub fn may_be_thin(self) -> bool {
         self.is_thin || self.round_trip >= super::loss::FAST
     }

@@ -1,7 +1,8 @@
 //! Judges the link to one node by its pings and its lost packets.
 //!
-//! A link that has become worse is published as such at once. One that has become better is published after a pause, which
-//! grows with each setback. So a link that flaps, or that is poor only while it carries traffic, settles at its worse state.
+//! A link that has become worse is published as such at once. One that has become better is published after a pause,
+//! which grows with each setback. So a link that flaps, or that is poor only while it carries traffic, settles at its
+//! worse state.
 
 use std::time::{Duration, Instant};
 
@@ -12,75 +13,76 @@ use super::round_trips::{COUNT_EVERY, RoundTrips};
 use crate::backoff::Backoff;
 use rumormq_gossip::probe::Conditions;
 
-/// The most that slow answers add to the time after which a link is silent.
+/// The most extra time that a slow or lossy link gets to answer a ping, before it counts as silent.
 const SLACK_MAX: Duration = Duration::from_millis(1500);
-/// The loss of a poor link. Its answers get all of that slack.
+/// The share of lost packets from which a link is graded `Poor`, and gets all of `SLACK_MAX` to answer a ping.
 const POOR_FROM: f64 = 0.2;
 /// A silence of this length without any datagram is an outage. Its lost packets say nothing about the link.
 const OUTAGE_FROM: Duration = Duration::from_millis(600);
-/// The age from which a link without enough answers is taken to have the round trip of the network.
+/// From this age on, a link with too few answered pings uses the round trip that probes have measured on the network.
 const SETTLED_AFTER: Duration = Duration::from_millis(1500);
-/// The pauses from the second setback on.
+/// How long a link that has degraded repeatedly must stay better before its better grade is published.
 const PAUSES: Backoff = Backoff::from_millis(1000, 32_000);
-/// Setbacks are forgiven after this time without one.
+/// A link's count of degradations restarts after this long without one.
 const FORGIVEN_AFTER: Duration = Duration::from_secs(120);
 
 /// The last proof that a link works in both directions.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct LinkProof {
-    /// When the last answer arrived: to a ping, or to the greeting.
+    /// When the last answer arrived: to a ping, or to the handshake.
     pub answered: Instant,
-    /// When the question for that answer was sent.
+    /// When the last answered ping or handshake was sent.
     pub asked: Instant,
 }
 
-/// The state of a link that is open.
+/// The current measurements of an open link, from which its quality is graded.
 pub struct Reading<'a> {
-    /// The number of the link.
+    /// The number that tells this link from earlier links to the same node.
     pub id: u64,
-    /// The number of the incarnation at its other end.
+    /// The hash that identifies the incarnation at the link's other end.
     pub end: u64,
     /// When the addresses of either end have last changed.
     pub moved: Option<Instant>,
     /// The protocol under the link.
     pub transport: Transport,
-    /// The link's last answer.
+    /// When the last answered ping was sent and answered.
     pub proof: LinkProof,
-    /// The time of its first unanswered ping, if it is silent.
+    /// When the first unanswered ping was sent, if the link is silent.
     pub silent_since: Option<Instant>,
     /// The state of the network, as probes measure it.
     pub network: Conditions,
-    /// Returns how many packets it has sent, and how many of them were lost.
+    /// Returns how many packets the link has sent, and how many of them were lost.
     pub packets: &'a dyn Fn() -> Option<(u64, u64)>,
-    /// Whether datagrams arrive from its other end.
+    /// Whether datagrams arrive from the link's other end.
     pub is_heard: bool,
-    /// Whether many messages are under way on it.
+    /// Whether many messages are in flight on the link.
     pub is_busy: bool,
 }
 
-/// Judges the links to one node, one after the other. Give it readings while the link is in use.
+/// Grades the link to one node by loss and round trip, and keeps its history across reconnects. Call `handle_reading`
+/// regularly while the link is in use.
 #[derive(Debug, Default)]
 pub struct Gauge {
     link: Option<Watched>,
     /// The incarnation at the other end of the last link.
     end: u64,
-    /// The last change of addresses that was read.
+    /// When the addresses of either end last changed, as of the previous reading.
     moved: Option<Instant>,
     loss: LossMeter,
-    /// The meter as it was at the last answer.
+    /// The loss estimate at the last answered ping. It is restored after an outage, whose losses must not count.
     loss_at_answer: LossMeter,
     pub round_trips: RoundTrips,
     damper: Damper,
     network: Conditions,
 }
 
-/// The state of the present link.
+/// The measurements that belong to the current connection, and restart when it is replaced.
 #[derive(Debug)]
 struct Watched {
     id: u64,
     answered: Instant,
     silent_since: Option<Instant>,
-    /// Whether the next count has packets of an outage.
+    /// Whether the next reading of the packet counters includes an outage, and must be ignored.
     had_outage: bool,
     packets: (u64, u64),
     counted: Instant,
@@ -96,7 +98,8 @@ struct Damper {
 }
 
 impl Gauge {
-    /// Handles the state of the link, or that there is none. Returns what to publish.
+    /// Handles the measurements of the link, or `None` if it is closed. Returns the entry to publish for computing
+    /// paths.
     pub fn handle_reading(&mut self, reading: Option<Reading<'_>>, now: Instant) -> Option<LinkEntry> {
         let Some(reading) = reading else {
             if self.link.take().is_some() {
@@ -106,18 +109,19 @@ impl Gauge {
         };
         let former = std::mem::replace(&mut self.network, reading.network);
         if self.network.is_thin {
-            // A full network is no fault of the link, and its queue has dropped packets before it was measured.
+            // Congestion is no fault of the link. So its degradations are forgotten, as are the TCP losses from just
+            // before the congestion was detected.
             self.damper.setbacks = 0;
             if !former.is_thin && reading.transport == Transport::Tcp {
                 (self.loss, self.loss_at_answer) = Default::default();
             }
         }
         if std::mem::replace(&mut self.end, reading.end) != reading.end {
-            // A restart is no fault of the network.
+            // The peer has restarted. That is no fault of the network, so the link's earlier failures are forgotten.
             self.damper = Damper::default();
         }
         if std::mem::replace(&mut self.moved, reading.moved) != reading.moved {
-            // Nor is a new address.
+            // A change of address is no fault of the network, so the failures and losses around it are forgotten.
             (self.damper.setbacks, self.loss) = (0, self.loss_at_answer);
         }
         let mut link = self
@@ -131,7 +135,7 @@ impl Gauge {
         }
         let measured = match self.loss.certain_share(self.network) {
             _ if link.silent_since.is_some() => Grade::Silent,
-            // A detour would cross the full network twice.
+            // The grade stays mild on a congested network, which a detour through another node would cross twice.
             0.05..0.45 if self.network.is_thin => Grade::Lossy,
             0.45.. => Grade::Bad,
             POOR_FROM.. => Grade::Poor,
@@ -161,7 +165,7 @@ impl Gauge {
         self.round_trips.shortest()
     }
 
-    /// Returns by how much an answer may be late, judging by the slowest recent ones and by the loss before the last one.
+    /// Returns the extra time to wait for the answer to a ping, from the slowest recent answers and the packet loss.
     pub fn slack(&self) -> Duration {
         let for_loss = SLACK_MAX.mul_f64(self.loss_at_answer.share().max(self.network.loss) / POOR_FROM);
         (2 * self.round_trips.longest()).max(for_loss).min(SLACK_MAX)
@@ -172,7 +176,8 @@ impl Gauge {
         self.moved != moved
     }
 
-    /// Returns whether the link needs pings even while it is idle. One that paths avoid could otherwise never show that it is better.
+    /// Returns whether the link needs pings even while idle. A link that paths avoid could otherwise never show that it
+    /// has recovered.
     pub fn needs_samples(&self, is_avoided: bool) -> bool {
         let is_recovering = is_avoided || self.damper.grade == Grade::Shaky;
         !self.round_trips.is_measured() && !self.network.is_thin
@@ -180,20 +185,21 @@ impl Gauge {
             || self.loss.is_doubtful(self.network)
     }
 
-    /// Returns the transport that suits the network towards the node.
+    /// Returns QUIC if the link loses packets, and TCP otherwise.
     pub fn best_transport(&self) -> Transport {
         if self.loss.is_lossy() { Transport::Quic } else { Transport::Tcp }
     }
 
-    /// Handles that the other end loses packets, and cannot dial.
+    /// Handles the peer's request to redial with QUIC. The peer sees packet loss, but cannot dial this node.
     pub fn handle_wish_for_quic(&mut self, now: Instant) {
-        // The wish outlasts the other end's own verdict, which would otherwise renew it.
+        // This end keeps QUIC for longer than the peer counts the link as lossy, or the peer would ask again.
         self.loss.take_for_lossy(now + 4 * CALM);
         self.loss_at_answer.take_for_lossy(now + 4 * CALM);
     }
 
     fn begin(&mut self, reading: &Reading<'_>, now: Instant) -> Watched {
-        // The other end may have seen losses that this one has not, or their end a moment earlier.
+        // Adopt the transport of the new link. The peer may have chosen it for losses that this node has not seen, or
+        // may have seen them end a moment earlier.
         match reading.transport {
             Transport::Quic => self.loss.take_for_lossy(now),
             Transport::Tcp => self.loss.end_calm(),
@@ -233,7 +239,7 @@ impl Gauge {
         let before = std::mem::replace(&mut link.packets, (sent, lost));
         match link.had_outage {
             true => link.had_outage = link.silent_since.is_some(),
-            // A full queue drops the packets of all links alike.
+            // Losses under congestion are not counted, because a full queue drops the packets of all links alike.
             false if is_strained => {}
             false => {
                 let packets = (sent.saturating_sub(before.0), lost.saturating_sub(before.1));

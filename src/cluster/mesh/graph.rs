@@ -8,7 +8,8 @@ use rumormq_gossip::NodeName;
 
 use super::entry::{Delay, Grade, LinkEntry, Links};
 
-/// The published links. Nodes are known by their [numbers](crate::cluster::wire::origin_of), so each start is another node.
+/// The published links. Nodes are known by their [numbers](crate::cluster::wire::origin_of), so each incarnation counts
+/// as another node.
 #[derive(Debug, Default)]
 pub struct Graph(BTreeMap<u64, (NodeName, Links)>);
 
@@ -17,13 +18,13 @@ pub struct Graph(BTreeMap<u64, (NodeName, Links)>);
 pub struct Path {
     /// The node at the end of the first link.
     pub first: u64,
-    /// The nodes in between.
+    /// The relays between this node and the destination.
     pub through: Arc<[NodeName]>,
-    /// A number that changes with any link on the path.
+    /// A hash that changes when any link on the path is replaced.
     pub id: u64,
-    /// The time that a question and its answer take.
+    /// The time that a request and its response take on the path.
     pub delay: Delay,
-    /// Whether all its links answer.
+    /// Whether all links of the path answer their pings.
     pub is_sound: bool,
 }
 
@@ -36,8 +37,8 @@ impl Graph {
         };
     }
 
-    /// Returns whether all nodes have links to each other, and prefer them to any detour. Then no path depends on whether
-    /// a node's links are those that it has `published`, or its `own` present ones.
+    /// Returns whether all nodes have direct links to each other, and prefer them to any detour. Then paths are the
+    /// same with this node's `published` links as with its current ones (`own`), so no update is needed.
     pub fn is_flat(&self, own: &Links, published: &Links, is_slow: bool) -> bool {
         let others = Vec::from_iter(own.keys().filter_map(|end| Some(&self.0.get(end)?.1)));
         let costs =
@@ -50,8 +51,8 @@ impl Graph {
                 .all(|end| others.iter().filter(|links| links.contains_key(end)).count() + 1 == own.len())
     }
 
-    /// Returns the direct paths over those of a node's `own` links that are good enough for a slow network. A node may take these in place of cheaper
-    /// paths, because a frame that goes straight to its destination cannot circle.
+    /// Returns a direct path for each of this node's `own` links that is good enough for a slow network. These may
+    /// replace cheaper detours, because a frame that goes straight to its destination cannot loop.
     pub fn direct_paths(&self, me: u64, own: &Links, is_thin: bool) -> impl Iterator<Item = (u64, Path)> {
         own.iter().filter_map(move |(end, link)| {
             let link =
@@ -63,11 +64,11 @@ impl Graph {
 
     /// Returns the paths from the node `me`, whose links are `own`, to all nodes that it reaches (Dijkstra).
     ///
-    /// A link counts if both ends publish it, so the entry of a dead node leads nowhere. A node knows its own links better than
-    /// the set does, and these count at once.
+    /// A link counts if both ends publish it, so the entry of a dead node leads nowhere. A node knows its own links
+    /// better than the set does, and these count at once.
     pub fn paths(&self, me: u64, own: &Links) -> BTreeMap<u64, Path> {
         let mut paths = BTreeMap::<u64, Path>::new();
-        // For each node: the least cost so far, and the last link with the node at which it begins.
+        // For each node: the least cost so far, the previous node on that path, and the link between the two.
         let mut best = BTreeMap::<u64, (u128, u64, LinkEntry)>::new();
         let mut next = BinaryHeap::from([Reverse((0, me))]);
         while let Some(Reverse((cost, node))) = next.pop() {

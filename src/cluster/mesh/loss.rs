@@ -3,11 +3,12 @@
 use rumormq_gossip::probe::Conditions;
 use std::time::{Duration, Instant};
 
-/// The most packets that the estimate rests on. More would hide the first losses of a busy link, which slow TCP down at once.
+/// The most packets that the estimate rests on. More would hide the first losses of a busy link, which slow TCP down at
+/// once.
 const PACKETS_MAX: f64 = 200.0;
-/// The fewest packets that it assumes, so that one loss on an idle link is not taken for many.
+/// Losses are divided by at least this many packets, so that one loss on an idle link is not taken for a high rate.
 const PACKETS_MIN: f64 = 20.0;
-/// The time after which a packet counts half.
+/// The time after which a packet has half its weight in the loss estimate.
 const HALF_LIFE: Duration = Duration::from_secs(8);
 /// A link becomes lossy with more than one recent loss.
 const LOSSY_FROM: f64 = 1.5;
@@ -15,17 +16,18 @@ const LOSSY_FROM: f64 = 1.5;
 const CLEAN_BELOW: f64 = 0.001;
 pub(super) const CALM: Duration = Duration::from_secs(60);
 
-/// A network with a longer round trip may be thin. There, a detour or a new connection needs better reasons.
+/// A network with a longer round trip counts as slow, and may have little bandwidth. There, a detour or a new
+/// connection needs stronger evidence of loss.
 pub const FAST: Duration = Duration::from_millis(15);
-/// While probes show this loss, an idle link on a slow network keeps its last estimate.
+/// While at least this share of probes is lost, the loss estimate of an idle link on a slow network does not fade.
 const NETWORK_LOSSY_FROM: f64 = 0.02;
 
-/// Returns whether a network is thin, or so long that it may turn out to be.
+/// Returns whether a network was congested lately, or has so long a round trip that its bandwidth may be low.
 pub fn is_slow(network: Conditions) -> bool {
     network.is_thin || network.shortest() > FAST
 }
 
-/// The recent packets towards one node.
+/// A decaying estimate of the packet loss towards one node.
 #[derive(Clone, Copy, Debug, Default)]
 pub(super) struct LossMeter {
     sent: f64,
@@ -55,7 +57,7 @@ impl LossMeter {
         let (sent, lost) = (self.sent * kept + sent as f64, self.lost * kept + lost as f64);
         let scale = (PACKETS_MAX / sent.max(1.0)).min(1.0);
         (self.sent, self.lost) = (sent * scale, lost * scale);
-        // Where TCP fills the network, QUIC cannot carry more.
+        // Whether changing to QUIC is worthwhile. It is not if TCP already saturates the network.
         let pays =
             !network.is_thin && (network.shortest() <= FAST || is_busy || self.sent >= PACKETS_MAX * 0.99);
         if self.lost >= LOSSY_FROM && pays || self.lossy_until.is_some() && self.share() >= CLEAN_BELOW {
@@ -64,7 +66,7 @@ impl LossMeter {
         self.lossy_until.take_if(|until| *until <= now);
     }
 
-    /// Returns whether more packets would soon show that the link is lossy.
+    /// Returns whether a link on a fast network has had a recent loss, but needs more samples to count as lossy.
     pub fn is_doubtful(&self, network: Conditions) -> bool {
         network.delay <= FAST && !self.is_lossy() && self.lost >= LOSSY_FROM / 3.0
     }
@@ -75,12 +77,12 @@ impl LossMeter {
         LossMeter { lost: (self.lost - chance).max(0.0), ..*self }.share()
     }
 
-    /// Lets the link count as lossy for a while.
+    /// Marks the link as lossy until at least `now + CALM`.
     pub fn take_for_lossy(&mut self, now: Instant) {
         self.lossy_until = self.lossy_until.max(Some(now + CALM));
     }
 
-    /// Lets the link count as clean at once, if it only waits for [`CALM`] to pass.
+    /// Clears the lossy mark without waiting for [`CALM`] to pass, if the measured loss is already negligible.
     pub fn end_calm(&mut self) {
         if self.share() < CLEAN_BELOW {
             self.lossy_until = None;

@@ -1,9 +1,12 @@
 //! The links of a site as a graph, and the paths through it. The folder does no I/O.
 //!
+//! For example, the link between nodes `a` and `c` loses a third of its packets. Both publish that, and messages on
+//! `alarms/1` for the client `panel` on `c` then go from `a` through `b`.
+//!
 //! Each node judges its own links, and publishes them in a replicated set. From that set, every node computes the same
-//! cheapest paths (link-state routing, as in IS-IS). So a frame that goes from hop to hop arrives, and circles only while a
-//! change spreads. A node does not hold on to a path of its own, because two nodes that did could send a frame to each other
-//! for ever. The published costs hold still instead.
+//! cheapest paths (link-state routing, as in IS-IS). So a frame that goes from hop to hop arrives, and loops only while
+//! a change spreads. A node does not prefer its previous path, because two nodes that did could send a frame to each
+//! other for ever. The published costs are kept stable instead.
 //!
 //! | file | job |
 //! |---|---|
@@ -13,7 +16,7 @@
 //! | `entry` | is what a node publishes of a link, and what that costs |
 //! | `graph` | has the entries of all nodes, and computes paths |
 
-// Peers write what is read here, and none of them may end the node.
+// This module reads input from peers, which must never cause a panic.
 #![cfg_attr(not(test), warn(clippy::expect_used, clippy::indexing_slicing, clippy::unwrap_used))]
 
 mod entry;
@@ -59,7 +62,7 @@ pub enum TransportChoice {
 /// A link of this node, for operators.
 #[derive(Clone, Debug, PartialEq)]
 pub struct LinkStatus {
-    /// The other end.
+    /// The node at the other end of the link.
     pub peer: ReplicaId,
     /// The protocol under the link.
     pub transport: Transport,
@@ -74,9 +77,9 @@ pub struct LinkStatus {
 /// The path to a member, for operators.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct PathStatus {
-    /// The nodes in between. For a member of another site, these are the nodes up to the end of the first line.
+    /// The relays on the path. For a member of another site, these are the nodes up to the end of the first WAN link.
     pub through: Vec<NodeName>,
-    /// The round trip.
+    /// The round trip of the whole path.
     pub round_trip: Duration,
 }
 
@@ -104,7 +107,7 @@ impl TransportChoice {
         }
     }
 
-    /// Returns the transport that the two ends of a link force, if any.
+    /// Returns the transport that the settings of a link's two ends force, if any. TCP wins over QUIC.
     pub(crate) fn forced_with(self, other: TransportChoice) -> Option<Transport> {
         match (self, other) {
             (TransportChoice::Tcp, _) | (_, TransportChoice::Tcp) => Some(Transport::Tcp),

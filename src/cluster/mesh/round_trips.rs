@@ -1,4 +1,5 @@
-//! Estimates the round trip to one node or site. The waits for that end follow from it, from connecting to silence.
+//! Estimates the round trip to one node or site. The timeouts for connecting and for detecting a silent link derive
+//! from it.
 
 use std::time::{Duration, Instant};
 
@@ -10,22 +11,24 @@ use super::loss::FAST;
 pub const UNMEASURED: Duration = Duration::from_millis(333);
 /// Probes measure shorter round trips as zero, which also stands for no measurement.
 pub const RESOLUTION: Duration = Duration::from_millis(1);
-/// The least time between two answers that count. Packets are counted twice as often.
+/// The least time between two ping answers that count as separate samples. The packet counters of a link are read twice
+/// as often.
 pub(super) const COUNT_EVERY: Duration = Duration::from_millis(350);
 /// The round trip is the shortest of the last one or two periods of this many answers.
 const ANSWERS_A_PERIOD: u32 = 20;
-/// Fewer answers may all have waited for a busy processor or a lost packet.
+/// The ping answers needed before the round trip counts as measured. Fewer may all have been delayed by a busy
+/// processor or a lost packet.
 const ANSWERS_MIN: u32 = 4;
 /// Shorter round trips are published as zero.
 const DISTANT_FROM_MS: u16 = 8;
 
-/// The answers to pings on one path.
+/// Estimates the round trip of one path from the answers to pings.
 #[derive(Debug, Default)]
 pub struct RoundTrips {
     answers: u32,
-    /// When the last of them was counted.
+    /// When a ping answer last counted as a sample.
     counted: Option<Instant>,
-    /// The shortest of this period, and of the one before.
+    /// The shortest round trip in the current period of `ANSWERS_A_PERIOD` answers, and in the period before.
     shortest: [Option<Duration>; 2],
     smoothed: Duration,
     longest: Duration,
@@ -34,7 +37,8 @@ pub struct RoundTrips {
 
 impl RoundTrips {
     pub fn handle_answer(&mut self, took: Duration, network: Conditions, now: Instant) {
-        // Even the shortest of several answers may have waited in a queue, above all if they come in a burst.
+        // Answers in a burst or under congestion are not counted as samples, because all of them may have waited in a
+        // queue.
         let counts = !network.is_thin && self.counted.is_none_or(|at| now >= at + COUNT_EVERY);
         self.counted = counts.then_some(now).or(self.counted);
         self.answers = self.answers.wrapping_add(u32::from(counts));
@@ -49,7 +53,8 @@ impl RoundTrips {
 
     /// Returns the round trip to publish, which changes only by large steps.
     pub(super) fn published_ms(&mut self, network: Conditions) -> u16 {
-        // The first answers wait behind all that two nodes have to tell each other.
+        // The first pings wait behind the initial exchange of state, so the network's round trip caps the early
+        // estimate.
         let shortest =
             if self.is_measured() { self.shortest() } else { network.shortest().min(self.shortest()) };
         let measured = u16::try_from(shortest.as_millis()).unwrap_or(u16::MAX);
@@ -79,8 +84,8 @@ impl RoundTrips {
         self.answers >= ANSWERS_MIN
     }
 
-    /// Returns the state of this path. That is the state of the network around the node, unless the path is clearly longer.
-    /// `guess` stands for the round trip until the first answer.
+    /// Returns the conditions on this path: those of `network`, but with the path's own round trip if that is clearly
+    /// longer. `guess` stands for the round trip until the first answer.
     pub fn conditions(&self, network: Conditions, guess: Duration) -> Conditions {
         let own = if self.smoothed.is_zero() { guess } else { self.shortest() };
         let margin = if self.is_measured() { FAST } else { UNMEASURED };

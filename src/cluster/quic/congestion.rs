@@ -1,11 +1,12 @@
 //! The congestion window of QUIC between nodes.
 //!
-//! CUBIC takes each loss for congestion, and at 30 % loss keeps two packets in flight. So its window has a floor here, which
-//! follows the round trip (as in FAST TCP). The floor grows while no queue builds up, and shrinks when one does. On a link that
-//! other traffic fills, it falls below CUBIC's window, and the connection takes the share of any other.
+//! CUBIC takes each loss for congestion, and at 30 % loss keeps two packets in flight. So its window has a minimum (the
+//! floor) here, which follows the round trip (as in FAST TCP). The floor grows while no queue builds up, and shrinks
+//! when one does. On a link that other traffic fills, it falls below CUBIC's window, and the connection takes the share
+//! of any other.
 //!
-//! Jitter lengthens the mean round trip as a queue does. But a queue changes little from one answer to the next, so that change is
-//! measured, and allowed for.
+//! Jitter lengthens the mean round trip as a queue does. But a queue changes little from one answer to the next, so
+//! that change is measured, and allowed for.
 
 use std::any::Any;
 use std::sync::Arc;
@@ -14,27 +15,30 @@ use std::time::{Duration, Instant};
 use quinn::congestion::{Controller, ControllerFactory, CubicConfig};
 use quinn_proto::RttEstimator;
 
-/// The queue that the floor may cause, besides an eighth of the shortest round trip. Busy nodes answer that much later.
+/// The queueing delay that is tolerated before the minimum congestion window shrinks, in addition to an eighth of the
+/// shortest round trip. Busy nodes answer that much later.
 const QUEUE: Duration = Duration::from_millis(4);
-/// The multiple of the jitter that is added to that queue.
+/// The multiple of the measured jitter that is added to the tolerated queueing delay.
 const JITTERS: u32 = 4;
-/// The shortest time for which the floor stays as it is.
+/// The least time between two adjustments of the minimum congestion window to the round trip.
 const ROUND_MIN: Duration = Duration::from_millis(8);
-/// From this share of lost bytes, only the quickest answer of a round trip tells of a queue. Slower ones may come from a lost
-/// acknowledgement. Below it, the mean does: the first packet of a burst passes before the burst has filled the queue.
+/// From this share of lost bytes on, queueing delay is judged by the quickest acknowledgement of a round trip, because
+/// slower ones may follow a lost one. Below it, the mean is used, because the first packet of a burst passes before the
+/// burst has filled the queue.
 const HEAVY_LOSS: f64 = 0.15;
-/// After this time and this many round trips, the floor is halved for [`PAUSE_ROUNDS`]. If the queue is its own, the shortest
-/// round trip then shows. A connection that began behind a queue would otherwise never give way.
+/// After this time and this many round trips, the minimum congestion window is halved for [`PAUSE_ROUNDS`]. That drains
+/// the connection's own queue, and reveals the true shortest round trip. A connection that began behind a queue would
+/// otherwise never yield to other traffic.
 const PAUSE_AFTER: (Duration, u32) = (Duration::from_secs(1), 10);
 const PAUSE_ROUNDS: u32 = 2;
-/// The smallest floor, in packets. With fewer, most losses would be noticed only by a timer.
+/// The smallest congestion window, in packets. With fewer, most losses would be noticed only by a timer.
 const PACKETS_MIN: f64 = 4.0;
-/// The largest floor. The window of the stream is no larger.
+/// The cap on the minimum congestion window, in bytes. The stream's flow control allows no more anyway.
 const FLOOR_MAX: f64 = (4 << 20) as f64;
 /// The bytes over which losses are counted. If half of them are lost, something drops packets without queueing them.
 const TALLY: u64 = 64 * 1200;
 
-/// Makes the controller of each connection.
+/// Builds congestion controllers that tolerate random loss: CUBIC with an adaptive minimum window.
 pub(super) struct Patient;
 
 struct Window {
@@ -49,11 +53,11 @@ struct Floor {
     bytes: f64,
     least: f64,
     round: Round,
-    /// When the last pause began, and the round trips since.
+    /// When the window was last halved to measure the shortest round trip, and the number of round trips since.
     paused: (Instant, u32),
     acked: u64,
     lost: u64,
-    /// Whether the last tally has reached [`HEAVY_LOSS`].
+    /// Whether the last measured share of lost bytes has reached [`HEAVY_LOSS`].
     is_heavy: bool,
     jitter: Jitter,
 }
@@ -75,11 +79,11 @@ impl Jitter {
     }
 }
 
-/// The present round trip.
+/// The measurements that are collected during the current round trip.
 #[derive(Clone, Copy, Debug)]
 struct Round {
     began: Instant,
-    /// Whether the window has held anything back.
+    /// Whether the congestion window, and not the application, has limited sending in this round trip.
     is_limited: bool,
     quickest: Duration,
 }
@@ -111,8 +115,8 @@ impl Floor {
         }
     }
 
-    /// Handles the acknowledgement of a packet, with the shortest round trip so far and the recent mean. Returns whether it ends
-    /// a round trip that was held up by a queue.
+    /// Handles the acknowledgement of a packet, with the shortest round trip so far and the recent mean. Returns
+    /// whether it ends a round trip that was held up by a queue.
     fn handle_ack(
         &mut self,
         sent: Instant,
@@ -167,7 +171,8 @@ impl Controller for Window {
     fn on_ack(&mut self, now: Instant, sent: Instant, bytes: u64, app_limited: bool, rtt: &RttEstimator) {
         self.cubic.on_ack(now, sent, bytes, app_limited, rtt);
         self.floor.count(bytes, 0);
-        // The slow start ends at the first sign of a queue, as in Linux. It would otherwise crowd other connections out.
+        // The slow start ends at the first sign of a queue, as in Linux. It would otherwise crowd other connections
+        // out.
         if self.floor.handle_ack(sent, !app_limited, [rtt.min(), rtt.get()], now)
             && std::mem::take(&mut self.is_starting)
         {
@@ -210,8 +215,8 @@ impl Controller for Window {
 mod tests {
     use super::*;
 
-    /// Returns the floor after 100 round trips of a sender that always has more, on a path of 50 ms. `round_trip` gives the
-    /// present one in milliseconds, and `loss` the share of lost bytes, both for the bytes in flight.
+    /// Returns the floor after 100 round trips of a sender that always has more, on a path of 50 ms. `round_trip` gives
+    /// the present one in milliseconds, and `loss` the share of lost bytes, both for the bytes in flight.
     fn floor_after(round_trip: impl Fn(f64) -> f64, loss: impl Fn(f64) -> f64) -> f64 {
         let (mut now, shortest) = (Instant::now(), Duration::from_millis(50));
         let mut floor = Floor::new(12_000, 1200, now);

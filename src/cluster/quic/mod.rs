@@ -1,5 +1,8 @@
 //! QUIC connections between nodes. TCP waits 200 ms or more for a lost retransmission, and QUIC a few round trips.
 //!
+//! For example, the Wi-Fi between nodes `a` and `b` loses packets. `a` dials `b` again with QUIC, so a lost packet no
+//! longer stalls the messages on `alarms/1` for the client `panel` on `b`.
+//!
 //! A connection has one stream, on which the handshake and the frames of a [link](super::link) run as on TCP. So the
 //! cookie and the certificates are checked in one place, and QUIC's own TLS proves nothing.
 //!
@@ -10,7 +13,7 @@
 //! | `settings` | has the timers, the limits and the TLS of the endpoint |
 //! | `congestion` | does not take a loss for congestion while the round trip stays short |
 
-// Strangers write what is read here, and none of them may end the node.
+// This module reads unauthenticated input, which must never cause a panic.
 #![cfg_attr(not(test), warn(clippy::expect_used, clippy::indexing_slicing, clippy::unwrap_used))]
 
 mod congestion;
@@ -41,10 +44,10 @@ pub use sender::QuicSender;
 
 /// The longest time for the handshake of a connection that another node opens.
 const OPEN_MAX: Duration = Duration::from_secs(5);
-/// The longest time in which a connection that has ended delivers its last bytes.
+/// How long a closing connection may take to deliver its last bytes.
 const LINGER: Duration = Duration::from_millis(500);
 
-/// The node's UDP port.
+/// The node's QUIC endpoint for links, on the UDP socket that it shares with membership gossip.
 pub struct QuicEndpoint {
     /// `None` when the node has ended.
     endpoint: Mutex<Option<Endpoint>>,
@@ -55,11 +58,11 @@ pub struct QuicEndpoint {
 
 /// The one stream of a connection.
 pub struct QuicStream {
-    /// The half that reads.
+    /// The receiving half of the stream.
     pub read: RecvStream,
-    /// The half that writes.
+    /// The sending half of the stream.
     pub write: QuicSender,
-    /// The connection.
+    /// The handle that keeps the connection open.
     pub connection: QuicConnection,
 }
 
@@ -70,8 +73,8 @@ pub struct QuicConnection {
 }
 
 impl QuicEndpoint {
-    /// Begins to read the socket. `accepts` says whether other nodes may connect. `dropped` counts the datagrams that belong to
-    /// no connection.
+    /// Begins to read the socket. `accepts` says whether other nodes may connect. `dropped` counts the datagrams that
+    /// belong to no connection.
     pub fn start(socket: DatagramSocket, accepts: bool, dropped: IntCounter) -> io::Result<QuicEndpoint> {
         let port = Arc::new(SharedPort::new(socket, accepts, dropped));
         let server = accepts.then(settings::server).transpose()?;
@@ -100,7 +103,8 @@ impl QuicEndpoint {
         Ok(QuicStream::new(connection.open_bi().await?, connection, expected))
     }
 
-    /// Returns the address of the next node that connects, and the rest of its handshake. Returns `None` when the node has ended.
+    /// Waits for an incoming connection. Returns its address and a future that completes the handshake, or `None` when
+    /// this node has stopped. `delay` gives the expected round trip to an address.
     pub async fn accept(
         &self,
         delay: &(dyn Fn(SocketAddr) -> Duration + Sync),
@@ -109,7 +113,7 @@ impl QuicEndpoint {
         let incoming = loop {
             match endpoint.accept().await? {
                 incoming if incoming.remote_address_validated() => break incoming,
-                // The sender's address may be forged. Until it repeats a token, it costs no memory and gets less than it sends.
+                // The source address may be forged. A Retry validates it without keeping state or amplifying traffic.
                 incoming => drop(incoming.retry()),
             }
         };
@@ -153,7 +157,8 @@ impl QuicStream {
             let _ = ended.await;
             let _ = timeout(LINGER, delivered).await;
             closing.close(VarInt::default(), b"");
-            // The peer may miss the first notice, and gets another one for each packet that it sends.
+            // Keep receiving for a while: the peer may miss the CONNECTION_CLOSE, which is repeated in answer to its
+            // packets.
             tokio::time::sleep((3 * closing.rtt()).clamp(LINGER / 50, LINGER)).await;
             drop(expected);
         });
@@ -163,7 +168,7 @@ impl QuicStream {
 }
 
 impl QuicConnection {
-    /// Lets the other end, which has proved to be a node, have more bytes on their way.
+    /// Raises the receive window. Call this once the peer has authenticated as a node.
     pub fn trust(&self) {
         self.connection.set_receive_window(settings::WINDOW);
     }
@@ -174,7 +179,7 @@ impl QuicConnection {
         move || connection.stats().frame_rx.acks
     }
 
-    /// Returns the counters of its packets.
+    /// Returns a handle that reads how many packets the connection has sent and lost.
     pub fn packets(&self) -> PacketCount {
         let connection = self.connection.clone();
         PacketCount::new(move || {

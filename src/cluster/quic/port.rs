@@ -1,7 +1,7 @@
 //! The one UDP socket of a node, shared by QUIC and the membership gossip.
 //!
-//! The task of the QUIC endpoint reads all datagrams. It keeps those that look like QUIC between nodes, and leaves all others
-//! to the gossip, which counts and drops what is not its own.
+//! The task of the QUIC endpoint reads all datagrams. It keeps those that look like QUIC between nodes, and leaves all
+//! others to the gossip, which counts and drops what is not its own.
 
 use std::collections::{BTreeMap, VecDeque};
 use std::fmt;
@@ -20,20 +20,20 @@ use tokio::sync::Notify;
 
 use crate::machine::socket::DatagramSocket;
 
-/// The beginning of each connection identifier of a node. A datagram of the gossip has `MQ` in that place.
+/// The prefix of all QUIC connection identifiers, which tells QUIC packets from gossip. Gossip has `MQ` at that offset.
 pub(super) const MARK: [u8; 2] = *b"ql";
 /// The most datagrams, and the most bytes, that wait for the gossip. Further ones are dropped, as by the system.
 const WAITING_MAX: (usize, usize) = (4096, 1 << 20);
 /// The shortest datagram that can open a connection (RFC 9000, 14.1).
 const OPENING_MIN: usize = 1200;
 
-/// The socket.
+/// The UDP socket of the cluster port. It sorts incoming datagrams into QUIC and membership gossip.
 pub(super) struct SharedPort {
     /// `None` when the node has ended, so that the port is free at once.
     socket: RwLock<Option<DatagramSocket>>,
     address: SocketAddr,
     accepts: bool,
-    /// The addresses with connections, each with their number. No other lock is taken while this is held.
+    /// The number of QUIC connections with each address. No other lock is taken while this is held.
     expected: Mutex<BTreeMap<SocketAddr, usize>>,
     dropped: IntCounter,
     gossip: Mutex<Inbox>,
@@ -126,7 +126,8 @@ impl Kind {
     }
 }
 
-/// Keeps the datagrams in `buffer` that `stays` accepts, and returns their length. All but the last have `stride` bytes.
+/// Moves the datagrams that `stays` accepts to the front of `buffer`, and returns their total length. Each datagram but
+/// the last has `stride` bytes.
 fn retain_datagrams(buffer: &mut [u8], stride: usize, mut stays: impl FnMut(&[u8]) -> bool) -> usize {
     let (stride, mut kept) = (stride.max(1), 0);
     // An empty buffer is one empty datagram.
@@ -154,7 +155,8 @@ impl AsyncUdpSocket for SharedPort {
 
     /// Never fails. A datagram that the system does not take at once is lost, as on any network.
     fn try_send(&self, transmit: &Transmit<'_>) -> io::Result<()> {
-        // A stateless reset has no mark, so the receiver would count it as malformed gossip.
+        // Stateless resets are not sent. They lack the prefix `MARK`, so the receiver would count them as malformed
+        // gossip.
         if Kind::of(transmit.contents) != Kind::Other
             && let Err(error) = self.send(transmit)
         {
@@ -163,7 +165,7 @@ impl AsyncUdpSocket for SharedPort {
         Ok(())
     }
 
-    /// Never fails, because that would end the endpoint and the gossip.
+    /// Receives datagrams, and diverts the gossip. It never fails, because an error would end both QUIC and gossip.
     fn poll_recv(
         &self,
         cx: &mut Context<'_>,
@@ -244,7 +246,7 @@ impl UdpPoller for NeverFull {
     }
 }
 
-/// Reads the first byte as the size of datagrams, and the others as these. None of the gossip may count as QUIC.
+/// Fuzzes the sorting of datagrams: the first byte of `data` is their size. No gossip may be taken for QUIC.
 #[cfg(any(test, fuzzing))]
 pub(crate) fn fuzz(data: &[u8]) {
     let Some((&stride, datagrams)) = data.split_first() else { return };

@@ -1,5 +1,5 @@
-//! The half of a QUIC stream that writes. Like a TCP socket, it takes little more than it can send in a round trip, so that
-//! pings and acknowledgements do not wait behind seconds of data.
+//! The half of a QUIC stream that writes. Like a TCP socket, it takes little more than it can send in a round trip, so
+//! that pings and acknowledgements do not wait behind seconds of data.
 
 use std::io;
 use std::pin::Pin;
@@ -11,10 +11,10 @@ use tokio::io::AsyncWrite;
 use super::settings::WINDOW;
 use crate::cluster::mesh::FAST;
 
-/// The bytes that it takes besides its congestion windows. On a slow path, it takes an eighth of these bytes.
+/// The bytes that the send buffer holds beyond its multiple of the congestion window. A slow path gets an eighth.
 const SPARE: u64 = 32 << 10;
 
-/// The half that writes.
+/// The writing half of a QUIC stream, with a send buffer that follows the congestion window.
 pub struct QuicSender {
     stream: SendStream,
     connection: Connection,
@@ -31,7 +31,8 @@ impl QuicSender {
 impl AsyncWrite for QuicSender {
     fn poll_write(mut self: Pin<&mut Self>, cx: &mut Context<'_>, bytes: &[u8]) -> Poll<io::Result<usize>> {
         let path = self.connection.stats().path;
-        // All bytes behind a lost packet count until that one has arrived.
+        // The buffer grows with the loss, because all bytes behind a lost packet occupy it until that packet has
+        // arrived.
         let windows = 1.5 + 12.0 * (path.lost_packets as f64 / path.sent_packets.max(1) as f64).sqrt();
         let window = match path.rtt > FAST {
             true => (path.cwnd as f64 * windows) as u64 + SPARE / 8,

@@ -23,26 +23,27 @@ use crate::cluster::mesh::FAST;
 use crate::machine::clock;
 use crate::pki::tls_cryptography;
 
-/// The name of the application protocol, and of every server.
+/// The ALPN protocol name, which is also the TLS server name of every node.
 pub(super) const NAME: &str = "rumormq";
-/// The most bytes that a node may have on their way here, and that this one keeps until they are acknowledged.
+/// The receive window for an authenticated peer, and the largest send buffer, in bytes.
 pub(super) const WINDOW: VarInt = VarInt::from_u32(4 << 20);
-/// The most bytes that a stranger may have on their way here.
+/// The receive window for a peer that has not authenticated yet, in bytes.
 const STRANGER_WINDOW: VarInt = VarInt::from_u32(64 << 10);
 /// The most connections that wait to be accepted, and the bytes of their further datagrams.
 const INCOMING_MAX: (usize, u64) = (256, 1 << 20);
-/// The shortest round trip that is assumed at first. The first packet is repeated after three of them.
+/// The lowest initial estimate of the round trip. The first packet is retransmitted after three times the estimate.
 const FIRST_ROUND_TRIP: Duration = Duration::from_millis(10);
 /// The longest time for which an acknowledgement is held back. A lost packet is repeated that much later.
 const ACK_DELAY: Duration = Duration::from_millis(1);
 /// The round trips after which an overtaken packet counts as lost on a long path.
 const LOST_AFTER: f32 = 1.4;
-/// The link above pings an idle connection, and ends a silent one, sooner.
+/// QUIC's idle timeout. It is long, because the link protocol itself pings idle connections and closes silent ones.
 const IDLE_MAX_MS: VarInt = VarInt::from_u32(300_000);
 
 pub(super) fn endpoint() -> EndpointConfig {
     let mut config = EndpointConfig::default();
-    // The port knows QUIC by its fixed bit, its version and the mark.
+    // The shared UDP port tells QUIC from gossip by the fixed bit, the version and the prefix of connection
+    // identifiers.
     config.grease_quic_bit(false).supported_versions(vec![1]).cid_generator(|| Box::new(MarkedIds));
     config
 }
@@ -73,13 +74,15 @@ pub(super) fn client() -> io::Result<ClientConfig> {
     Ok(ClientConfig::new(Arc::new(QuicClientConfig::try_from(tls).map_err(io::Error::other)?)))
 }
 
-/// Returns the settings of a connection. Its first packets are ten times as long as the probes that have measured `delay`.
+/// Returns the settings for a connection whose round trip probes have measured as `delay`. The initial estimate is
+/// twice that, because QUIC's first packets are ten times as large as probes.
 pub(super) fn transport(delay: Duration) -> Arc<TransportConfig> {
     let (mut config, mut acks) = (TransportConfig::default(), AckFrequencyConfig::default());
     acks.max_ack_delay(Some(ACK_DELAY));
     config.initial_rtt(FIRST_ROUND_TRIP.max(2 * delay)).max_idle_timeout(Some(IDLE_MAX_MS.into()));
     config.max_concurrent_bidi_streams(1_u8.into()).max_concurrent_uni_streams(0_u8.into());
-    // Long paths reorder packets by time, and so by any number. A path that is not measured may be long.
+    // On a long path, any number of packets may overtake one, so loss is detected only by time. An unmeasured path may
+    // be long.
     if delay > FAST || delay.is_zero() {
         config.packet_threshold(u32::MAX).time_threshold(LOST_AFTER);
         acks.reordering_threshold(0_u8.into());
@@ -87,7 +90,7 @@ pub(super) fn transport(delay: Duration) -> Arc<TransportConfig> {
     config.ack_frequency_config(Some(acks));
     config.datagram_receive_buffer_size(None);
     config.receive_window(STRANGER_WINDOW).stream_receive_window(WINDOW).send_window(WINDOW.into());
-    // All datagrams have at most 1,200 bytes, which every network carries. Loss would spoil a search for more.
+    // All datagrams have at most 1,200 bytes, which every network carries. Loss would spoil MTU discovery.
     config.mtu_discovery_config(None).congestion_controller_factory(Arc::new(Patient));
     Arc::new(config)
 }

@@ -15,12 +15,13 @@ pub const RESPONSE_MAX: usize = 1 << 20;
 pub type Handler = Arc<dyn Fn(Vec<u8>) -> BoxFuture<'static, Option<Vec<u8>>> + Send + Sync>;
 type BlockingHandler = Arc<dyn Fn(&[u8]) -> Option<Vec<u8>> + Send + Sync>;
 
-/// The handlers, each with the first bytes and the class of its requests. It keeps no server alive.
+/// The handlers for other nodes' requests, each with the byte prefix and the class of its requests. It holds only weak
+/// references to the objects that answer.
 #[derive(Default)]
 pub struct Dispatcher(RwLock<Vec<(Vec<u8>, RequestClass, Handler)>>);
 
 impl Dispatcher {
-    /// Has `answer` answer a type of request, on a thread where it may block.
+    /// Registers `answer` as the handler for requests of type `R`. It runs on a thread where it may block.
     pub fn serve<R: Request, S: ?Sized + Send + Sync + 'static>(
         &self,
         server: &Arc<S>,
@@ -39,7 +40,7 @@ impl Dispatcher {
         self.insert(R::FORMAT.prefix(), R::CLASS, on_own_thread(Arc::new(handler)));
     }
 
-    /// Like [`Dispatcher::serve`], for an answer that waits and does not block.
+    /// Like [`Dispatcher::serve`], for an asynchronous handler, which must not block.
     pub fn serve_async<R: Request, S: Send + Sync + 'static>(
         &self,
         server: &Arc<S>,

@@ -1,8 +1,9 @@
 //! Requests between nodes, and their responses.
 //!
-//! For example, `rumormq clients` makes one node send a request for a page of clients to each member. A [`Request`] names the type of
-//! its response, and each node has one [`Dispatcher`] with the handlers. A request travels over a link or through other nodes, and is
-//! repeated if that way changes. This folder does not know what the requests are about.
+//! For example, `rumormq clients` on node `a` asks the members `b` and `c` for a page of their clients. A [`Request`]
+//! names the type of its response, and each node has one [`Dispatcher`] with the handlers. A request travels over a
+//! link or through other nodes, and is repeated if that path changes. This folder does not know what the requests are
+//! about.
 
 mod dispatcher;
 mod request;
@@ -31,13 +32,15 @@ use crate::machine::{clock, spawn};
 pub use dispatcher::{Dispatcher, RESPONSE_MAX};
 pub use request::{Format, Request, RequestClass, Unanswered, decode_response, encode_request};
 
-/// A request fails when its node has not been reached for this time.
+/// A request fails when its destination has been unreachable for this long.
 const AWAY_MAX: Duration = Duration::from_secs(5);
-/// The bytes a second of the slowest WAN link. Rows are repeated when they could have crossed that, and [`AWAY_MAX`] has passed.
+/// The assumed bytes per second of the slowest WAN link. A request with a sink's rows is resent after its transfer time
+/// at this rate plus [`AWAY_MAX`].
 const SLOWEST_RATE: u64 = 1000;
 /// How many requests of a class are remembered, so that a repeat is not carried out again, and for how long.
 const REMEMBERED: (usize, Duration) = (1024, Duration::from_secs(600));
-/// A longer response is remembered only for rows. Other requests with such a response only read.
+/// The longest response that is cached for a repeated request, except for a sink's rows. Other requests with longer
+/// responses only read, so they can safely run again.
 const REMEMBERED_LEN_MAX: usize = 1024;
 
 /// The response of each node, or the reason why there is none.
@@ -50,7 +53,7 @@ pub(crate) struct Numbered<T> {
     body: T,
 }
 
-/// The requests of this node, and those that it answers.
+/// Sends this node's requests to other nodes, and answers theirs.
 pub struct Requests {
     context: Arc<ClusterContext>,
     transport: Arc<ClusterTransport>,
@@ -74,7 +77,7 @@ struct ClassState {
 }
 
 impl RequestClass {
-    /// The number of permits for asking and for answering, in the order of the variants.
+    /// For each class, in the order of the variants: how many requests a node sends at a time, and how many it answers.
     const PERMITS: [(usize, usize); 4] = [(8, 8), (8, 8), (64, 4), (512, 512)];
 
     fn frame(self) -> u8 {
@@ -82,7 +85,7 @@ impl RequestClass {
     }
 }
 
-/// An encoded request with its limits.
+/// An encoded request for other nodes, with its class and its timeout.
 pub struct Outgoing {
     body: Vec<u8>,
     class: RequestClass,
@@ -100,7 +103,8 @@ impl Outgoing {
         Outgoing { body, class: RequestClass::Operator, patience: request::PATIENCE }
     }
 
-    /// Returns the time after which the request is repeated on the same way. Only rows wait that long.
+    /// Returns the time after which an unanswered request with a sink's rows is resent on the same path. Returns `None`
+    /// for other requests, which do not wait that long.
     fn crossing(&self) -> Option<Duration> {
         (self.class == RequestClass::Rows)
             .then(|| AWAY_MAX + Duration::from_secs(self.body.len() as u64 / SLOWEST_RATE))
@@ -147,7 +151,7 @@ impl Requests {
         Some(self.ask(request, &|name| name.as_str() == member).await.pop()?.1)
     }
 
-    /// Like [`Requests::ask`], without the types.
+    /// Like [`Requests::ask`], but takes an encoded request and returns the responses as bytes.
     pub async fn ask_encoded(
         &self,
         request: Outgoing,
@@ -174,7 +178,7 @@ impl Requests {
         self.members().into_iter().filter_map(|(name, start)| start.is_err().then_some(name)).collect()
     }
 
-    /// Returns the live start of each other member, or the reason why it has none.
+    /// Returns the live incarnation of each other member, or the reason why it has none.
     fn members(&self) -> BTreeMap<NodeName, Result<ReplicaId, Unanswered>> {
         let mut members = BTreeMap::new();
         members.extend(self.sets.missing_members().into_iter().map(|name| (name, Err(Unanswered::Dead))));
@@ -196,7 +200,8 @@ impl Requests {
         let (sender, mut response) = oneshot::channel();
         let pending = Pending { requests: self, key: (to.clone(), frame.id) };
         self.pending.lock().insert(pending.key.clone(), sender);
-        // Protocol 7 recognises only the repeats of rows.
+        // A node of protocol 7 detects a repeated request only for a sink's rows, and would run any other request
+        // twice.
         let may_repeat =
             request.class == RequestClass::Rows || self.context.protocol_of(&to) >= Some(QUIET_PROTOCOL);
         let without_network = deadline.min(clock::now() + request.patience);
@@ -208,7 +213,7 @@ impl Requests {
             if give_up_at.is_some_and(|at| at <= now) {
                 return Err(Unanswered::NoWay);
             }
-            // The slow network does not explain the silence of a node that it no longer reaches.
+            // An operator's request to an unreachable node of this site gets no extra time for a slow network.
             let is_gone = give_up_at.is_some() && request.class == RequestClass::Operator && !peer.is_far();
             let deadline = if is_gone { without_network } else { deadline };
             if deadline <= now {
@@ -277,7 +282,7 @@ impl Requests {
     }
 }
 
-/// An entry in the table of pending requests. It is removed when no task waits for its response.
+/// A guard that removes a request from the table of pending requests when its task stops waiting.
 struct Pending<'a> {
     requests: &'a Requests,
     key: RequestKey,

@@ -1,22 +1,22 @@
-//! The types of requests, and their bytes. These are the bytes of protocol 7, which has several formats.
+//! The trait for requests between nodes, and their encoding. Several formats exist for compatibility with protocol 7.
 
 use std::time::Duration;
 
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
-/// The time that a node may take for most requests.
+/// The default time that a node has to answer a request.
 pub(super) const PATIENCE: Duration = Duration::from_secs(2);
 
 /// A request to another node.
 pub trait Request: Serialize + DeserializeOwned + Send + Sync + 'static {
-    /// The type of its response.
+    /// The type of the response to this request.
     type Response: Serialize + DeserializeOwned + Send + 'static;
-    /// Its format. The beginning of its bytes tells it from all other requests.
+    /// The encoding of the request. Its prefix must differ from those of all other request types.
     const FORMAT: Format;
-    /// The format of its response.
+    /// The encoding of the response.
     const RESPONSE_FORMAT: Format = Format::Json(&[]);
-    /// The class whose permits it takes.
+    /// The class whose limit on concurrent requests applies.
     const CLASS: RequestClass = RequestClass::Operator;
 
     /// Returns the time that the other node may take, without the time on the network.
@@ -24,13 +24,13 @@ pub trait Request: Serialize + DeserializeOwned + Send + Sync + 'static {
         PATIENCE
     }
 
-    /// Asks for less, because the response is too long. Returns `false` if that is not possible.
+    /// Changes the request to ask for less, after its response was too long. Returns `false` if that is not possible.
     fn shrink(&mut self) -> bool {
         false
     }
 }
 
-/// Requests that share their limits. No class can use up the permits of another one.
+/// A group of requests with its own limit on concurrency, so that one kind of request cannot starve another.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum RequestClass {
     /// Commands, the console and the HTTP API.
@@ -52,7 +52,7 @@ pub enum Format {
     Name(&'static str),
     /// A JSON object whose first key is this one.
     Fields(&'static str),
-    /// Postcard after these bytes.
+    /// The postcard encoding, prefixed with these bytes.
     Postcard(&'static [u8]),
 }
 
@@ -127,7 +127,7 @@ pub enum Unanswered {
     /// The node has announced its stop.
     #[error("it is stopped")]
     Stopped,
-    /// The node is alive, but there is no way to it.
+    /// The node is alive, but no link or path leads to it.
     #[error("there is no way to it, neither a link nor a node that relays")]
     NoWay,
     /// The node was asked, and has not answered in time.

@@ -9,7 +9,7 @@ use crate::topic::{Topic, TopicFilter};
 /// The name of a site.
 pub type SiteName = Arc<str>;
 
-/// The site of the nodes that name none.
+/// The site of a node that has no site configured.
 pub const DEFAULT_SITE: &str = "default";
 /// The most members of a cluster with several sites.
 pub const MEMBERS_MAX: usize = 4000;
@@ -17,34 +17,34 @@ pub const MEMBERS_MAX: usize = 4000;
 /// The settings of a node's site.
 #[derive(Clone, Debug)]
 pub struct SiteConfig {
-    /// The node's greeting when a connection opens.
+    /// The site's name and WAN link settings, which the node sends in each handshake.
     pub greeting: SiteGreeting,
     /// The nodes that acknowledgements wait for.
     pub wait_for: WaitFor,
     /// Filters whose messages, retained values and routes stay within the site.
     pub local_topics: Vec<TopicFilter>,
-    /// Whether a node that is alone in its site has its copy kept in another one.
+    /// Whether a node that is alone in its site has its replica kept in another site.
     pub copies_across: bool,
 }
 
-/// A node's site, and its wishes for lines. A line follows the stricter wish of its two ends.
+/// A node's site and its settings for WAN links, as sent in a handshake. The stricter setting of the two ends applies.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct SiteGreeting {
-    /// The site.
+    /// The name of the node's site.
     pub name: SiteName,
-    /// The most bytes a second in each direction of a line, or 0 for no limit.
+    /// The most bytes a second in each direction of a WAN link, or 0 for no limit.
     pub line_rate: u64,
-    /// Whether lines are compressed.
+    /// Whether WAN links are compressed.
     pub compresses: bool,
 }
 
 /// The nodes that SUBACK and PUBACK wait for.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum WaitFor {
-    /// Those of the node's own site.
+    /// The nodes of this node's own site.
     #[default]
     Site,
-    /// Those of all sites that can be reached.
+    /// The nodes of all reachable sites.
     Cluster,
 }
 
@@ -69,7 +69,7 @@ impl SiteConfig {
         &self.greeting.name
     }
 
-    /// Returns the site of a member, unless it is this one.
+    /// Returns the site of a member, or `None` if that is this node's site.
     pub fn other(&self, member: &crate::store::KnownPeer) -> Option<SiteName> {
         Some(member.site.as_deref().unwrap_or(DEFAULT_SITE))
             .filter(|site| **site != **self.name())

@@ -1,5 +1,5 @@
-//! Keeps this node's streams to the nodes of one site side by side. A line sends a message again only if it has not carried
-//! it lately, so streams that drift apart would send their backlogs once for each node.
+//! Keeps this node's message streams to the nodes of another site in step. A WAN link deduplicates only recent
+//! messages, so streams that drift apart would send their backlogs across it once for each node.
 
 use std::collections::BTreeMap;
 use std::time::Instant;
@@ -7,17 +7,19 @@ use std::time::Instant;
 use parking_lot::Mutex;
 use rumormq_gossip::NodeName;
 
-/// The bytes by which a stream may be ahead of another one.
+/// The bytes by which the messages sent to one node may be ahead of those sent to another node of its site.
 const LEAD: u64 = 128 << 10;
-/// A stream that is behind by more bytes than this has its own backlog, and no other waits for it.
+/// If the messages for one node lag by more than this many bytes, those for the rest of its site do not wait for them.
 const REACH: u64 = 1 << 20;
 
-/// For each stream with a backlog: the number of its next publish, and until when others wait for it there.
+/// Keeps the backlogs for the nodes of another site in step, so that the WAN link can deduplicate their messages. For
+/// each node it has the number of the next publish, and until when the others wait for that node.
 #[derive(Debug, Default)]
 pub struct Convoy(Mutex<BTreeMap<NodeName, (u64, Instant)>>);
 
 impl Convoy {
-    /// Returns the highest number of a publish that a stream may send now. Its next one has this number and size.
+    /// Returns the highest publish number that may be sent to the node `of` without running too far ahead of the other
+    /// nodes of its site. `next` and `size` describe the next publish for `of`.
     pub fn horizon(&self, of: &NodeName, (next, size): (u64, usize), now: Instant) -> u64 {
         let size = size.max(1) as u64;
         let is_near = |theirs: u64| next.saturating_sub(theirs + 1).saturating_mul(size) <= REACH;
@@ -27,7 +29,8 @@ impl Convoy {
         others.map(|(_, (theirs, _))| theirs + LEAD / size).min().unwrap_or(u64::MAX)
     }
 
-    /// Notes the next publish of a stream. If it has not moved on by `until`, others do not wait for it any longer.
+    /// Notes the number of the next publish for the node `of`. If that has not advanced by `until`, the messages for
+    /// other nodes stop waiting for it.
     pub fn note(&self, of: &NodeName, next: u64, until: Instant) {
         let mut streams = self.0.lock();
         if streams.get(of).is_none_or(|(former, _)| *former != next) {
@@ -35,7 +38,7 @@ impl Convoy {
         }
     }
 
-    /// Notes that a stream has no backlog.
+    /// Notes that the node `of` has no backlog, so that messages for other nodes do not wait for it.
     pub fn remove(&self, of: &NodeName) {
         self.0.lock().remove(of);
     }

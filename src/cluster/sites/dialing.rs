@@ -1,41 +1,41 @@
 //! Decides when this node dials another site. It is pure.
 //!
-//! The nodes of a site have an order for each other site. The first dials at once, and the others only if that leads to no
-//! line. Both sites dial, because one of them may be behind NAT.
+//! The nodes of a site have an order for each other site. The first dials at once, and the others only if that leads to
+//! no WAN link. Both sites dial, because one of them may be behind NAT.
 
 use std::time::{Duration, Instant};
 
 use crate::backoff::Backoff;
 
-/// The time by which each node begins later than the one before it.
+/// The delay between the nodes of a site, which begin to dial another site one after the other.
 const TURN: Duration = Duration::from_secs(2);
-/// The site with the higher name lets the other one dial first.
+/// The extra wait of the site with the higher name, which lets the other site dial first.
 const COURTESY: Duration = Duration::from_secs(1);
 /// The pauses between attempts while the site cannot be reached at all.
 const RESTS: Backoff = Backoff::from_millis(200, 2000);
-/// The time between two rounds over all addresses while the site is reached through a third one: if there has been a line,
-/// and otherwise.
+/// The pause between rounds of dialling a site that is reached through a third site. `NEVER_MET_REST` applies instead
+/// if there has never been a direct WAN link.
 const AROUND_REST: Duration = Duration::from_secs(60);
 const NEVER_MET_REST: Duration = Duration::from_secs(6 * 3600);
 
-/// A site as this node finds it.
+/// The facts about another site that decide whether and when this node dials it.
 #[derive(Clone, Copy, Debug)]
 pub struct DialTarget<'a> {
-    /// The addresses of its nodes, the most promising first.
+    /// The addresses of the other site's nodes, the most promising first.
     pub addresses: &'a [String],
-    /// Whether this site has a line to it, and whether it is reached at all.
+    /// Whether this site has a direct WAN link to the other site. `is_reached` also counts paths through third sites.
     pub has_line: bool,
     pub is_reached: bool,
-    /// The number of nodes here whose turn comes before this one's.
+    /// The number of nodes of this site that dial before this node.
     pub rank: u32,
     /// Whether the other site dials first.
     pub is_second: bool,
 }
 
-/// This node's attempts at one site.
+/// Schedules this node's attempts to open a WAN link to one other site.
 #[derive(Debug, Default)]
 pub struct SiteDialer {
-    /// Since when there is no line, and the number of attempts since.
+    /// Since when there is no WAN link, and the number of attempts since.
     wanted: Option<(Instant, u32)>,
     ended: Option<Instant>,
     due: Option<Instant>,
@@ -44,7 +44,8 @@ pub struct SiteDialer {
 }
 
 impl SiteDialer {
-    /// Returns the address to dial now, if any. Call [`SiteDialer::handle_ended`] when the attempt or its line has ended.
+    /// Returns the address to dial now, if any. Call [`SiteDialer::handle_ended`] when the attempt or its WAN link has
+    /// ended.
     pub fn poll<'a>(&mut self, target: DialTarget<'a>, now: Instant) -> Option<&'a String> {
         self.due = None;
         if target.has_line {

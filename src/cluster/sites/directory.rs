@@ -1,4 +1,5 @@
-//! A node's entry in the replicated set of sites. Each fact is an element of its own, so only a change crosses a line.
+//! A node's entry in the replicated set of sites. Each fact is an element of its own, so only a change crosses a WAN
+//! link.
 
 use std::collections::BTreeMap;
 use std::net::SocketAddr;
@@ -9,18 +10,18 @@ use serde::{Deserialize, Serialize};
 use super::config::{SiteGreeting, SiteName};
 use crate::thin::ThinCollect;
 
-/// The entries of all nodes that have written one.
+/// The facts that each incarnation has published for other sites: its site, its WAN links and the members that it sees.
 pub type Directory = BTreeMap<ReplicaId, NodeEntry>;
 
 /// The facts that other sites know of a node.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct NodeEntry {
     pub placement: Placement,
-    /// The values that it announces by gossip within its site, without the heads of its lanes.
+    /// The keys and values that the node gossips within its site, except for its progress in the replicated sets.
     pub announced: BTreeMap<String, String>,
-    /// The lines that it holds, by their other ends.
+    /// The node's WAN links, by the node at the other end.
     pub lines: BTreeMap<ReplicaId, LineEntry>,
-    /// The other members of its site, if it holds a line.
+    /// The states of the other members of the node's site. Only a node with a WAN link lists them.
     pub sees: BTreeMap<ReplicaId, Seen>,
 }
 
@@ -28,19 +29,20 @@ pub struct NodeEntry {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Placement {
     pub site: SiteName,
-    /// Its address for other nodes, as `HOST:PORT` and resolved.
+    /// The node's cluster address as `HOST:PORT`. `address` is the resolved form.
     pub host: String,
     pub address: SocketAddr,
-    /// The sets of which other sites need nothing before they drop the node's earlier starts.
+    /// The replicated sets in which other sites need not wait for this incarnation's changes, before they drop the
+    /// elements of the node's earlier incarnations.
     pub empty_sets: Vec<u8>,
 }
 
-/// A line, as one of its ends reports it.
+/// A WAN link, as one of its ends reports it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct LineEntry {
-    /// It is the same at both ends, and higher for a later line.
+    /// The identifier of the WAN link. It is the same at both ends, and higher for a later link.
     pub id: u64,
-    /// The round trip, with the time for which frames are gathered.
+    /// The round trip, including the time for which frames are batched before a write.
     pub round_trip_ms: u32,
 }
 
@@ -48,7 +50,7 @@ pub struct LineEntry {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Seen {
     Live,
-    /// It has announced its end, and still has its links.
+    /// The member has announced that it stops, but still has its links.
     Ending,
     Stopped,
     Dead,
@@ -70,12 +72,13 @@ impl Seen {
 }
 
 impl NodeEntry {
-    /// Creates the entry of a node that holds no line.
+    /// Creates the entry of a node that holds no WAN link.
     pub fn new(placement: Placement) -> NodeEntry {
         NodeEntry { placement, announced: BTreeMap::new(), lines: BTreeMap::new(), sees: BTreeMap::new() }
     }
 
-    /// Reads the elements of a lane. Those of later versions are skipped. Returns `None` without a valid placement.
+    /// Decodes the elements that one node has written to the replicated set of sites, and skips those of later
+    /// releases. Returns `None` without a valid site and address.
     pub fn read<'a>(elements: impl Iterator<Item = (&'a [u8], &'a [u8])>) -> Option<NodeEntry> {
         let (mut placement, mut announced, mut lines, mut sees) =
             <(Option<Placement>, BTreeMap<_, _>, BTreeMap<_, _>, BTreeMap<_, _>)>::default();
@@ -98,7 +101,7 @@ impl NodeEntry {
         Some(NodeEntry { placement, announced, lines, sees })
     }
 
-    /// Returns the keys and values of its elements.
+    /// Encodes this entry as keys and values for the replicated set of sites.
     pub fn elements(&self) -> BTreeMap<Vec<u8>, Vec<u8>> {
         let announced = self.announced.iter().map(|(key, value)| element(Key::Announced(key.clone()), value));
         let lines = self.lines.iter().map(|(end, line)| element(Key::Line(end.clone()), line));
@@ -107,7 +110,7 @@ impl NodeEntry {
     }
 }
 
-/// Encodes an element. Writing to memory what serde can express does not fail.
+/// Encodes a key and a value with postcard. That cannot fail for the types used here.
 fn element(key: Key, value: &impl Serialize) -> (Vec<u8>, Vec<u8>) {
     (postcard::to_stdvec(&key).unwrap_or_default(), postcard::to_stdvec(value).unwrap_or_default())
 }

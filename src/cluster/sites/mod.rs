@@ -1,15 +1,18 @@
-//! Sites: parts of one cluster between which there is a single line.
+//! Sites: parts of one cluster between which there is a single WAN link.
 //!
-//! Probes, links and copies stay within a site. Each node writes what other sites need of it to a replicated set. From
-//! that, every node works out the same topology. Streams and handovers stay between their two nodes, whichever sites
-//! these are in: their frames are routed from hop to hop, and no hop answers for them.
+//! For example, a client on node `a` in the site `paris` publishes to `news`, which has subscribers on `x` and `y` in
+//! `tokyo`. The message crosses the WAN link once, and is passed to both nodes there.
+//!
+//! Probes, links and replicas stay within a site. Each node writes what other sites need of it to a replicated set.
+//! From that, every node works out the same topology. Streams and handovers stay between their two nodes, whichever
+//! sites these are in: their frames are routed from hop to hop, and only their origin resends lost ones.
 //!
 //! | file | job |
 //! |---|---|
-//! | `directory` | the entry of a node in the set: its site, its announcements, its lines, the members that it sees |
-//! | `topology` | works out which members of other sites can be reached, and through which line |
+//! | `directory` | a node's entry in the set: its site, its announcements, its WAN links, the members that it sees |
+//! | `topology` | works out which members of other sites can be reached, and through which WAN link |
 //! | `dialing` | decides which node dials which site, and when |
-//! | `convoy` | keeps the streams to one site side by side, so that the line carries each message once |
+//! | `convoy` | keeps the streams to one site in step, so that the WAN link carries each message once |
 
 mod config;
 mod convoy;

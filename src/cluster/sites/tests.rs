@@ -10,7 +10,7 @@ fn node(site: usize, number: usize) -> ReplicaId {
     ReplicaId { name: NodeName::parse(&format!("s{site}n{number}@h")).unwrap(), incarnation: Incarnation(1) }
 }
 
-/// Returns sites of this size. The first node of each has a line of 100 ms to the first of the next.
+/// Returns sites of this size. The first node of each has a WAN link of 100 ms to the first of the next.
 fn chain(sites: usize, size: usize) -> Directory {
     let entry = |site: usize, number: usize| {
         let address = ([127, 0, 0, 1], 1).into();

@@ -1,7 +1,8 @@
-//! Works out which members of other sites can be reached, and through which line. It is pure.
+//! Works out which members of other sites can be reached, and through which WAN link. It is pure.
 //!
-//! A line counts if both its ends report it. The node at which a way enters a site says which members are alive there, so
-//! the entries that dead nodes have left behind lead nowhere. A site that is split has a line for each part.
+//! A WAN link counts if both its ends report it. The node at which a path enters a site says which members are alive
+//! there, so the entries that dead nodes have left behind lead nowhere. A site that is partitioned has a WAN link for
+//! each part.
 
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
@@ -13,13 +14,13 @@ use super::config::SiteName;
 use super::directory::{Directory, LineEntry, NodeEntry, Seen};
 use crate::thin::{ThinCollect, ThinSort};
 
-/// The way to a member of another site.
+/// The path to a member of another site.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Route {
-    /// The node of this site that holds the first line, and the other end of that.
+    /// The node of this site that has the first WAN link of the path. `far_end` is the other end of that link.
     pub holder: ReplicaId,
     pub far_end: ReplicaId,
-    /// It changes with any line on the way.
+    /// A hash that changes when any WAN link on the path is replaced.
     pub path: u64,
     pub round_trip: Duration,
 }
@@ -28,12 +29,13 @@ pub struct Route {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct FarMember {
     pub site: SiteName,
-    /// `None` while no node that can be reached tells of it.
+    /// The member's state according to its own site. `None` while that site is unreachable.
     pub seen: Option<Seen>,
     pub route: Option<Route>,
 }
 
-/// Returns the members of all sites but `site`, as the nodes `near` of that site see them. Ways have the fewest lines.
+/// Returns the members of all sites but `site`, as the nodes `near` of that site see them. Each route has the fewest
+/// WAN links.
 pub fn far_members<'a>(
     directory: &'a Directory,
     site: &SiteName,
@@ -74,21 +76,22 @@ pub fn far_members<'a>(
             lines_of(directory, holders.into_iter()).into_iter().map(|line| (line, Some(route.clone()))),
         );
     }
-    // A site that can be reached has forgotten the members of which it says nothing.
+    // A member of a reachable site counts as dead if that site no longer lists it.
     for member in members.values_mut().filter(|member| reached_sites.contains(&member.site)) {
         member.seen.get_or_insert(Seen::Dead);
     }
     members
 }
 
-/// Returns the lines of these nodes that both ends report, the latest first.
+/// Returns the WAN links of these nodes that both ends report, the latest first.
 pub fn lines_of<'a>(
     directory: &'a Directory,
     holders: impl Iterator<Item = &'a ReplicaId>,
 ) -> Vec<(&'a ReplicaId, &'a ReplicaId, LineEntry)> {
     let mut lines = Vec::new();
     for (holder, entry) in holders.filter_map(|holder| directory.get_key_value(holder)) {
-        // The two may report different lines for a moment, if one replaces another.
+        // The identifiers are not compared: the two ends may briefly report different WAN links while one replaces
+        // another.
         let is_mutual = |end| directory.get(end).is_some_and(|it| it.lines.contains_key(holder));
         lines.extend(
             entry.lines.iter().filter(|(end, _)| is_mutual(*end)).map(|(end, line)| (holder, end, *line)),
@@ -98,7 +101,8 @@ pub fn lines_of<'a>(
     lines
 }
 
-/// Returns whether a later line of the nodes `near` leads to the same part of a site as the line `id` to `end`.
+/// Returns whether the WAN link `id` to `end` is redundant: one of the nodes `near` has a newer WAN link to `end`, or
+/// to a node of that site which reaches `end`.
 pub fn is_replaced<'a>(
     directory: &'a Directory,
     near: impl Iterator<Item = &'a ReplicaId>,
@@ -114,13 +118,14 @@ pub fn is_replaced<'a>(
     lines_of(directory, near).into_iter().any(|(_, other, line)| line.id > id && is_beside(other))
 }
 
-/// Returns the replicas whose changes reach `end` on another way than its line from `me`.
+/// Returns the incarnations whose changes to the replicated sets reach `end` without its WAN link to `me`.
 pub fn reached_otherwise(directory: &Directory, me: &ReplicaId, end: &ReplicaId) -> BTreeSet<ReplicaId> {
     let Some(entry) = directory.get(end) else { return BTreeSet::new() };
     let near = entry.sees.iter().filter(|(_, seen)| seen.is_there()).map(|(replica, _)| replica).chain([end]);
     let far = far_members(directory, &entry.placement.site, near.clone());
     let own_site = directory.get(me).map(|entry| &entry.placement.site);
-    // A line to this site that is being replaced may lose changes.
+    // Members of this site never count: a second WAN link between the two sites is being replaced, and may lose
+    // changes.
     let goes_around = |member: &FarMember| {
         Some(&member.site) != own_site && member.route.as_ref().is_some_and(|route| route.far_end != *me)
     };
@@ -131,8 +136,8 @@ pub fn reached_otherwise(directory: &Directory, me: &ReplicaId, end: &ReplicaId)
         .collect_set()
 }
 
-/// Returns the nodes that hold lines for one site and do not reach each other within it, by site. `reached` are the
-/// members of all sites that can be reached.
+/// Returns the nodes that have WAN links but are partitioned from each other within their site, by site. `reached` are
+/// the members of all sites that can be reached.
 pub fn kept_apart<'a>(
     directory: &'a Directory,
     reached: impl Iterator<Item = &'a ReplicaId>,
@@ -147,7 +152,8 @@ pub fn kept_apart<'a>(
     let mut apart: BTreeMap<SiteName, BTreeSet<NodeName>> = BTreeMap::new();
     for (site, holders) in holders {
         for (one, entry) in &holders {
-            // A node that has just failed still sees the others, as far as its last entry tells.
+            // Two nodes count as partitioned only if neither lists the other. The last entry of a node that has just
+            // failed still lists the others.
             if holders
                 .iter()
                 .any(|(other, its)| other.name != one.name && !sees(entry, other) && !sees(its, one))

@@ -1,7 +1,8 @@
 //! Keeps the [time of the cluster](clock::cluster_time) on this node. Only this folder judges clocks.
 //!
-//! For example, one of three machines is set a month ahead. Its node asks the others, and finds no majority for that. So its time
-//! goes on as before, and it reports its wall clock. If all three are set, the time follows, and nothing stored ages by that step.
+//! For example, the wall clock of node `a` is set a month ahead. It asks `b` and `c`, and finds no majority for that.
+//! So its time goes on as before, and it warns of its wall clock. If all three clocks are set, the time follows, and
+//! nothing stored ages by that step.
 //!
 //! | a member's [`ClockReading`] comes | when |
 //! |---|---|
@@ -23,25 +24,25 @@ use crate::machine::clock;
 pub(super) use vote::VOTERS_MAX;
 use vote::{Ballot, SAME_US, vote};
 
-/// The most by which another node's time may be ahead, for the stamps of this node to follow it.
+/// This node's timestamps follow a member whose time is ahead, but only if it is ahead by at most this much.
 pub const LEAD_MAX: Duration = Duration::from_micros(crate::history::LEAD_MAX);
 /// A wall clock that differs from the cluster's time by more than this is wrong.
 const WRONG_US: u64 = 10_000_000;
-/// A wall clock has no vote for this time after it was set.
+/// For this long after a wall clock has jumped, it is left out of the vote on the cluster's time.
 const SETTLES_IN: Duration = Duration::from_secs(30);
-/// The time for which a reading has a vote.
+/// How long a reading of a member's clocks counts in the vote on the cluster's time.
 const VOTES_FOR: Duration = Duration::from_secs(20);
-/// The time for which a wrong wall clock is still shown, and for which the lead of an unreachable member counts.
+/// How long a corrected wall clock is still reported as wrong, and how long a member's last clock reading is kept.
 const REMEMBERED: Duration = Duration::from_secs(600);
-/// No clock shows a later time, in microseconds since 1970. A peer can send any number.
+/// The latest plausible time, in microseconds since 1970. Later times from a peer are ignored.
 const TIME_MAX: u64 = 1 << 54;
 
 /// The clocks of a node, as it tells them to others.
 #[derive(Clone, Copy, Debug, Serialize, Deserialize)]
 pub struct ClockReading {
-    /// Its cluster time, in microseconds since 1970.
+    /// The node's cluster time, in microseconds since 1970.
     pub time_us: u64,
-    /// Its further facts. Protocol 7 ends before them.
+    /// The node's wall clock offset, and how reliable its clocks are. Protocol 7 does not send this field.
     #[serde(deserialize_with = "default_at_end")]
     pub state: ClockState,
 }
@@ -49,23 +50,24 @@ pub struct ClockReading {
 /// The facts about a node's clocks beside its cluster time.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ClockState {
-    /// The milliseconds by which its wall clock is ahead of its cluster time.
+    /// The milliseconds by which the node's wall clock is ahead of its cluster time.
     pub wall_offset_ms: i64,
     is_unsettled: bool,
     is_confirmed: bool,
 }
 
-/// This node's knowledge of all clocks. No other lock is taken under its own.
+/// This node's view of its own and the members' clocks, from which it sets the cluster's time. No other lock is taken
+/// while its lock is held.
 #[derive(Debug)]
 pub struct ClusterClock {
     known: Mutex<KnownClocks>,
     /// The cluster's time when this node has last run, in microseconds since 1970.
     last_run_us: u64,
-    /// The time with which this start has begun.
+    /// The cluster's time when this incarnation started, in microseconds since 1970.
     started_us: u64,
-    /// Whether the members have to be asked.
+    /// Whether the members have to be asked for their clocks.
     is_in_doubt: AtomicBool,
-    /// Whether the members have still to be told that the time has moved.
+    /// Whether this node has adjusted its cluster time, and has not told the members yet.
     has_moved: AtomicBool,
     lead_us: AtomicU64,
 }
@@ -76,14 +78,15 @@ struct KnownClocks {
     is_confirmed: bool,
     /// The last [`clock::wall_steps_us`], and when it has changed.
     wall_steps: (i64, Option<Instant>),
-    /// The last offset of the wall clock that was wrong, with its time.
+    /// The last offset of the wall clock that was too large, in microseconds, and when it was seen.
     wrong: Option<(i64, Instant)>,
 }
 
 #[derive(Debug)]
 struct MemberClock {
     ballot: Ballot,
-    /// The lead of the reading before. A slow answer makes a lead too small, so the greater of two counts.
+    /// The microseconds by which the member's time was ahead in the previous reading. A slow answer understates that,
+    /// so the greater of the last two readings counts.
     former_lead: i64,
     at: Instant,
 }
@@ -101,7 +104,7 @@ impl ClusterClock {
         }
     }
 
-    /// Returns the earliest credible time for anything that this start has done, in microseconds since 1970.
+    /// Returns the earliest credible time for anything that this incarnation has done, in microseconds since 1970.
     pub fn earliest_us(&self) -> u64 {
         if self.last_run_us == 0 { self.started_us } else { self.last_run_us }
     }
@@ -111,7 +114,8 @@ impl ClusterClock {
         ClockReading { state: self.known.lock().own_state(), time_us: clock::cluster_us() }
     }
 
-    /// Handles a member's reading that is at most this old. Returns whether the member has this node's time.
+    /// Records a member's clock reading that is at most `age` old. Returns `false` if the member's cluster time differs
+    /// from this node's. An implausible reading is ignored.
     pub(super) fn handle_reading(
         &self,
         from: &NodeName,
@@ -123,7 +127,7 @@ impl ClusterClock {
         }
         let (mut known, at) = (self.known.lock(), clock::now());
         let least = time_us as i64 - clock::cluster_us() as i64;
-        // Only a difference counts that the time on the network cannot explain.
+        // Only the part of a clock difference that network delay cannot explain is counted.
         let [time, wall] = [least, least + 1000 * state.wall_offset_ms]
             .map(|least| 0.clamp(least, least + age.as_micros() as i64));
         let ballot =
@@ -136,7 +140,8 @@ impl ClusterClock {
         time.unsigned_abs() <= SAME_US
     }
 
-    /// Sets the time by the recent readings. The cluster has this many members, with those that are down.
+    /// Votes on the cluster's time with the recent clock readings, and adjusts this node's time. `members` is the size
+    /// of the cluster, including members that are down.
     pub(super) fn decide(&self, members: usize) {
         let mut known = self.known.lock();
         let ClockState { wall_offset_ms, is_unsettled, is_confirmed } = known.own_state();
@@ -163,12 +168,13 @@ impl ClusterClock {
         }
     }
 
-    /// Has the members asked soon.
+    /// Requests that the members' clocks be read again soon.
     pub(super) fn doubt(&self) {
         self.is_in_doubt.store(true, Relaxed);
     }
 
-    /// If the members have to be asked, returns whether this node's time has moved since they were last.
+    /// Takes a pending request to read the members' clocks, or returns `None`. The flag says whether this node has
+    /// adjusted its time since the last such request was taken.
     pub(super) fn take_doubt(&self) -> Option<bool> {
         self.is_in_doubt.swap(false, Relaxed).then(|| self.has_moved.swap(false, Relaxed))
     }
@@ -178,24 +184,25 @@ impl ClusterClock {
         self.known.lock().is_confirmed
     }
 
-    /// Returns whether a further vote may change the time: it is not confirmed, or the wall clock has settled on another one.
+    /// Returns whether another vote may change the cluster's time: no majority has confirmed it, or the wall clock
+    /// differs from it. Returns `false` shortly after the wall clock has jumped.
     pub(super) fn is_contested(&self) -> bool {
         let state = self.read().state;
         !state.is_unsettled && (!state.is_confirmed || state.wall_offset_ms.unsigned_abs() > SAME_US / 1000)
     }
 
-    /// Returns whether a member has just shown the same time.
+    /// Returns whether a recent reading of any member agrees with this node's cluster time.
     pub(super) fn has_witness(&self) -> bool {
         self.known.lock().recent().any(|it| it.time.unsigned_abs() <= WRONG_US)
     }
 
-    /// Returns when a member was last read.
+    /// Returns when this node last received a clock reading from `member`.
     pub(super) fn read_at(&self, member: &NodeName) -> Option<Instant> {
         self.known.lock().members.get(member).map(|it| it.at)
     }
 
-    /// Returns by how many microseconds the fastest member is ahead. It is never too large, and it is too small by less than
-    /// a publisher needs to go from that member to this node.
+    /// Returns by how many microseconds the member with the latest time is ahead of this node. The estimate is never
+    /// too large, and falls short by less than a publisher needs to move from that member to this node.
     pub fn lead_us(&self) -> u64 {
         self.lead_us.load(Relaxed)
     }
@@ -209,7 +216,7 @@ impl ClusterClock {
 }
 
 impl KnownClocks {
-    /// Looks at the wall clock.
+    /// Returns the state of this node's clocks. Notes a jump of the wall clock, and warns if that clock is wrong.
     fn own_state(&mut self) -> ClockState {
         let (steps, offset, now) = (clock::wall_steps_us(), clock::wall_offset_us(), clock::now());
         if steps.abs_diff(self.wall_steps.0) > SAME_US {
@@ -231,7 +238,8 @@ impl KnownClocks {
     }
 
     fn lead(&self) -> u64 {
-        // A member whose time is not confirmed is about to take that of the others.
+        // A member that is far ahead is ignored unless a majority has confirmed its time, because it will soon correct
+        // it.
         let most = |it: &MemberClock| {
             if it.ballot.is_confirmed { LEAD_MAX.as_micros() as i64 } else { SAME_US as i64 }
         };

@@ -8,34 +8,35 @@ use std::cmp::Reverse;
 pub const SAME_US: u64 = 1_000_000;
 /// Wall clocks that differ by no more than this agree.
 const AGREE_US: u64 = 60_000_000;
-/// The most members whose clocks have to be known.
+/// In a cluster with more members, a majority of this many clocks is enough to confirm the time.
 pub const VOTERS_MAX: usize = 7;
 
-/// The clocks of one member.
+/// One member's clocks in the vote on the cluster's time.
 #[derive(Clone, Copy, Debug)]
 pub struct Ballot {
-    /// Its cluster time.
+    /// The microseconds by which the member's cluster time is ahead of this node's.
     pub time: i64,
-    /// Its wall clock, unless that has just been set.
+    /// The microseconds by which the member's wall clock is ahead of this node's cluster time. `None` if it has just
+    /// jumped.
     pub wall: Option<i64>,
-    /// Whether its cluster time comes from a majority.
+    /// Whether a majority has confirmed the member's cluster time.
     pub is_confirmed: bool,
 }
 
-/// Returns the cluster's time, and whether it is confirmed. The first ballot is this node's. Only a majority of all `members`
-/// takes the time below `floor`, at which this node has last run.
+/// Returns the cluster's time as an offset from this node's, and whether a majority confirms it. The first ballot is
+/// this node's. Only a majority of all `members` can set the time before `floor`, when this node last ran.
 pub fn vote(ballots: &[Ballot], members: usize, floor: i64) -> (i64, bool) {
     let mut walls: Vec<i64> = ballots.iter().filter_map(|it| it.wall).collect();
     walls.sort_unstable();
     let is_confirmed = ballots.iter().any(|it| it.is_confirmed);
     let rank = |time: &i64| {
         let same = ballots.iter().filter(|it| it.time.abs_diff(*time) <= SAME_US).count();
-        // The earlier time deletes less.
+        // The earlier time wins a tie, because less data expires by it.
         (walls.iter().filter(|wall| wall.abs_diff(*time) <= AGREE_US).count(), same, Reverse(*time))
     };
     let credible = ballots.iter().filter(|it| if is_confirmed { it.is_confirmed } else { it.time >= floor });
     let time = credible.map(|it| it.time).max_by_key(rank).unwrap_or(floor);
-    // A node that is joining does not know yet how many members there are.
+    // A joining node adopts the confirmed time without a vote, because it does not know the number of members yet.
     if is_confirmed && !ballots[0].is_confirmed {
         return (time, true);
     }
@@ -48,8 +49,10 @@ pub fn vote(ballots: &[Ballot], members: usize, floor: i64) -> (i64, bool) {
     }
 }
 
-/// Returns the time nearest to `time` that no agreeing majority of the `voters` is ahead of or behind, if there is such a majority.
+/// Clamps `time` into the range of each majority of `voters` whose wall clocks (`sorted`) agree. Returns `None` if no
+/// majority agrees.
 fn nearest_agreed(time: i64, sorted: &[i64], voters: usize) -> Option<i64> {
+    debug_assert!(sorted.is_sorted(), "the wall clocks must be sorted");
     let majorities = sorted.windows(voters / 2 + 1).map(|walls| (walls[0], walls[walls.len() - 1]));
     let agreeing = majorities.filter(|(first, last)| first.abs_diff(*last) <= AGREE_US);
     agreeing.fold(None, |found, (first, last)| Some(found.unwrap_or(time).clamp(first, last)))

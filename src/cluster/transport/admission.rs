@@ -18,9 +18,9 @@ impl ClusterTransport {
         &self.handshakes
     }
 
-    /// Checks that no other node answers under this node's name. The peer may not have noticed yet that an earlier start of this
-    /// node has ended. It tests its link now, and is asked again later. `handshake` is the time that this contact has taken.
-    /// A node that serves clients keeps its name in any case.
+    /// Checks that a peer has no link to another node with this node's name. That link may be a dead one to an earlier
+    /// incarnation, so the error is temporary at first, while the peer tests the link. `handshake` is how long this
+    /// handshake has taken. A node that serves clients keeps its name in any case.
     pub(crate) fn check_name(
         &self,
         gossip: &Digest,
@@ -29,8 +29,8 @@ impl ClusterTransport {
         now: Instant,
     ) -> Result<(), LinkError> {
         const ASK_AGAIN_AFTER: Duration = Duration::from_millis(2500);
-        // Answers of this node itself are those on a link that crosses this one, or on one from before this node took a
-        // later incarnation.
+        // The peer may list this process itself: on a link that was dialled at the same time, or on one from before
+        // this node took a later incarnation number.
         let own = [me.incarnation, self.context.config.replica.incarnation];
         let is_other = |peer: &&ReplicaId| peer.name == me.name && !own.contains(&peer.incarnation);
         let Some(holder) = gossip.links.iter().map(|link| &link.peer).find(is_other) else { return Ok(()) };
@@ -45,15 +45,15 @@ impl ClusterTransport {
         }
     }
 
-    /// Notes that two starts with the name of this one seem to run at the same time.
+    /// Notes that the incarnation `start` seems to run at the same time as another node with the same name.
     pub(crate) fn note_second_start(&self, start: &ReplicaId, now: Instant) {
         self.refusal_log.note(Conflict::SameName, start.to_string(), now);
     }
 
-    /// Returns the hosts of another cluster, or the names that two nodes have, for which links are refused again and again.
+    /// Returns the causes of links that are refused again and again: hosts of another cluster, or duplicate node names.
     pub fn conflicts(&self, of: Conflict, now: Instant) -> Vec<String> {
         let mut subjects = self.refusal_log.conflicts(of, 20 * self.context.round_trip(), now);
-        // A start is written as `NAME#INCARNATION`.
+        // An incarnation is written as `NAME#INCARNATION`. Only the name is kept.
         subjects.iter_mut().for_each(|it| it.truncate(it.find('#').unwrap_or(it.len())));
         subjects
     }

@@ -1,7 +1,7 @@
 //! Compares this node's clock with those of its members, before it restores anything that can expire.
 //!
-//! A node cannot tell a long downtime from a clock that is ahead. Its members can. The node reads their HELLOs, and sends
-//! none itself, so it is no member yet.
+//! A node cannot tell a long downtime from a clock that is ahead. Its members can. The node reads their HELLOs, and
+//! sends none itself, so it is no member yet.
 
 use std::cmp::Reverse;
 use std::time::Duration;
@@ -15,28 +15,32 @@ use crate::cluster::time::VOTERS_MAX;
 use crate::machine::{clock, socket, spawn_in};
 use crate::thin::ThinSort;
 
-/// From this downtime on, a node asks two members. The time of its last run may be older than its end by some minutes.
+/// After a longer downtime, a starting node asks two members for the time. The saved time of its last run may be some
+/// minutes older than its real stop.
 const SHORT: Duration = Duration::from_secs(60);
-/// From this downtime on, it asks more, and needs an answer.
+/// After a longer downtime, a starting node asks up to `VOTERS_MAX` members for the time. Unless one of them confirms
+/// the downtime, nothing expires by it.
 const LONG: Duration = Duration::from_secs(600);
-/// The longest time for all answers after a long downtime.
+/// How long a starting node waits for the members' clocks after a long downtime.
 const ANSWER_MAX: Duration = Duration::from_secs(3);
 
 /// The time for which a node was down, as far as its members can tell.
 #[derive(Clone, Copy, Debug)]
 pub struct Downtime {
-    /// The end of the time that may have passed without a witness, in milliseconds since 1970.
+    /// The end of the period in which perhaps no other node continued this node's sessions, in milliseconds since 1970.
     pub until_ms: u64,
-    /// The part that is in doubt. Nothing ages by it.
+    /// The part of the downtime that may be a clock error. It does not count towards any expiry.
     pub skipped: Duration,
-    /// The rest, if it is long, and only this machine's clock tells of it.
+    /// The downtime that counts towards expiry although no member confirms it. Zero unless it exceeds `LONG`.
     pub unconfirmed: Duration,
 }
 
 impl ClusterTransport {
-    /// Takes the time of the members, if the clock does not show a time just after this node's last run.
+    /// Returns how long this node was down. It first adopts the members' time, unless its own clock shows a short
+    /// downtime.
     ///
-    /// With `has_copy`, a running node of this site is a witness: the sessions have gone on there, and have expired in the usual way.
+    /// `has_copy` says that this node's sessions have a replica. While another node of this site was running, they have
+    /// then continued there, and have expired in the usual way.
     pub async fn check_clock(&self, has_copy: bool) -> Downtime {
         let (config, time, mut starts) = (&self.context.config, &self.context.clock, Vec::new());
         let last_ms = Some(config.last_run.time_ms).filter(|it| *it > 0).unwrap_or_else(clock::cluster_ms);
@@ -57,7 +61,8 @@ impl ClusterTransport {
             );
             gap
         } else {
-            // The wall clock was set forward, and the cluster's time had not followed yet.
+            // If the wall clock was already ahead of the cluster's time at the last run, that offset is no real
+            // downtime.
             gap.min(Duration::from_millis(config.last_run.wall_offset_ms.max(0) as u64))
         };
         Downtime {
@@ -70,7 +75,8 @@ impl ClusterTransport {
         }
     }
 
-    /// Reads the clocks of members, those of this site first, and sets the time. Returns when those of this site have started.
+    /// Reads the clocks of members, preferring this site, and sets the cluster's time. Returns the start times of this
+    /// site's members that have answered, in milliseconds since 1970.
     async fn ask_members(&self, last_ms: u64, is_long: bool) -> Vec<u64> {
         let (time, known, began) = (&self.context.clock, &self.context.config.known, clock::now());
         let mut members: Vec<_> = known.iter().map(|it| (self.context.is_far(&it.name), it)).collect();
@@ -89,7 +95,8 @@ impl ClusterTransport {
             time.handle_reading(&hello.replica.name, hello.clock_reading(), clock::since(began));
             time.decide(1 + known.len());
             starts.extend((!self.context.is_far(&hello.replica.name)).then_some(hello.replica.incarnation.0));
-            // No further answer could tell more.
+            // Stop waiting once the time is confirmed and, if needed, a member is found that ran throughout the
+            // downtime.
             if time.is_confirmed() && (!needs_witness || starts.iter().any(|it| *it <= last_ms)) {
                 break;
             }

@@ -23,23 +23,25 @@ pub use connect::{Dial, DialPlan};
 
 /// The node with the lower name dials at once. The other one waits for this time first.
 const COURTESY: Duration = Duration::from_millis(500);
-/// Attempts are not paced on a network whose pause is shorter than this.
+/// Attempts to dial are not spaced out if the network's pause for background traffic is shorter than this.
 const UNPACED: Duration = Duration::from_millis(20);
 /// If no ping was answered on a link for this long, the peer is dialled again. A longer time makes an outage last
 /// longer after the network is back.
 const MUTE_AFTER: Duration = Duration::from_secs(2);
-/// The longest silence of a link over QUIC, whether or not anything suggests that the peer is there: only UDP may have stopped working.
+/// A QUIC link that is silent for this long is redialled, even without a sign of life from the peer: UDP may be blocked
+/// while TCP still works.
 const QUIC_MUTE_AFTER: Duration = Duration::from_millis(1500);
-/// This longer time applies if datagrams of the peer arrived all the time. Then there was no outage, but packets are
-/// lost. TCP usually gets through sooner than a new connection would, and another path takes over meanwhile. After this
-/// time, the peer is dialled again, in case a firewall has forgotten the connection.
+/// A silent TCP link is redialled only after this long if the peer's datagrams have kept arriving. That means packet
+/// loss and no outage: TCP usually recovers sooner than a new connection would, and another path takes over meanwhile.
+/// The redial helps if a firewall has forgotten the connection.
 const LOSSY_AFTER: Duration = Duration::from_secs(7);
 /// For this long a datagram shows that its sender can be reached.
 const DATAGRAM_SPEAKS: Duration = Duration::from_secs(2);
 /// For this long after a change of addresses, a silent link counts as broken, and the new addresses are tried often.
 const MOVE_LASTS: Duration = Duration::from_secs(10);
 
-/// After this time without any other site, the seeds are dialled again. One may be the only address that leads there.
+/// After no other site was reachable for this long, the seeds are dialled again. A seed may be the only address that
+/// leads to another site.
 const CUT_OFF_AFTER: Duration = Duration::from_secs(8);
 /// After a member of the site has been out of reach for this time, the seeds are dialled again.
 const LACKING_AFTER: Duration = Duration::from_secs(3);
@@ -47,23 +49,23 @@ const LACKING_AFTER: Duration = Duration::from_secs(3);
 /// After so many failed attempts, the last round trip to a member no longer counts.
 const FAILURES_MAX: u32 = 3;
 
-/// The result of an attempt.
+/// The result of an attempt to dial a node.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum DialOutcome {
-    /// It led to a link, which has ended or was not needed any more.
+    /// The attempt led to a link, which has ended or was not needed any more.
     Linked,
-    /// It led back to this node.
+    /// The address belongs to this node itself.
     Itself,
-    /// It did not lead to a link, for this reason.
+    /// The attempt failed for this reason.
     Failed(String),
 }
 
 /// A member to dial.
 #[derive(Clone, Copy, Debug)]
 pub struct MemberTarget {
-    /// The address that it has advertised. `None` if only mDNS has told of it.
+    /// The member's advertised address. `None` if the member is known only from mDNS.
     pub address: Option<SocketAddr>,
-    /// The reason for dialling it.
+    /// The facts that decide how soon and how often the member is dialled.
     pub status: TargetStatus,
     /// The transports to try.
     pub plan: DialPlan,
@@ -75,7 +77,8 @@ pub struct Dialer {
     targets: Mutex<BTreeMap<Target, Attempts>>,
     /// The result of the last attempt at each seed. It has its own lock, and no other lock is taken while that is held.
     outcomes: Mutex<BTreeMap<String, DialOutcome>>,
-    /// The least time between two attempts at members, and the time of the last one. No other lock is taken while this is held.
+    /// The least time between two attempts at members, and the time of the last one. No other lock is taken while this
+    /// is held.
     pace: Mutex<(Duration, Option<Instant>)>,
 }
 
@@ -113,7 +116,8 @@ impl Dialer {
         }
     }
 
-    /// Begins an attempt if it is time for one. Returns the number of earlier attempts.
+    /// Records the start of an attempt to dial `target`, and returns the number of earlier attempts. Returns `None` if
+    /// no attempt is due.
     pub(crate) fn begin(&self, target: &Target, status: TargetStatus, now: Instant) -> Option<usize> {
         let mut targets = self.targets.lock();
         let attempts = targets.entry(target.clone()).or_insert_with(|| Attempts::new(status, now));
@@ -126,7 +130,8 @@ impl Dialer {
         }
     }
 
-    /// Paces the attempts by the pause of the network. A fast network takes all at once.
+    /// Sets the least time between attempts to dial members, from the network's `pause` for background traffic. It is
+    /// zero on a fast network.
     pub(crate) fn set_pause(&self, pause: Duration) {
         self.pace.lock().0 = 2 * pause.saturating_sub(UNPACED);
     }
@@ -190,8 +195,8 @@ impl ClusterTransport {
         others.any(|it| self.context.peers.find(&it.name).is_none_or(|peer| !peer.is_reached()))
     }
 
-    /// Returns the seeds to dial, if any. This node has reached no other site for `cut_off_for`, and has lacked a member for
-    /// `lacking_for`.
+    /// Returns the seeds to dial, if any. `cut_off_for` is how long no other site has been reachable, and `lacking_for`
+    /// how long a member of this site has been unreachable.
     pub(crate) fn seeds_to_dial(&self, cut_off_for: Duration, lacking_for: Duration) -> Option<Vec<String>> {
         let (context, has_links) = (&self.context, self.context.has_links());
         if !context.has_sites() {
@@ -200,7 +205,7 @@ impl ClusterTransport {
                 false => Some(self.seeds()),
             };
         }
-        // A seed may be in another site, and a new line would replace the one that this site has.
+        // Seeds are dialled sparingly: one may be in another site, and the new WAN link would replace the working one.
         let (near, knows_sites) = (self.gossip_seeds(), !context.peers.far_nodes().is_empty());
         let is_due =
             !knows_sites || cut_off_for > if near.is_empty() { Duration::ZERO } else { CUT_OFF_AFTER };
@@ -213,10 +218,10 @@ impl ClusterTransport {
 
     /// Returns the members to which this node should have a link, or a better one than it has.
     pub(crate) fn members_to_dial(&self, node: &Node, now: Instant) -> BTreeMap<NodeName, MemberTarget> {
-        // The entries of members replace these.
+        // Begin with the nodes found by mDNS. The loop below overwrites the entries of those that are members.
         let mut found = Vec::from_iter(self.locator.book().found().cloned());
         found.retain(|name| self.context.peers.link_to(name).is_none());
-        // mDNS remembers a node for an hour after it has gone.
+        // A node with links dials these nodes rarely, because mDNS remembers a node for an hour after it has gone.
         let urgency = if self.context.has_links() { Urgency::Reached } else { Urgency::Seed };
         let stranger =
             MemberTarget { address: None, status: TargetStatus { urgency, ..SEED }, plan: self.seed_plan() };
@@ -229,7 +234,8 @@ impl ClusterTransport {
                 _ if replica.name == me.name || node.has_left(&replica) => None,
                 _ if node.is_far(&replica) || self.context.is_far(&replica.name) => None,
                 Some(MemberState::Stopped | MemberState::Left) => None,
-                // Dead members have no place in the link grid. Any node that reaches them again brings them back.
+                // In a large cluster, a live member is dialled only if it is an assigned neighbour or gets publishes.
+                // Every node dials dead members, because any link brings them back.
                 Some(MemberState::Alive | MemberState::Suspect)
                     if !node.wants_link(&replica.name) && !self.demand.is_for(&replica.name) =>
                 {
@@ -237,7 +243,7 @@ impl ClusterTransport {
                 }
                 _ => self.member_target(&replica, address, beats, vouched, now),
             };
-            // The newest incarnation comes last.
+            // The newest incarnation of a name comes last, so its result wins.
             match target {
                 Some(target) => members.insert(replica.name.clone(), target),
                 None => members.remove(&replica.name),
@@ -246,7 +252,6 @@ impl ClusterTransport {
         members
     }
 
-    /// Returns the attempts to dial.
     pub(crate) fn dialer(&self) -> &Dialer {
         &self.dialer
     }
@@ -279,7 +284,8 @@ impl ClusterTransport {
         let link = peer.as_ref().and_then(|peer| peer.link());
         let best = peer.as_ref().map_or(Transport::Tcp, |peer| peer.gauge.lock().best_transport());
         let network = link.as_ref().map_or_else(|| self.conditions(), |link| link.pings.lock().network);
-        // On a full network, a new connection would wait in the same queue.
+        // Silence counts only after eight round trips: on a congested network, a new connection would wait in the same
+        // queue.
         let silent_since = |link: &Link| link.pings.lock().silent_since().map(|at| at + 8 * network.delay);
         // If only UDP has stopped working, a link over TCP must be there before the member is taken for dead.
         let may_lack_udp = |link: &Link| {
@@ -303,7 +309,8 @@ impl ClusterTransport {
         };
         let (urgency, plan) = match &link {
             Some(link) if !needs_link(link) => {
-                // The node that has changed to QUIC changes back. It has seen the losses.
+                // Only the node that has dialled a QUIC link changes it back to TCP, because that node has seen the
+                // losses.
                 let wanted = link.forced.unwrap_or(best);
                 (wanted != link.transport
                     && (!network.is_thin || link.forced.is_some())
@@ -319,7 +326,8 @@ impl ClusterTransport {
             }
             _ if spell.is_some() => (Urgency::Live, self.plan_for(best)),
             _ if has_moved => (Urgency::Live, self.seed_plan()),
-            // Probes go to such members in turn, and the first answer tells that a link may work again.
+            // A member that is reached through relays is dialled rarely. An answered probe will show when a link may
+            // work again.
             None if beats && self.context.path_to(replica).is_some() => (Urgency::Reached, DialPlan::Tcp),
             _ if beats || vouched => (Urgency::Live, self.seed_plan()),
             _ => (Urgency::Dead, DialPlan::Tcp),
@@ -331,7 +339,8 @@ impl ClusterTransport {
         })
     }
 
-    /// Returns the round trip to a member. After repeated failures it is unknown, because the path may have become longer.
+    /// Returns the round trip to a member. After repeated failures it is unknown, because the path may have become
+    /// longer.
     pub(crate) fn round_trip_to(&self, name: &NodeName) -> Option<Duration> {
         let (peer, network) = (self.context.peers.find(name)?, self.conditions());
         let is_known = self.dialer.failures(name) < FAILURES_MAX;
@@ -340,7 +349,7 @@ impl ClusterTransport {
         (is_known && !round_trips.shortest().is_zero()).then_some(delay)
     }
 
-    /// Returns how to dial a member whose datagrams arrive. `best` suits the network towards it.
+    /// Returns the transports to try for a member whose datagrams arrive. `best` is preferred unless one is configured.
     pub(crate) fn plan_for(&self, best: Transport) -> DialPlan {
         match self.context.config.transport {
             TransportChoice::Auto => DialPlan::Prefer(best),

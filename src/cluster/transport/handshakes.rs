@@ -18,7 +18,7 @@ pub struct Handshakes {
     waiting: Mutex<VecDeque<Arc<Notify>>>,
 }
 
-/// One of the running handshakes. It ends when this is dropped.
+/// A slot among the limited number of running handshakes. Dropping it frees the slot.
 #[derive(Debug)]
 pub struct HandshakePermit<'a> {
     handshakes: &'a Handshakes,
@@ -46,6 +46,7 @@ impl Handshakes {
         {
             oldest.notify_one();
         }
+        debug_assert!(waiting.len() <= self.limit, "more handshakes than the limit");
         HandshakePermit { handshakes: self, lost }
     }
 }

@@ -8,9 +8,13 @@ use super::ClusterTransport;
 use crate::cluster::link::Halves;
 use crate::machine::Pending;
 
-/// The part of a node that honours invitations.
+/// Serves new nodes that join with an invitation in place of the cookie.
 pub trait InvitationHandler: Send + Sync {
-    /// Serves a connection after the preambles. It has the time and the permit of a handshake.
+    /// Serves an invited node's connection after the protocol preambles, within the timeout and the permit of a
+    /// handshake.
+    ///
+    /// The future is boxed by hand. With `async_trait`, the compiler proves hundreds of times that a whole node is
+    /// `Send`, which takes a tenth of `cargo check`.
     // With `async_trait`, the compiler proves hundreds of times that a whole node is `Send`: a tenth of `cargo check`.
     fn handle(self: Arc<Self>, stream: Halves, remote: SocketAddr) -> Pending<io::Result<()>>;
 }

@@ -1,4 +1,4 @@
-//! How far the node is in its life: it joins the membership, becomes ready for clients, and ends its links.
+//! The lifecycle of a node: it joins the membership, becomes ready for clients, and closes its links.
 
 use std::convert::Infallible;
 use std::net::SocketAddr;
@@ -25,20 +25,20 @@ const SOON: Duration = Duration::from_secs(1);
 /// never be reachable.
 const MEET_MAX: Duration = Duration::from_secs(2);
 
-/// How far a node is in its life.
+/// The lifecycle state of a node: joining, ready for clients, or stopped.
 #[derive(Debug, Default)]
 pub(super) struct Life {
     /// Whether clients may be let in.
     ready: watch::Sender<bool>,
-    /// Whether the node has had the state of its peers. After `join_grace` it is ready without.
+    /// Whether the node has received the state of its peers. After `join_grace`, it serves clients even without that.
     was_synced: AtomicBool,
     /// Whether the node announces itself to others.
     speaks: AtomicBool,
     /// When a peer first reported that another node has this name.
     pub name_contested: OnceLock<Instant>,
-    /// Set if another node has the name, before this one is ready.
+    /// Set if this node finds, before it is ready, that another live node has its name.
     name_taken: OnceLock<NameTaken>,
-    /// When it first looked for its peers.
+    /// When this node, alone in its site, began to wait for a WAN link.
     began: OnceLock<Instant>,
     has_ended: AtomicBool,
     /// The tasks that run until the node stops.
@@ -53,7 +53,7 @@ pub(super) struct Life {
 pub struct NameTaken {
     /// The node that has the name.
     pub holder: ReplicaId,
-    /// The address of the node that reports it: the other one, or a peer of it.
+    /// The address of the node that has reported the conflict: the node with the same name, or one of its peers.
     pub address: SocketAddr,
 }
 
@@ -66,7 +66,7 @@ impl ClusterTransport {
         keys: impl FnOnce() -> Vec<(String, String)>,
     ) -> Result<Observations, StartError> {
         self.stop_membership().await;
-        // Each site gossips for itself.
+        // The site is a part of the gossip's cluster name, so that each site has its own membership gossip.
         let name = match &**self.context.site().name() {
             DEFAULT_SITE => self.context.config.cluster.clone(),
             site => format!("{} {site}", self.context.config.cluster),
@@ -110,7 +110,7 @@ impl ClusterTransport {
         self.is_ready() && self.context.peers.all().is_empty() && self.dialer.is_alone()
     }
 
-    /// Ends the start, because another node has the name.
+    /// Makes the startup fail, because another node has this node's name.
     pub(super) fn give_up_name(&self, taken: NameTaken) {
         let _ = self.life.name_taken.set(taken);
         self.life.ready.send_replace(true);
@@ -128,7 +128,7 @@ impl ClusterTransport {
         self.context.changes.note();
     }
 
-    /// Returns whether the node has had the state of its peers since its start.
+    /// Returns whether the node has received the state of its peers since its start.
     pub(crate) fn was_synced(&self) -> bool {
         self.life.was_synced.load(Ordering::Relaxed)
     }
@@ -139,7 +139,7 @@ impl ClusterTransport {
             return;
         }
         let has_synced = self.has_synced(node, now);
-        // A node that was a member before has stored the users.
+        // Only a new node lacks the cluster's users until it has synced. A former member has them on disk.
         self.context.host.set_lacks_access(
             !has_synced && self.context.config.known.is_empty() && !self.context.config.was_last,
         );
@@ -155,7 +155,7 @@ impl ClusterTransport {
     /// their clients' subscriptions would not wait for members that they do not know to be alive.
     fn has_synced(&self, node: &Node, now: Instant) -> bool {
         let Some(first) = self.context.connections().map(|link| link.started).min() else {
-            // A node that is alone in its site does not wait long for a line.
+            // A node that is alone in its site does not wait long for a WAN link.
             let known = &self.context.config.known;
             let is_only = !known.is_empty() && known.iter().all(|it| self.context.is_far(&it.name));
             return if is_only {
@@ -185,7 +185,7 @@ impl ClusterTransport {
     }
 
     /// Announces the node to others. Call this only when no other node is known to have its name. Otherwise the other
-    /// nodes would take it for a later start of the node with the name.
+    /// nodes would take it for a later incarnation of that node.
     pub(crate) fn speak(&self) {
         self.life.speaks.store(true, Ordering::Release);
         if let Some(membership) = &*self.membership.read() {
@@ -200,7 +200,7 @@ impl ClusterTransport {
         }
     }
 
-    /// Tells all nodes a value.
+    /// Publishes a key and value of this node to the nodes of all sites.
     pub(crate) fn announce(&self, key: &str, value: String) {
         if self.announced.lock().insert(key.to_owned(), value.clone()).as_ref() != Some(&value) {
             self.context.changes.note();
@@ -208,12 +208,12 @@ impl ClusterTransport {
         self.announce_within_site(key, value);
     }
 
-    /// Returns whether all nodes were told a value under this key.
+    /// Returns whether this node has published a value for `key` to all sites.
     pub(crate) fn has_announced(&self, key: &str) -> bool {
         self.announced.lock().contains_key(key)
     }
 
-    /// Returns the values that all nodes are told.
+    /// Returns the keys and values that this node publishes to all sites.
     pub(crate) fn announced(&self) -> std::collections::BTreeMap<String, String> {
         self.announced.lock().clone()
     }
@@ -221,7 +221,7 @@ impl ClusterTransport {
     /// Tells the nodes of this site a value by gossip, if the membership runs.
     pub(crate) fn announce_within_site(&self, key: &str, value: String) {
         if let Some(membership) = &*self.membership.read() {
-            // There are few of these values, and they are short.
+            // The error is ignored: the values are too few and too short to exceed the limits of gossip.
             let _ = membership.publish(key, value);
         }
     }
@@ -303,7 +303,8 @@ impl ClusterTransport {
     /// Tells the other nodes that this one stops, so that they notice at once. Links stay up for the last messages.
     pub fn announce_stop(&self) {
         for peer in self.context.peers.all() {
-            // Other sites hear of it behind the last changes of the replicated sets.
+            // Nodes of other sites get no GOODBYE. They learn of the stop from the replicated sets, after this node's
+            // last changes.
             if let Some(replica) = peer.destination().filter(|_| !peer.is_far()) {
                 peer.send(&replica, |out| {
                     let _ = frame::append(out, kind::GOODBYE, true, |_| ());
@@ -313,14 +314,14 @@ impl ClusterTransport {
         self.announce(STATUS, "stopped".to_owned());
     }
 
-    /// Publishes the last values by gossip, and ends.
+    /// Gossips this node's last values, and then closes all links and ends all tasks.
     pub async fn end(&self) {
         self.stop_membership().await;
         self.close().await;
     }
 
-    /// Like [`ClusterTransport::abort`], but links over QUIC first deliver their last frames and tell their peers. The system
-    /// does that for TCP.
+    /// Like [`ClusterTransport::abort`], but links over QUIC first deliver their last frames and tell their peers. The
+    /// system does that for TCP.
     pub async fn close(&self) {
         self.end_links();
         if let Some(quic) = self.quic.get() {
@@ -329,7 +330,7 @@ impl ClusterTransport {
         self.abort();
     }
 
-    /// Publishes the last values by gossip. The links stay up.
+    /// Gossips this node's last values, and stops the membership protocol. The links stay up.
     pub async fn stop_membership(&self) {
         let membership = self.membership.write().take();
         if let Some(membership) = membership {

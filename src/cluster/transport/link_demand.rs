@@ -15,7 +15,7 @@ const KEPT: Duration = Duration::from_secs(60);
 /// Most links at a time that are only needed for publishes.
 const LINKS_MAX: usize = 64;
 
-/// The nodes that publishes go to. Limited by the number of peers.
+/// Tracks which peers have lately been sent publishes, and so need a direct link. Limited by the number of peers.
 #[derive(Debug, Default)]
 pub struct Demand {
     uses: Mutex<BTreeMap<NodeName, Use>>,
@@ -23,14 +23,15 @@ pub struct Demand {
 
 #[derive(Debug)]
 struct Use {
-    /// Number of forwards to the node so far, in whatever way.
+    /// The number of publishes forwarded to the node so far, directly or through relays.
     forwards: u64,
-    /// When the last forward was noticed, if there was one since the first check.
+    /// When `forwards` was last seen to change. `None` if the node's traffic does not warrant a link.
     last: Option<Instant>,
 }
 
 impl Demand {
-    /// Notes how many forwards these nodes have got so far.
+    /// Notes the total number of publishes forwarded to each node, and marks the most recently used nodes as needing a
+    /// link.
     fn note(&self, forwards: impl Iterator<Item = (NodeName, u64)>, now: Instant) {
         let mut uses = self.uses.lock();
         let mut before = std::mem::take(&mut *uses);
@@ -52,7 +53,7 @@ impl Demand {
         }
     }
 
-    /// Returns whether publishes go to this node regularly.
+    /// Returns whether the node `name` needs a link, because it has lately been sent publishes.
     pub fn is_for(&self, name: &NodeName) -> bool {
         self.uses.lock().get(name).is_some_and(|known| known.last.is_some())
     }
@@ -65,7 +66,7 @@ impl ClusterTransport {
         if node.is_full_mesh() {
             return;
         }
-        // Links of the grid are kept anyway, so their forwards need not be counted.
+        // The links to this node's assigned neighbours are always kept, so their traffic need not be counted.
         let mut others = self.context.peers.all();
         others.retain(|peer| !node.wants_link(peer.name()));
         self.demand.note(others.iter().map(|peer| (peer.name().clone(), peer.forwards())), now);

@@ -17,7 +17,7 @@ use crate::cluster::link::{Addresses, Hello};
 use crate::cluster::wire::{LISTENS_AT, REACHED_AT};
 use crate::thin::ThinCollect;
 
-/// The addresses of all nodes.
+/// Tracks the current addresses of this node and of its members, and redirects gossip to them.
 pub struct Locator {
     context: Arc<ClusterContext>,
     /// Only the lock of the redirections is taken while this is held.
@@ -67,7 +67,8 @@ impl Locator {
         has_changed
     }
 
-    /// Handles the keys of a member.
+    /// Records the addresses in a member's gossip: its own, and the public addresses that it sees of members behind
+    /// NAT.
     pub(crate) fn handle_observation(&self, observation: &Observation, now: Instant) {
         if let Some(text) = observation.keys.get(REACHED_AT) {
             self.book().outer.handle_announcement(text, now);
@@ -79,7 +80,9 @@ impl Locator {
 
     /// Handles a link whose other end has this address.
     pub(crate) fn handle_link(&self, hello: &Hello, remote: SocketAddr, dialled: bool) {
-        // The source of a connection may be a NAT or a proxy. With IPv6 it is often a temporary address, and these are listed last.
+        // An incoming connection confirms only an address that the peer listens at, because its source may be a NAT or
+        // a proxy. An IPv6 source is often temporary, so the first address in the same /64 is taken: peers list
+        // temporary addresses last.
         let is_source = |it: &SocketAddr| match (it.ip(), remote.ip()) {
             (IpAddr::V6(own), IpAddr::V6(source)) => own.segments()[..4] == source.segments()[..4],
             (own, source) => own == source,
@@ -90,7 +93,7 @@ impl Locator {
         }
     }
 
-    /// Has gossip go to where the members are now. Called periodically.
+    /// Redirects gossip to the current addresses of the members, and forgets former members. Called periodically.
     pub(crate) fn redirect_gossip(&self) {
         let (members, mut book) = (self.context.members.addresses(), self.book());
         let names: BTreeSet<_> = members.iter().map(|(replica, ..)| &replica.name).collect_set();
@@ -112,8 +115,9 @@ impl Locator {
         Some(self.redirections.sender(first))
     }
 
-    /// Returns the address under which to remember a member that has `advertised` this one. A host name stays while it leads there.
-    /// An address that has `worked` gives way only to one that has, too, or that the operator has chosen.
+    /// Returns the address of a member to save for the next start. An `advertised` host name is kept while it resolves
+    /// to where the member was seen. An address that has `worked` is replaced only by another working one, or by one
+    /// that the operator has configured.
     pub(super) fn to_remember(
         &self,
         member: &ReplicaId,

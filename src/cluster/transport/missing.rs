@@ -12,7 +12,7 @@ use crate::cluster::wire::REACHED_AT;
 use crate::store::MemberHints;
 use crate::thin::ThinCollect;
 
-/// The time in which two nodes have tried each other's outer addresses.
+/// The time after which two nodes behind NAT are assumed to have tried each other's public addresses.
 const TRIED_WITHIN: Duration = Duration::from_secs(15);
 
 impl ClusterTransport {
@@ -29,12 +29,13 @@ impl ClusterTransport {
         }
     }
 
-    /// Returns the further facts about a member.
+    /// Returns what is remembered of a member: its other addresses, whether it was ever linked, and whether it is
+    /// diskless.
     pub fn hints_of(&self, name: &NodeName) -> MemberHints {
         self.known_peers.lock().hints(name).cloned().unwrap_or_default()
     }
 
-    /// Returns the further facts about all members, for the next start.
+    /// Returns the remembered addresses and flags of all members, to be saved for the next start.
     pub fn member_hints(&self) -> BTreeMap<NodeName, MemberHints> {
         let known = self.known_peers.lock();
         known
@@ -55,7 +56,8 @@ impl ClusterTransport {
         self.known_peers.lock().met_within(time, now).cloned().collect()
     }
 
-    /// Returns whether this node has to look for a member. A site that is reached looks for its own members.
+    /// Returns whether a member is unreachable, and this node has to try its known addresses. A member of another site
+    /// is left to that site while the site is reachable.
     pub(crate) fn seeks(&self, name: &NodeName) -> bool {
         let context = &self.context;
         match context.peers.site_of(name) {

@@ -1,6 +1,9 @@
 //! This node's means to reach others: its secrets, its membership gossip, the members that it has met, and when to dial
 //! them.
 //!
+//! For example, node `b` starts with the seed `a`. It dials `a`, learns of `c` by gossip, and dials `c` too. It lets
+//! clients in once it has their routes, so the first publish to `news` reaches all subscribers.
+//!
 //! The folder knows neither frames nor the replicated sets.
 
 mod admission;
@@ -54,18 +57,19 @@ pub use secrets::SecretsError;
 /// How many handshakes of links may run at the same time.
 const HANDSHAKES_MAX: usize = 256;
 
-/// The links to other nodes, and the means to find these.
+/// Finds and dials other nodes. It holds the membership gossip, the secrets for links, and the node's lifecycle state.
 pub struct ClusterTransport {
     context: Arc<ClusterContext>,
     /// The addresses of all nodes.
     pub locator: Locator,
     life: Life,
     membership: RwLock<Option<Membership>>,
-    /// The members that this node has met. Only the locks of their sites and announcements are taken while this is held.
+    /// The members that this node has met. Only the locks of their sites and announcements are taken while this is
+    /// held.
     known_peers: Mutex<KnownPeers>,
     identity_changed: Notify,
     topology_due: Notify,
-    /// The values that other sites are told, too. No other lock is taken while this is held.
+    /// The keys and values that this node publishes to all sites. No other lock is taken while this is held.
     announced: Mutex<std::collections::BTreeMap<String, String>>,
     /// The UDP socket, from the start of the node on.
     quic: OnceLock<Arc<QuicEndpoint>>,
@@ -74,7 +78,7 @@ pub struct ClusterTransport {
     secrets: RwLock<Secrets>,
     handshakes: Handshakes,
     invitations: OnceLock<Weak<dyn InvitationHandler>>,
-    /// The number of links so far.
+    /// The number of links opened so far, which gives each link its identifier.
     link_count: AtomicU64,
     refusal_log: RefusalLog,
 }
@@ -133,7 +137,8 @@ impl ClusterTransport {
         self.identity_changed.notify_one();
     }
 
-    /// Returns the members that were met within `forget_after`. A member from before a restart counts as met at the start.
+    /// Returns the members that were met within `forget_after`. A member from before a restart counts as met at the
+    /// start.
     pub(super) fn recent_members(&self, now: Instant) -> BTreeSet<NodeName> {
         self.known_peers
             .lock()
@@ -142,13 +147,14 @@ impl ClusterTransport {
             .collect_set()
     }
 
-    /// Returns the addresses to try when no live node is known: those that the operator has given, and those of the members
-    /// of this site that this node has met.
+    /// Returns the addresses to try when no live node is known: those that the operator has given, and those of the
+    /// members of this site that this node has met.
     fn seeds(&self) -> Vec<String> {
         self.seeds_after(&self.context.config.seeds)
     }
 
-    /// Like [`ClusterTransport::seeds`], for membership gossip. What the operator has given may be in another site.
+    /// Like [`ClusterTransport::seeds`], for membership gossip. With several sites, the configured seeds are left out,
+    /// because they may be in another site.
     fn gossip_seeds(&self) -> Vec<String> {
         let mut seeds = if self.context.has_sites() { self.seeds_after(&[]) } else { self.seeds() };
         seeds.retain(|seed| seed != MDNS_SEED);
@@ -165,7 +171,7 @@ impl ClusterTransport {
         !self.seeds().is_empty()
     }
 
-    /// Notes a member that another node has met, unless this one has, too.
+    /// Remembers a member that another node has told of, unless this node has recently met that member itself.
     pub(super) fn note_member(&self, member: &KnownPeer, now: Instant) {
         if !self.recent_members(now).contains(&member.name) {
             self.context.peers.note_site_if_new(&member.name, self.context.site().other(member).as_ref());
@@ -185,7 +191,8 @@ impl ClusterTransport {
         self.known_peers.lock().is_removed(name)
     }
 
-    /// Notes members that are away, unless this node has met them. Its next start has to wait for them, too.
+    /// Remembers members that are down or unreachable and that this node has never met, so that its next incarnation
+    /// waits for them too.
     pub(super) fn note_absent(&self, absent: &[&ReplicaId], now: Instant) {
         let addresses = self.context.members.look_up(absent.iter().copied());
         let mut known_peers = self.known_peers.lock();
@@ -204,12 +211,12 @@ impl ClusterTransport {
         }
     }
 
-    /// Lets a member that is away count as met now.
+    /// Renews the time at which a down or unreachable member was last met, so that the member is not forgotten yet.
     pub(super) fn note_awaited(&self, name: &NodeName, now: Instant) {
         self.known_peers.lock().renew(name, now, clock::cluster_ms());
     }
 
-    /// Notes which members are present.
+    /// Updates the remembered addresses and last-seen times of the present members, and expires old entries.
     pub(super) fn note_present(&self, now: Instant) {
         let present = self.context.members.present(|replica| self.context.has_way_to(replica));
         let present = Vec::from_iter(present.into_iter().map(|(it, advertised, is_diskless)| {
@@ -241,7 +248,7 @@ impl ClusterTransport {
         }
     }
 
-    /// Asks for a review of the paths and of the attempts to dial, after a change that concerns no other part yet.
+    /// Wakes only the task that recomputes paths and dials nodes, after a change that concerns no other subsystem yet.
     pub(super) fn review_topology(&self) {
         self.topology_due.notify_one();
     }

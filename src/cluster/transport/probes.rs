@@ -16,7 +16,8 @@ impl ClusterTransport {
         self.membership.read().as_ref().map(Membership::conditions).unwrap_or_default()
     }
 
-    /// Waits for `work`, at most for `limit` and so many round trips of at least `delay`. A queue that builds up meanwhile extends the time.
+    /// Waits for `work`, at most for `limit` plus `round_trips` round trips. A round trip is at least `delay`, and
+    /// grows if the network becomes congested during the wait.
     pub(crate) async fn within<T>(
         &self,
         limit: Duration,
@@ -34,12 +35,12 @@ impl ClusterTransport {
         }
     }
 
-    /// Returns the verdict on a member, if it gets probes.
+    /// Returns a member's health according to probes, or `None` if the member is not probed.
     pub(crate) fn health(&self, member: &ReplicaId) -> Option<Health> {
         self.membership.read().as_ref()?.health(member)
     }
 
-    /// Handles a round trip on a link.
+    /// Passes a round trip that was measured on a link to the membership's estimate of the network.
     pub(crate) fn handle_round_trip(&self, took: Duration) {
         self.membership.read().iter().for_each(|membership| membership.handle_round_trip(took));
     }
@@ -49,7 +50,7 @@ impl ClusterTransport {
         self.membership.read().iter().for_each(|membership| membership.doubt(member));
     }
 
-    /// Handles a change of the ways to the members.
+    /// Tells the membership protocol that the links or paths to members have changed.
     pub(crate) fn handle_ways(&self) {
         self.membership.read().iter().for_each(Membership::handle_ways);
     }
@@ -64,7 +65,8 @@ impl ClusterTransport {
         self.heard(member, now).is_some_and(|spell| now.saturating_duration_since(spell.last).as_secs() == 0)
     }
 
-    /// Returns the last period in which a member has answered datagrams, or one of release 0.1.2 has sent them.
+    /// Returns the latest unbroken period in which a member has answered probes. For a member of release 0.1.2, that is
+    /// the period in which its datagrams have arrived.
     pub(super) fn heard(&self, member: &ReplicaId, now: Instant) -> Option<Spell> {
         if self.health(member).is_some() {
             return Some(Spell { since: self.membership.read().as_ref()?.answers_since(member)?, last: now });
@@ -73,7 +75,8 @@ impl ClusterTransport {
         self.membership.read().as_ref()?.heard(address)
     }
 
-    /// Has the heartbeats for release 0.1.2 go to these members above all, because they do not reach all others.
+    /// Sends the heartbeats that nodes of release 0.1.2 need mainly to `neighbours`, because this node's datagrams do
+    /// not reach all members.
     pub(crate) fn gossip_with(&self, neighbours: &[&ReplicaId]) {
         let addresses = neighbours.iter().filter_map(|it| self.context.members.address_of(it)).collect();
         self.membership.read().as_ref().inspect(|membership| membership.set_neighbours(addresses));

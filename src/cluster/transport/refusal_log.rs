@@ -13,22 +13,24 @@ const INTERVAL: Duration = Duration::from_secs(60);
 /// Most warnings that are remembered. Beyond that, the oldest is forgotten and can be repeated sooner.
 const MAX: usize = 256;
 
-/// The time in which nodes find a member whose former address leads to another cluster.
+/// Refusals count as temporary for this long. That lets nodes find a member whose former address now belongs to another
+/// cluster.
 const PASSING: Duration = Duration::from_secs(20);
 
 /// A refusal that recurs for this time is no accident of a restart.
 const RECURS_FOR: Duration = Duration::from_secs(5);
 
-/// A refusal that an operator has to end.
+/// A misconfiguration that makes nodes refuse links until an operator fixes it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Conflict {
     /// The node on a host has another cookie, or another name for its cluster.
     OtherCluster,
-    /// Two nodes have a name.
+    /// Two running nodes have the same name.
     SameName,
 }
 
-/// The recent refusals. No other lock is taken under these.
+/// The recently refused links, to limit warnings and detect persistent conflicts. No other lock is taken under its
+/// locks.
 #[derive(Debug)]
 pub(crate) struct RefusalLog {
     /// The latest warnings, by peer and reason.
@@ -54,7 +56,8 @@ impl RefusalLog {
     pub(super) fn note(&self, conflict: Conflict, subject: String, now: Instant) {
         let mut conflicts = self.conflicts.lock();
         let first = conflicts.get(&subject, now).map_or(now, |(_, first, _)| *first);
-        // Another cluster tries each address of a missing member only now and then.
+        // A conflict with another cluster is remembered longer, because that cluster dials a missing member only now
+        // and then.
         let lasts = if conflict == Conflict::SameName { PASSING } else { 2 * INTERVAL };
         conflicts.insert(subject, (conflict, first, now), now + lasts, now);
     }
@@ -64,7 +67,7 @@ impl RefusalLog {
         self.conflicts.lock().remove(subject);
     }
 
-    /// Returns the hosts or names whose refusals recur. A slow network adds its `delay` to the time for that.
+    /// Returns the hosts or node names whose refusals have recurred over at least `RECURS_FOR` plus `delay`.
     pub(super) fn conflicts(&self, of: Conflict, delay: Duration, now: Instant) -> Vec<String> {
         let conflicts = self.conflicts.lock();
         let recurring = conflicts
@@ -114,7 +117,7 @@ pub(super) fn advice(reason: &str) -> &'static str {
         "link_late" | "link_crowded_out" => {
             "check the network between the two, and who else connects to the cluster port"
         }
-        // The peer does not speak like a node.
+        // The remaining reasons mean that the peer does not speak the cluster protocol.
         _ => "check what connects to the cluster port, and that --join names one, not a port for clients",
     }
 }

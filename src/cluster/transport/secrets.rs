@@ -9,7 +9,7 @@ use super::ClusterTransport;
 use crate::cluster::link::{LinkCredentials, LinkTls};
 use crate::cluster::membership::Link;
 
-/// The new secrets do not fit the protection of the cluster.
+/// The error for new secrets that would turn the cookie or TLS on or off while the node runs.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum SecretsError {
     /// All other nodes would refuse a node that has a cookie when they have none, or the other way round.
@@ -20,7 +20,7 @@ pub enum SecretsError {
     Tls,
 }
 
-/// The current secrets.
+/// The keys from the cookie, and the TLS credentials, with which this node currently authenticates to others.
 pub(super) struct Secrets {
     pub keys: Option<ClusterKeys>,
     credentials: Arc<LinkCredentials>,
@@ -64,7 +64,7 @@ impl ClusterTransport {
         Ok(())
     }
 
-    /// Ends the links to all other nodes than these. Those nodes have to prove a current cookie to link again.
+    /// Closes the links to all peers that are not in `nodes`. These peers must prove a current cookie to link again.
     pub fn end_links_except(&self, nodes: &[String]) {
         for link in
             self.context.connections().filter(|link| nodes.iter().all(|it| it != link.replica.name.as_str()))

@@ -7,7 +7,7 @@ use crate::backoff::Backoff;
 /// If a link has lasted this long, its end does not count as a failure.
 const GOOD_LIFE: Duration = Duration::from_secs(5);
 
-/// The reason for an attempt. It limits how long the wait after failures can become.
+/// The reason for dialling a node, the least urgent first. It limits the backoff after failures.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Urgency {
     /// The node is reached already: through others, or over the less suitable transport.
@@ -36,7 +36,7 @@ impl Urgency {
     }
 }
 
-/// The attempts at one target.
+/// The backoff state for dialling one seed or member.
 #[derive(Debug)]
 pub struct Attempts {
     not_before: Instant,
@@ -44,7 +44,7 @@ pub struct Attempts {
     failures: u32,
     /// A random factor of the waiting time. It spreads the next attempts of nodes that failed together.
     jitter: f64,
-    /// The pause of the network. It is added to the waiting time, and doubles with each failure, too.
+    /// An extra wait between attempts on a slow network. It doubles with each failure.
     pub pause: Duration,
     urgency: Urgency,
     /// Whether datagrams arrived from the target when it was last checked.
@@ -57,14 +57,14 @@ pub struct Attempts {
     itself: bool,
 }
 
-/// The state of a target when it is checked.
+/// The facts about a seed or member that decide how soon it is dialled.
 #[derive(Clone, Copy, Debug)]
 pub struct TargetStatus {
     /// The reason for dialling the target.
     pub urgency: Urgency,
     /// Whether datagrams arrive from the target.
     pub heard: bool,
-    /// Whether there is a link that this node has dialled. Its attempt lasts as long as the link.
+    /// Whether this node has dialled the current link to the target. That link still counts as a running attempt.
     pub held: bool,
     /// Time to wait before the first attempt, so that the other node can dial first.
     pub courtesy: Duration,
@@ -87,8 +87,8 @@ impl Attempts {
         }
     }
 
-    /// Begins an attempt if it is time for one. Returns the number of earlier attempts. An attempt may take up to
-    /// `limit`.
+    /// Records the start of an attempt that may take up to `limit`, and returns the number of earlier attempts. Returns
+    /// `None` if no attempt is due.
     pub fn begin(&mut self, status: TargetStatus, limit: Duration, now: Instant) -> Option<usize> {
         // When the target has become easier to reach, earlier failures do not count.
         if status.urgency > self.urgency || (status.heard && !self.heard) {

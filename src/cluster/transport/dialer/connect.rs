@@ -16,23 +16,23 @@ use crate::machine::spawn_in;
 
 /// Longest time for a connection to open.
 pub const CONNECT_MAX: Duration = Duration::from_millis(1500);
-/// The measured round trips that are added to that time.
+/// The number of round trips that are added to the timeout `CONNECT_MAX`.
 const CONNECT_ROUND_TRIPS: u32 = 8;
 /// The system repeats a lost SYN after a second, and then after two more. Therefore another connection is started at
 /// this interval while none has opened. The first one that opens is used.
 const ANOTHER_AFTER: Duration = Duration::from_millis(250);
 
-/// The most connections of one attempt.
+/// The most TCP connections that one attempt to dial opens in parallel.
 const CONNECTIONS_MAX: usize = 6;
 
-/// The transports of one attempt.
+/// The transports to try in one attempt to dial a node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum DialPlan {
     /// Only TCP.
     Tcp,
     /// This transport, and after a moment also the other one. The first connection that opens is used.
     Prefer(Transport),
-    /// Only this transport, in place of a link that works.
+    /// Only this transport, to replace a working link that uses the other one.
     Change(Transport),
 }
 
@@ -42,7 +42,7 @@ pub struct Dial {
     pub plan: DialPlan,
     /// The round trip of the path, if it is known.
     pub round_trip: Option<Duration>,
-    /// Whether the path may be paid for by the byte. Only the system repeats a lost SYN then.
+    /// Whether the path may be paid for by the byte. Then no parallel connections are opened to make up for a lost SYN.
     pub is_metered: bool,
 }
 
@@ -79,7 +79,7 @@ impl ClusterTransport {
             self.connect_by(transport, address, dial).await
         };
         let (mut tcp, mut quic) = (pin!(after_turn(Transport::Tcp)), pin!(after_turn(Transport::Quic)));
-        // Only TCP tells why it has failed.
+        // If both transports fail, the TCP error is returned, because only that one names a cause.
         tokio::select! {
             opened = &mut quic => match opened {
                 Ok(connection) => Ok(connection),
