@@ -1,4 +1,4 @@
-//! The way from a session to its client's connection.
+//! A session's handle to its client's connection: writes to the socket, and wakes or closes the connection.
 
 use std::io::{self, IoSlice};
 use std::net::SocketAddr;
@@ -29,7 +29,8 @@ pub enum Close {
         /// Whether the last write ended with a packet, so that a DISCONNECT may follow.
         between_frames: bool,
     },
-    /// Another client has taken over an exclusive subscription of this client, or a plain one now names a queue or a history.
+    /// Another client has taken over an exclusive subscription of this client, or one of its ordinary filters now names
+    /// a queue or a history.
     SubscriptionLost,
     /// The client had a subscription that the access rules do not allow any more.
     Forbidden,
@@ -52,7 +53,7 @@ pub enum Close {
     ShuttingDown,
     /// The node leaves its cluster for good.
     Leaving,
-    /// The disk has failed before it had what the client was about to be told.
+    /// The disk failed before it stored a change that was about to be confirmed to the client.
     DiskFailed,
 }
 
@@ -88,13 +89,13 @@ impl Signal {
         Some(handled)
     }
 
-    /// Returns how many tasks wait for that. Packets that are read after this call include all that those tasks wait
-    /// for.
+    /// Returns how many tasks wait for the connection to handle its received packets. A socket read after this call
+    /// gets all packets that these tasks wait for.
     pub fn followers(&self) -> usize {
         self.followers.lock().as_ref().map_or(0, Vec::len)
     }
 
-    /// Tells the first `count` of these tasks that it is done.
+    /// Tells the first `count` waiting tasks that the connection has handled the packets that they wait for.
     pub fn release_followers(&self, count: usize) {
         if count > 0
             && let Some(followers) = &mut *self.followers.lock()
@@ -133,13 +134,13 @@ impl Signal {
 pub struct Attachment {
     /// Writes from any task, if the transport supports it.
     pub direct: Option<Arc<dyn DirectWrite>>,
-    /// Reaches the connection's task.
+    /// Wakes the connection's task, or asks it to close.
     pub signal: Arc<Signal>,
     /// The client's address. `None` for clients inside the node.
     pub peer: Option<SocketAddr>,
     /// The name of the listener. `None` for clients inside the node.
     pub listener: Option<Arc<str>>,
-    /// The port of that listener.
+    /// The port of the listener that accepted the connection.
     pub port: Option<u16>,
     /// The client's verified certificate, if it has shown one.
     pub certificate: Option<Arc<ShownCertificate>>,
@@ -148,7 +149,7 @@ pub struct Attachment {
 }
 
 impl Attachment {
-    /// Returns the connection, as far as access rules depend on it.
+    /// Returns the client's address and certificate name, which access rules can test.
     pub(in crate::broker) fn origin(&self) -> ClientOrigin {
         let name = self.certificate.as_ref().and_then(|shown| shown.name.as_deref());
         ClientOrigin { address: self.peer.map(|peer| peer.ip()), certificate: name.map(SmolStr::new) }

@@ -7,19 +7,20 @@ use std::time::{Duration, Instant};
 
 use crate::machine::clock;
 
-/// Each thread measures at most one turn in this time. The turns in between are assumed to be similar.
+/// Each thread measures the delivery latency at most once in this time. Deliveries in between are assumed to be
+/// similar.
 const EVERY: Duration = Duration::from_millis(1);
 
 thread_local! {
     static TIMED_LAST: Cell<Option<Instant>> = const { Cell::new(None) };
 }
 
-/// Returns whether to measure a turn that begins at `now`.
+/// Returns whether this thread should sample the latency of the deliveries that begin at `now`.
 pub fn is_due(now: Instant) -> bool {
     TIMED_LAST.get().is_none_or(|last| now.saturating_duration_since(last) >= EVERY)
 }
 
-/// Returns the duration of a turn that began at `now`.
+/// Returns the time since `now`, when the sampled deliveries began, and records that this thread has taken a sample.
 pub fn time(now: Instant) -> Duration {
     TIMED_LAST.set(Some(now));
     clock::since(now)
@@ -53,7 +54,7 @@ impl ReadAt {
     }
 }
 
-/// Returns the lower bits of the time since the beginning; zero for earlier times.
+/// Returns the lower 32 bits of the microseconds since `BEGINNING`; zero for earlier times.
 fn micros(at: Instant) -> u32 {
     at.saturating_duration_since(*BEGINNING).as_micros() as u32
 }

@@ -1,4 +1,4 @@
-//! A client's output while it waits until the changes behind it are safe: written, and on the node that has a copy.
+//! Holds back a client's output until the changes that caused it are *safe*: written, and on the keeper.
 
 use std::collections::VecDeque;
 use std::sync::Arc;
@@ -19,44 +19,47 @@ use crate::session::outbox::Outbox;
 const CONNACK: u8 = 0x20;
 const PINGRESP: [u8; 2] = [0xD0, 0];
 
-/// The clients and turns that wait for the next batch. No other lock is taken under its locks.
+/// The clients and publishers whose output waits until the next batch of changes is saved. No other lock is taken under
+/// its locks.
 #[derive(Debug, Default)]
 pub struct DurabilityGate {
     clients: Mutex<Vec<Arc<Client>>>,
     turns: Mutex<OpenTurns<Arc<UnsavedTurn>>>,
-    /// The turns that have jobs of queues, too.
+    /// The turns (bursts of publishes) that wait for their acknowledgement and have added jobs to queues.
     job_turns: Mutex<OpenTurns<Arc<UnsavedTurn>>>,
     /// Whether there is a disk, and it works.
     disk_works: AtomicBool,
-    /// Whether all output of stored sessions waits until the disk has synced.
+    /// Whether all output of persistent sessions waits until the disk has synced.
     for_sync: AtomicBool,
-    /// Whether output waits for a copy on another node.
+    /// Whether output to clients waits until the keeper has the changes that caused it.
     for_copy: AtomicBool,
-    /// Whether the node has rules. Output then waits for a sync while it waits for no copy.
+    /// Whether the node has SQL rules. Their rows must survive, so output that waits for no keeper waits for a disk
+    /// sync instead.
     for_rows: AtomicBool,
-    /// The number of the last batch that is safe.
+    /// The number of the last batch of changes that is safe: written, and on the keeper.
     safe: AtomicU64,
-    /// Whether anything waits for the next batch, and whether that has to have the new messages of sessions.
+    /// Whether a save was requested. `wants_messages` says whether it has to include the new messages of sessions.
     wants_batch: AtomicBool,
     wants_messages: AtomicBool,
-    /// Like `wants_messages`, for the jobs of queues, which a batch collects earlier.
+    /// Whether the next save has to include the new jobs of queues. They are collected before sessions, so they have
+    /// their own flag.
     wants_jobs: AtomicBool,
-    /// Wakes the saver.
+    /// Wakes the task that saves changes.
     wake: Notify,
-    /// Wakes the saver for changes for which nothing waits.
+    /// Tells the saver task of changes that are not urgent, because no client waits for them.
     pub(super) activity: Arc<Activity>,
 }
 
-/// The output of a client while part of it waits. Newer output is in its session's outbox.
+/// A client's output while some of it is held back until changes are saved. Newer output is in the session's outbox.
 #[derive(Default)]
 pub struct GatedOutput {
     /// Output that may be written to the socket.
     open: Outbox,
-    /// Output that is sent when the batch with its number is safe, oldest first.
+    /// Held-back output, oldest first, each with the number of the batch that has to be saved before it is sent.
     covered: VecDeque<(u64, Outbox)>,
     /// Whether the session's outbox waits for the next batch. Then the client is in [`DurabilityGate`]'s list.
     is_listed: bool,
-    /// Whether CONNACK is part of it. Nothing else may be sent before CONNACK [MQTT-3.2.0-1].
+    /// Whether the held-back output includes CONNACK. Nothing else may be sent before CONNACK [MQTT-3.2.0-1].
     has_connack: bool,
 }
 
@@ -66,7 +69,7 @@ impl DurabilityGate {
         DurabilityGate { activity, ..DurabilityGate::default() }
     }
 
-    /// Holds all output of stored sessions back until the changes behind it are synced.
+    /// Holds all output of persistent sessions back until the changes behind it are synced.
     pub fn wait_for_disk(&self) {
         self.for_sync.store(true, Ordering::Relaxed);
         self.note_disk(true);
@@ -77,17 +80,17 @@ impl DurabilityGate {
         self.disk_works.store(works, Ordering::Release);
     }
 
-    /// Sets whether output is held back until another node has a copy of the changes behind it.
+    /// Sets whether output is held back until the keeper has the changes that caused it.
     pub fn wait_for_copy(&self, waits: bool) {
         self.for_copy.store(waits, Ordering::Release);
     }
 
-    /// Sets whether a sync stands in for a missing keeper.
+    /// Sets whether output waits for a disk sync while there is no keeper, which protects the rows of SQL rules.
     pub fn sync_for_rows(&self, syncs: bool) {
         self.for_rows.store(syncs, Ordering::Relaxed);
     }
 
-    /// Returns how far a batch has to be on its way to the disk before output follows from it.
+    /// Returns how durable a batch of changes has to be before clients are told of them.
     pub fn promise(&self) -> DiskPromise {
         match (self.waits_for_disk(), self.for_rows.load(Ordering::Relaxed)) {
             (true, _) => DiskPromise::Synced,
@@ -96,7 +99,7 @@ impl DurabilityGate {
         }
     }
 
-    /// Returns whether all output of stored sessions waits for a sync when the disk works.
+    /// Returns whether all output of persistent sessions waits for a sync when the disk works.
     #[inline]
     pub fn waits_for_disk(&self) -> bool {
         self.for_sync.load(Ordering::Relaxed)
@@ -108,28 +111,29 @@ impl DurabilityGate {
         self.disk_works.load(Ordering::Acquire)
     }
 
-    /// Returns whether there is anything to wait for.
+    /// Returns whether output is held back at all: there is a working disk, or a keeper and no need for a sync.
     #[inline]
     pub fn is_on(&self) -> bool {
         self.disk_works() || self.for_copy.load(Ordering::Acquire) && !self.waits_for_disk()
     }
 
-    /// Notes that the batches up to this one are safe.
+    /// Records that all batches up to this number are safe: written, and on the keeper.
     pub fn note_safe(&self, batch: u64) {
         self.safe.store(batch, Ordering::Release);
     }
 
-    /// Returns the last batch that is safe.
+    /// Returns the number of the last batch that is safe: written, and on the keeper.
     pub fn safe(&self) -> u64 {
         self.safe.load(Ordering::Acquire)
     }
 
-    /// Returns the clients that wait for the next batch. They are in the list no longer.
+    /// Takes the list of clients whose output waits for the next batch to be saved.
     pub fn take_clients(&self) -> Vec<Arc<Client>> {
         std::mem::take(&mut *self.clients.lock())
     }
 
-    /// Adds a turn whose deliveries are not all acknowledged.
+    /// Registers a publisher's turn (burst of deliveries) that subscribers have not fully acknowledged, so that a save
+    /// can confirm it instead.
     pub(super) fn add_turn(&self, turn: Arc<UnsavedTurn>, deliveries: u32, has_jobs: bool, since: Instant) {
         let turns = if has_jobs { &self.job_turns } else { &self.turns };
         if turns.lock().handle_turn(turn, deliveries, since) {
@@ -137,7 +141,8 @@ impl DurabilityGate {
         }
     }
 
-    /// Asks for a batch if a turn has waited too long for its subscribers. Otherwise returns when to call again.
+    /// Requests a save if a publisher has waited too long for its subscribers' acknowledgements. Otherwise returns when
+    /// to call again.
     pub fn poll_turns(&self, keeper_round_trip: Duration, now: Instant) -> Option<Instant> {
         let lists = [(&self.turns, keeper_round_trip), (&self.job_turns, Duration::ZERO)].into_iter();
         let due =
@@ -149,37 +154,41 @@ impl DurabilityGate {
         (due > now).then_some(due)
     }
 
-    /// Takes the turns that wait, for a batch with the new messages of sessions.
+    /// Takes the publishers' unconfirmed turns (bursts of deliveries), for a batch that saves their messages.
     pub fn take_turns(&self) -> impl Iterator<Item = Arc<UnsavedTurn>> + use<> {
         self.turns.lock().take().filter(|turn| !turn.is_over())
     }
 
-    /// Takes the turns with jobs. A batch collects the jobs before the sessions, so it takes these turns before both.
-    /// Returns `None` if they go on waiting for their workers.
+    /// Takes the publishers' unconfirmed turns (bursts of deliveries) that have added jobs to queues. Call this before
+    /// a batch collects jobs and sessions. Returns `None` if the publishers keep waiting for workers to finish the
+    /// jobs.
     pub fn take_job_turns(&self) -> Option<Vec<Arc<UnsavedTurn>>> {
         let (are_wanted, mut turns) = (self.wants_jobs.swap(false, Ordering::AcqRel), self.job_turns.lock());
         if !are_wanted && turns.poll_due(Duration::ZERO, |turn| turn.is_over()).is_some() {
             return None;
         }
         let open: Vec<_> = turns.take().filter(|turn| !turn.is_over()).collect();
-        // They may have deliveries to sessions, too.
+        // The publishes that added these jobs may have gone to sessions too, so the batch has to save the sessions' new
+        // messages.
         self.wants_messages.fetch_or(!open.is_empty(), Ordering::AcqRel);
         Some(open)
     }
 
     /// Notes that the next batch has to have the new messages of all sessions and queues.
     pub fn want_messages(&self) {
-        // After a plain store, the thread that takes the flag would see the writes of only its last setter.
+        // Use `swap`, not `store`: the thread that takes the flag has to see the writes of all its setters, not only of
+        // the last.
         self.wants_messages.swap(true, Ordering::AcqRel);
         self.wants_jobs.swap(true, Ordering::AcqRel);
     }
 
-    /// Returns whether the batch that is being collected has to have them.
+    /// Returns whether the batch that is being collected has to include the sessions' new messages, and clears that
+    /// request.
     pub fn take_wants_messages(&self) -> bool {
         self.wants_messages.swap(false, Ordering::AcqRel)
     }
 
-    /// Asks for a batch, because a client waits for it.
+    /// Asks the saver task to save the pending changes now, because a client waits for that.
     pub fn wake_writer(&self) {
         if !self.wants_batch.swap(true, Ordering::AcqRel) {
             self.activity.note();
@@ -192,14 +201,15 @@ impl DurabilityGate {
         self.wants_batch.swap(false, Ordering::AcqRel)
     }
 
-    /// Resolves when a batch is asked for, or a first turn waits.
+    /// Resolves when a save is requested, or a first publisher begins to wait for its subscribers.
     pub async fn changed(&self) {
         self.wake.notified().await;
     }
 }
 
 impl ClientState {
-    /// Holds back the output of `client`, whose lock this is, until the next batch is safe.
+    /// Holds back the output of `client` until the next batch of changes is saved. `self` is that client's locked
+    /// state.
     pub fn withhold(&mut self, client: &Arc<Client>, gate: &DurabilityGate) {
         if !gate.is_on() {
             return;
@@ -219,9 +229,9 @@ impl ClientState {
         }
     }
 
-    /// Adds CONNACK in front of all other output. It waits for the disk, but not for a copy on another node: if this
-    /// node is lost, the claim on the session tells what has become of earlier ones, and a session that has just moved
-    /// here is still on its former node.
+    /// Puts CONNACK in front of all other output. CONNACK waits for a required disk sync, but not for the keeper. If
+    /// this node is lost, the claim tells what has become of the client's earlier sessions, and a session that has just
+    /// moved here is still on its former node.
     pub fn send_connack(&mut self, connack: Outbox, how: &DurabilityGate) {
         match &mut self.gated {
             Some(gated) if !how.waits_for_disk() => gated.open = connack,
@@ -234,15 +244,15 @@ impl ClientState {
         }
     }
 
-    /// Adds PINGRESP in front of the output that waits, and returns whether it has. On a slow network, that wait can outlast the
-    /// client's Keep Alive.
+    /// Lets a PINGRESP overtake the output that is held back for a save, and returns whether that was possible. On a
+    /// slow network, the save can outlast the client's Keep Alive.
     pub fn send_pingresp_ahead(&mut self) -> bool {
         let may_overtake = !self.is_interrupted() && !self.is_connack_gated();
         // Further answers to a client that does not read go to the session's outbox, which has a limit.
         let Some(gated) = self.gated.as_mut().filter(|it| may_overtake && it.open.is_empty()) else {
             return false;
         };
-        // The output may have been held back before its first write.
+        // The held-back output may still begin with CONNACK, which PINGRESP must not overtake.
         let mut waiting = gated.covered.iter().map(|(_, output)| output).chain([&*self.session.outbox()]);
         if waiting.any(|output| output.first().0.first() == Some(&CONNACK)) {
             return false;
@@ -256,7 +266,7 @@ impl ClientState {
         self.gated.as_ref().is_some_and(|gated| gated.has_connack)
     }
 
-    /// Sets aside the output that is sent after this batch.
+    /// Sets the session's current output aside, to be sent when the batch with this number is saved.
     pub fn cover_output(&mut self, batch: u64) {
         let Some(gated) = &mut self.gated else { return };
         gated.is_listed = false;

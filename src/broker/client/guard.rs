@@ -1,4 +1,5 @@
-//! The lock of a client. Taking it wakes a sleeping session, and releasing it lets a session fall asleep that may.
+//! The lock of a client. An idle offline session *sleeps*: it is packed to save memory. Taking the lock unpacks (wakes)
+//! it, and releasing the lock packs it again if possible.
 
 use std::ops::{Deref, DerefMut};
 
@@ -7,22 +8,23 @@ use parking_lot::MutexGuard;
 use super::sleeper::Sleeper;
 use super::{Client, ClientState};
 
-/// The two forms of a client's state.
+/// A client's state: ready for use, or packed to save memory while the client is offline.
 pub(super) enum Form {
     Awake(Box<ClientState>),
     Asleep(Box<Sleeper>),
-    /// The holder of the lock is turning one into the other.
+    /// A placeholder while the holder of the lock packs or unpacks the session.
     Changing,
 }
 
-/// A locked client whose session is awake.
+/// A locked client whose session is unpacked and ready for use.
 pub struct ClientGuard<'a>(MutexGuard<'a, Form>);
 
-/// A locked client whose session sleeps.
+/// A locked offline client whose session stays packed.
 pub struct SleeperGuard<'a>(MutexGuard<'a, Form>);
 
 impl Client {
-    /// Locks the client, and wakes its session. Code that runs under the lock must not lock a second client.
+    /// Locks the client, and unpacks its session if it is packed. Code that runs under the lock must not lock a second
+    /// client.
     #[inline(always)]
     pub fn lock(&self) -> ClientGuard<'_> {
         let mut form = self.state.lock();
@@ -32,7 +34,7 @@ impl Client {
         ClientGuard(form)
     }
 
-    /// Like [`Client::lock`], but wakes no session.
+    /// Like [`Client::lock`], but does not unpack a sleeping (packed offline) session.
     ///
     /// # Errors
     /// The session sleeps.
@@ -108,13 +110,13 @@ impl DerefMut for ClientGuard<'_> {
 }
 
 impl<'a> SleeperGuard<'a> {
-    /// Wakes the session.
+    /// Unpacks the offline session, and keeps the lock.
     pub fn wake(mut self) -> ClientGuard<'a> {
         self.0.wake();
         ClientGuard(self.0)
     }
 
-    /// Returns the sleeping session.
+    /// Returns the offline session in its packed form.
     pub fn sleeper(&mut self) -> &mut Sleeper {
         let Form::Asleep(sleeper) = &mut *self.0 else { unreachable!("a locked session has woken") };
         sleeper

@@ -1,4 +1,5 @@
-//! The session as one of its holdings: its image, its rank, and whether its client knows of it.
+//! The view of a session that moves and merges need: its snapshot, how recent it is, and whether its client knows of
+//! it.
 
 use std::time::Instant;
 
@@ -11,11 +12,12 @@ use crate::custody::SessionPart;
 use crate::machine::clock;
 use crate::session::version::{Dot, Rank};
 
-/// After this time on a connection, in milliseconds, a client has received its CONNACK.
+/// A client that has been connected for this many milliseconds is assumed to have received its CONNACK.
 const HEARD_MS: u64 = 10_000;
 
 impl ClientState {
-    /// Returns the image of the session for another holding. See [`Session::export`](crate::session::Session::export).
+    /// Returns a snapshot of the session, for a move or a merge. See
+    /// [`Session::export`](crate::session::Session::export).
     pub(crate) fn export(
         &mut self,
         client: &Client,
@@ -39,7 +41,8 @@ impl ClientState {
     /// Notes that the will of the client's last connection is published. Returns the claim of that connection.
     pub(in crate::broker) fn note_will_published(&mut self, client: &Client) -> Stamp {
         let connected = self.connected(client);
-        // If the client is connected, the will is that of the connection before.
+        // If the client is connected, the published will belonged to its previous connection, so the current one is not
+        // marked.
         if let Some(ancestry) =
             self.record.lineage.ancestry.if_allocated().filter(|_| self.attachment.is_none())
         {
@@ -61,7 +64,8 @@ impl ClientState {
         Some(PortableWill::of(will, left, now))
     }
 
-    /// Returns the head of a session, without times on the wall clock: those of two nodes may differ.
+    /// Returns the session without its messages, in serializable form. Wall-clock deadlines are left out, because the
+    /// clocks of nodes may differ.
     pub fn head(&self, client: &Client, now: Instant) -> SessionHead {
         SessionHead {
             client: client.id().to_owned(),
@@ -77,7 +81,8 @@ impl ClientState {
         self.attachment.is_some() && self.session.lacks_room_for(0)
     }
 
-    /// Returns whether the client knows of this session.
+    /// Returns whether the client has learned that this session exists. It may have missed the CONNACK that began a new
+    /// one.
     pub(crate) fn awareness(&self) -> ClientAwareness {
         let record = &self.record;
         let is_new = record.is_unconfirmed() && record.subscriptions.is_empty();
@@ -89,7 +94,8 @@ impl ClientState {
         }
     }
 
-    /// Notes, before the current connection ends, whether the client has learned of the session on it.
+    /// Marks the session as known to its client if the connection has lasted long enough for CONNACK to arrive. Call
+    /// this before the connection ends.
     pub(crate) fn note_heard(&mut self) {
         if self.attachment.is_some() && self.has_heard() {
             self.record.lineage.unconfirmed = false;
@@ -102,14 +108,15 @@ impl ClientState {
         opened_ms.is_some_and(|opened_ms| clock::cluster_ms().saturating_sub(opened_ms) >= HEARD_MS)
     }
 
-    /// Returns the name of the last message that the session has got.
+    /// Returns the identifier that the session's version gives its newest message.
     pub(crate) fn last_message(&mut self) -> Option<Dot> {
         self.record.lineage.advance(&mut self.session);
         let version = &self.record.lineage.ancestry.version;
         version.dot(version.last())
     }
 
-    /// Returns the rank of the session. It is the lowest if the client may not know of the session.
+    /// Returns how recent the session is, for comparison with other instances of it. It ranks lowest if its client may
+    /// not know of it.
     pub(crate) fn rank(&self) -> Rank {
         match self.awareness() {
             ClientAwareness::Unknown => Rank::default(),
@@ -118,12 +125,12 @@ impl ClientState {
     }
 }
 
-/// Calls `work` with a session, and sends what follows from it. Returns `None` if the session has ended or is on its way
-/// to another node.
+/// Calls `work` with the client's locked state, and then writes the resulting output. Returns `None` if the session has
+/// ended or is moving to another node.
 pub(crate) fn with_session_here<T>(client: &Client, work: impl FnOnce(&mut ClientState) -> T) -> Option<T> {
     let mut state = client.lock();
     let done = state.record.is_here().then(|| work(&mut state))?;
-    // The next run may be another one now. The connection asks for it.
+    // `work` may have changed which paged-out messages come next. Wake the connection, which has them loaded.
     if let Some(attachment) = state.attachment.as_ref().filter(|_| state.session.backlog().has_runs()) {
         attachment.signal.waker.wake();
     }

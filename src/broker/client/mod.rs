@@ -1,4 +1,8 @@
-//! A client: its session behind a lock that is held briefly, and the way to its connection.
+//! A client: its session behind a lock that is held briefly, and the handle to its connection.
+//!
+//! For example, a publish on `cmd/7` matches the client `pump-7` on node A. The publisher's task locks that `Client`,
+//! appends the PUBLISH to its outbox, and writes the outbox to the socket with the lock released. While `pump-7` is
+//! offline, its session *sleeps*: it is packed to save memory.
 
 mod attachment;
 pub(super) mod delivery_time;
@@ -44,20 +48,21 @@ pub use writing::{OutputSource, Written, write_out};
 /// A client with a session. It exists as long as the session, with or without a connection.
 pub struct Client {
     id: Box<str>,
-    /// The stamp of the claim with which this node has the session. It is not part of the state, because it is read
-    /// where the state cannot be locked.
+    /// The timestamp of the claim by which this node owns the session. It is outside `state`, because some readers
+    /// cannot take that lock.
     claim: AtomicU64,
     /// Number of connections that have opened and have no claim yet.
     claiming: AtomicU32,
-    /// Whether somebody may trace the client. Then the state has a tap.
+    /// Whether an operator may be tracing the client. It can be checked without the client's lock.
     pub(super) traced: AtomicBool,
     /// Orders changes to the client's subscriptions, which are kept in three places: its record, the trie and the
     /// interest of this node. Taken before any other lock.
     subscriptions: Mutex<()>,
     is_asleep: AtomicBool,
-    /// Whether it is in the list of [`Sleepers::pop_unsealed`].
+    /// Whether the client is in the list of offline sessions with messages to page out. See [`Sleepers::pop_unsealed`].
     is_listed: AtomicBool,
-    /// Whether a former holding on this node may have still to be merged into the session. Until then it does not move.
+    /// Whether an earlier instance of the session on this node may have still to be merged into it. Until then the
+    /// session does not move to another node.
     pub(super) awaits_former: AtomicBool,
     state: Mutex<guard::Form>,
 }
@@ -84,29 +89,32 @@ pub struct ClientState {
     within_frame: bool,
     /// Whether a task has promised to flush the outbox.
     touched: bool,
-    /// Whether that task lets others run before it does so.
+    /// Whether the task that will flush the outbox yields first, so that one write takes the output of several
+    /// publishers.
     postponed: bool,
-    /// The source of the last output that another client caused.
+    /// The other connection whose packets last caused output for this client.
     last_source: OutputSource,
     /// Whether retained messages are still to be sent. The connection sends more when the client can take more.
     pub owes_retained: bool,
-    /// Whether a queue has found no room in the session. The connection tells it when there is some.
+    /// Whether a queue could not send a job because the session was full. The connection wakes the queue when there is
+    /// room.
     pub is_awaited_by_queue: bool,
-    /// Whether readers of histories wait for room in the session, or for their start. The connection tells them.
+    /// Whether the connection has to start the tasks that replay histories to this client, or wake them when the
+    /// session has room.
     pub wakes_readers: bool,
     /// SUBSCRIBE packets whose SUBACK waits for other nodes.
     pub pending_subscribes: usize,
     /// Whether reading from the connection is paused.
     pub throttled: bool,
-    /// Number of bytes that were written and not counted yet.
+    /// The bytes that were written to the socket and not yet added to the metrics.
     written: u64,
     /// When a message was read that the connection's task still has to write.
     read_at: ReadAt,
-    /// Passes sent packets to those who trace the client.
+    /// Passes sent packets to the operators' traces of this client.
     pub(super) tap: Option<Box<Tap>>,
-    /// The copy on disk, if the session has one.
+    /// Tracks what the disk and the keeper have of the session. `None` if nothing of it is saved.
     pub(super) stored_copy: Option<Box<StoredCopy>>,
-    /// The output while part of it waits for the disk.
+    /// Set while some output to the client is held back until the changes that caused it are saved.
     pub(super) gated: Option<Box<GatedOutput>>,
     woken: Option<Box<sleeper::Woken>>,
 }
@@ -127,7 +135,8 @@ impl Client {
         }
     }
 
-    /// Returns the whole client identifier, which names the session in the cluster.
+    /// Returns the identifier that names the session in the cluster: the client's own, with any mountpoint that
+    /// separates it from others.
     pub fn id(&self) -> &str {
         &self.id
     }
@@ -138,8 +147,8 @@ impl Client {
         own_id(&self.id)
     }
 
-    /// Returns the claim with which this node has the session. While a new claim is being made, this is the highest
-    /// possible stamp.
+    /// Returns the timestamp of this node's claim on the session. While a new claim is being made, returns the highest
+    /// possible one.
     pub fn claim(&self) -> Stamp {
         match self.claiming.load(Ordering::Acquire) {
             0 => Stamp(self.claim.load(Ordering::Acquire)),
@@ -169,12 +178,13 @@ impl Client {
         self.claiming.fetch_sub(1, Ordering::AcqRel);
     }
 
-    /// Returns whether the session [sleeps](Sleeper), without the lock.
+    /// Returns whether the session is offline and packed into a [`Sleeper`]. Takes no lock.
     pub fn is_asleep(&self) -> bool {
         self.is_asleep.load(Ordering::Relaxed)
     }
 
-    /// Returns the bytes of the messages that wait, and whether the client is connected. It wakes no session.
+    /// Returns the bytes of the client's backlog, and whether the client is connected. Does not unpack an offline
+    /// session.
     pub fn queued_bytes(&self) -> (usize, bool) {
         match self.lock_as_it_is() {
             Ok(state) => (state.session.backlog().bytes(), state.attachment.is_some()),
@@ -182,7 +192,8 @@ impl Client {
         }
     }
 
-    /// Returns a lock to hold while subscriptions are added or removed, until all places where they are kept agree.
+    /// Returns the lock to hold while changing subscriptions, until the session's record, the trie and this node's
+    /// routes agree.
     pub fn change_subscriptions(&self) -> MutexGuard<'_, ()> {
         self.subscriptions.lock()
     }
@@ -276,7 +287,7 @@ impl ClientState {
         self.wake_connection();
     }
 
-    /// Has the connection start the readers of histories that have no task.
+    /// Wakes the connection, so that it starts a replay task for each history subscription that has none.
     pub fn start_readers(&mut self) {
         if !self.record.readings.is_empty() {
             self.wakes_readers = true;

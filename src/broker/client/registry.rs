@@ -13,8 +13,8 @@ use crate::access::client_id::split_id;
 /// The clients with a session on this node.
 #[derive(Debug)]
 pub struct Registry {
-    /// By hash of the identifier. Each lock is held for one access, or while the few references of a shard are copied.
-    /// No other lock is taken while it is held.
+    /// The clients, sharded by the hash of their identifier. Each lock is held for one access, or while the few
+    /// references of a shard are copied. No other lock is taken meanwhile.
     shards: [Mutex<Shard>; SHARDS],
     hasher: RandomState,
     /// The number of clients in all shards. It changes under the lock of the changed shard.
@@ -23,13 +23,13 @@ pub struct Registry {
     had_separate_ids: AtomicBool,
 }
 
-/// With this number, a task that looks at all sessions never blocks others for long.
+/// Enough shards that a task that visits all sessions never holds one lock for long.
 const SHARDS: usize = 64;
 
 #[derive(Debug, Default)]
 struct Shard {
     all: HashSet<Key>,
-    /// Those of the clients whose sessions do not sleep.
+    /// The shard's clients, without the offline ones whose sessions are packed.
     awake: HashSet<Key>,
 }
 
@@ -109,7 +109,7 @@ impl Registry {
         if let Some(Key(client)) = clients.all.get(id) {
             return Ok(client.clone());
         }
-        // It is counted before it is inserted, so that two clients cannot take the last place.
+        // Count the client before inserting it, so that two concurrent inserts cannot exceed the maximum.
         if self.count_one() >= maximum {
             self.len.fetch_sub(1, Ordering::Relaxed);
             return Err(RegistryFull);
@@ -125,8 +125,8 @@ impl Registry {
         self.shard(id).lock().all.get(id).map(|Key(client)| client.clone())
     }
 
-    /// Inserts a client. If another one has its identifier, `may_go` decides whether that is replaced, and it is
-    /// returned.
+    /// Inserts a client, and returns the client with the same identifier that it replaces. Fails if `may_go` refuses to
+    /// replace that client.
     pub fn replace_if(
         &self,
         client: Arc<Client>,
@@ -144,8 +144,8 @@ impl Registry {
         Ok(former.map(|Key(former)| former))
     }
 
-    /// Returns whether at most one client has this identifier, as its whole or its own one. [`Registry::find`] then
-    /// finds that client.
+    /// Returns whether `id` can mean only one client, which [`Registry::find`] then finds. An identifier without a
+    /// mountpoint is ambiguous once any client's identifier has had one.
     pub fn is_unambiguous(&self, id: &str) -> bool {
         split_id(id).is_some() || !self.had_separate_ids.load(Ordering::SeqCst)
     }
@@ -192,12 +192,12 @@ impl Registry {
         self.shards.iter().flat_map(|shard| copy(&shard.lock().all))
     }
 
-    /// Like [`Registry::clients`], without those whose sessions sleep.
+    /// Like [`Registry::clients`], without the offline clients whose sessions are packed.
     pub fn awake(&self) -> impl Iterator<Item = Arc<Client>> {
         self.shards.iter().flat_map(|shard| copy(&shard.lock().awake))
     }
 
-    /// Notes that a client's session has fallen asleep or has woken.
+    /// Updates the index of unpacked sessions after the client's session was packed or unpacked.
     pub fn note_sleep(&self, client: &Arc<Client>) {
         let mut clients = self.shard(client.id()).lock();
         if clients.has(client) {

@@ -1,6 +1,8 @@
-//! A sleeping session: one without a connection, whose stored copy is up to date, and for which nothing is due.
+//! A *sleeper*: an offline session that is packed to save memory. A session sleeps once it is fully saved and has no
+//! pending work.
 //!
-//! Its head is encoded in memory, so waking it reads no disk and cannot fail. The bodies of its messages go into blocks.
+//! Its state stays encoded in memory, so waking (unpacking) it reads no disk and cannot fail. The bodies of its
+//! messages are paged out into blocks.
 
 use std::sync::{Arc, Weak};
 
@@ -20,25 +22,26 @@ use crate::session::image::MessageProgress;
 use crate::session::version::Version;
 use crate::session::{Delivery, PackedProgress, PackedQueue, Session};
 
-/// A sleeping session.
+/// The persistent session of an offline client, packed to save memory.
 pub struct Sleeper {
     sleepers: Arc<Sleepers>,
     client: Weak<Client>,
     identity: Identity,
-    /// A [`Head`] and a [`PackedRecord`], encoded.
+    /// The session without its messages: a [`Head`] and a [`PackedRecord`], encoded.
     head: Box<[u8]>,
     queue: PackedQueue,
 }
 
-/// The messages that a sleeper has taken since the last batch.
+/// The messages that were queued for a packed offline session since it was last saved.
 pub struct NewMessages {
     /// The messages, each with its number.
     pub messages: SmallVec<[QueuedMessage; 1]>,
-    /// The progress, the version, and whether packet identifiers are reserved, if the messages begin a line.
+    /// The session's delivery progress, its version, and whether packet identifiers are reserved. Set only if the
+    /// messages begin a new branch of the version, which has to be saved.
     pub progress: Option<Box<(MessageProgress, Version, bool)>>,
 }
 
-/// The part of a session that a new message reads or changes.
+/// The fields of a packed offline session that have to be decoded to save a new message.
 #[derive(Serialize, Deserialize)]
 struct Head {
     version: Version,
@@ -46,11 +49,13 @@ struct Head {
     epoch: u64,
     number: u64,
     copied: u64,
-    /// Whether all sessions kept notes for a merge when it fell asleep. The end of that wakes no session.
+    /// Whether all sessions were recording changes for a possible merge when this one was packed. Packed sessions are
+    /// not updated when that period ends.
     have_all_notes: bool,
 }
 
-/// The mark of a session that the present holder of its lock has woken. [`Sleepers`] still counts it.
+/// Marks an offline session that the current holder of its lock has unpacked. The totals of [`Sleepers`] still include
+/// it.
 pub(super) struct Woken {
     sleepers: Arc<Sleepers>,
     client: Weak<Client>,
@@ -63,8 +68,8 @@ impl Sleeper {
         self.queue.backlog()
     }
 
-    /// Queues a message, and notes the session for the next batch. Returns the gate at which the publisher has to wait for
-    /// that, or `None` if the session has to be woken. See [`PackedQueue::push`].
+    /// Queues a message without unpacking the session, and marks the session for saving. Returns the gate at which the
+    /// publisher waits for that save, or `None` if the session has to be unpacked first. See [`PackedQueue::push`].
     pub fn push(
         &mut self,
         client: &Arc<Client>,
@@ -82,15 +87,15 @@ impl Sleeper {
         Some(self.sleepers.gate())
     }
 
-    /// Returns the number of the stored session and its new messages, and treats these as written. `series` is the number of
-    /// the last copy of the node's state. Returns `None` if the session has to be woken for that.
+    /// Returns the session's number in the store and its unsaved messages, and treats these as saved. `series` is the
+    /// number of this node's current replica. Returns `None` if the session has to be unpacked to be saved.
     pub fn save_new(&mut self, series: u64) -> Option<(u64, NewMessages)> {
         if !self.has_new() {
             return None;
         }
         let (mut head, record): (Head, _) =
             postcard::take_from_bytes(&self.head).expect("a packed head can be decoded");
-        // A session with notes drops the messages that it has had.
+        // A session that records its publishes for a merge drops duplicates, and has to be unpacked to do so.
         let has_notes = || {
             self.sleepers.have_all_notes()
                 || head.progress.has_notes
@@ -152,7 +157,7 @@ impl Sleeper {
         })
     }
 
-    /// Returns whether it has taken messages in its sleep.
+    /// Returns whether the packed session has messages that are not saved yet.
     fn has_new(&self) -> bool {
         self.backlog().and_then(|backlog| backlog.loose().last()).is_some_and(|newest| newest.saved == 0)
     }
@@ -164,7 +169,7 @@ impl Sleeper {
 }
 
 impl TryFrom<Box<ClientState>> for Sleeper {
-    /// The state of a session that has to stay awake.
+    /// The unchanged state of a session that cannot be packed.
     type Error = Box<ClientState>;
 
     fn try_from(mut state: Box<ClientState>) -> Result<Sleeper, Box<ClientState>> {
@@ -209,7 +214,7 @@ impl ClientState {
             written: 0,
             epoch: 1..,
             woken: _,
-            // These only concern a connection.
+            // The remaining fields matter only during a connection, so packing may drop them.
             is_awaited_by_queue: _,
             owes_retained: _,
             wakes_readers: _,
@@ -223,7 +228,7 @@ impl ClientState {
             return false;
         };
         let is_saved = !(copy.is_noted || copy.needs_messages || copy.is_record_changed);
-        // A sleeper would forget that the log has told of its full queue.
+        // Packing would reset the log throttle, and each message dropped from a full queue would be logged.
         let is_losing = record.loss_log.is_some() && session.has_queue_limit();
         is_saved
             && copy.parts == StoredParts::All

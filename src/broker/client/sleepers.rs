@@ -1,4 +1,4 @@
-//! The sums and lists by which periodic work passes over the sleeping sessions.
+//! Totals and lists of the sleepers (packed offline sessions), so that periodic work need not visit each of them.
 
 use std::collections::VecDeque;
 use std::sync::atomic::Ordering::Relaxed;
@@ -18,29 +18,30 @@ use crate::machine::clock;
 use crate::message::QueuedMessage;
 use crate::session::saved::SavedMessages;
 
-/// The sleeping sessions of a node, and all that they need to wake. Its locks are taken under a client's.
+/// The shared bookkeeping of a node's packed offline sessions, and the context for unpacking them. Its locks are taken
+/// under a client's lock.
 pub struct Sleepers {
     cluster: OnceLock<Weak<Cluster>>,
     registry: Weak<Registry>,
-    /// The sessions for the next batch.
+    /// The broker's list of changed sessions, which the next batch saves.
     changed: Weak<Mutex<Vec<Arc<Client>>>>,
     gate: Arc<DurabilityGate>,
     blocks: Arc<Blocks>,
-    /// The instant from which packed times count.
+    /// The reference instant: packed sessions store their times as offsets from it.
     zero: Instant,
     sums: [AtomicUsize; 3],
-    /// The sessions that have fallen asleep with loose messages, each once, the earliest first.
+    /// The packed offline sessions with messages that are not paged out yet, each listed once, the earliest first.
     unsealed: Mutex<VecDeque<Weak<Client>>>,
-    /// No message of a sleeper expires before this time, in milliseconds since 1970.
+    /// No message of a packed offline session expires before this time, in milliseconds since 1970.
     expires_ms: AtomicU64,
 }
 
-/// The numbers of one sleeper, or of all.
+/// The counts of one packed offline session, or their totals over all such sessions.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct SleeperCounts {
-    /// Subscriptions.
+    /// The number of subscriptions.
     pub subscriptions: usize,
-    /// Messages that wait.
+    /// The number of queued messages.
     pub queued: usize,
     /// The bytes of the messages that are in memory.
     pub loose_bytes: usize,
@@ -66,7 +67,7 @@ impl Sleepers {
         }
     }
 
-    /// Returns the link between a session and its stored copy, which is up to date.
+    /// Creates the tracker of a session's saved state, with no unsaved changes.
     pub fn tie(
         self: &Arc<Self>,
         client: Weak<Client>,
@@ -90,25 +91,27 @@ impl Sleepers {
         }
     }
 
-    /// Returns the sums over all sleepers.
+    /// Returns the totals over all packed offline sessions.
     pub fn counts(&self) -> SleeperCounts {
         let [subscriptions, queued, loose_bytes] = self.sums.each_ref().map(|sum| sum.load(Relaxed));
         SleeperCounts { subscriptions, queued, loose_bytes }
     }
 
-    /// Takes the session that has had loose messages in its sleep for longest. It may have woken since.
+    /// Takes the offline session that has waited longest for its messages to be paged out. It may have been unpacked
+    /// since.
     pub fn pop_unsealed(&self) -> Option<Arc<Client>> {
         let client = std::iter::from_fn(|| self.unsealed.lock().pop_front()).find_map(|it| it.upgrade())?;
         client.is_listed.store(false, Relaxed);
         Some(client)
     }
 
-    /// Returns whether a message of a sleeper may have expired. If so, call [`Sleepers::note_expiry`] for each sleeper.
+    /// Returns whether a message of a packed offline session may have expired. If so, the deadline is reset: call
+    /// [`Sleepers::note_expiry`] for each such session.
     pub fn take_expired(&self, wall_ms: u64) -> bool {
         self.expires_ms.fetch_update(Relaxed, Relaxed, |at| (at <= wall_ms).then_some(u64::MAX)).is_ok()
     }
 
-    /// Notes when the first message of a sleeper expires.
+    /// Brings the next expiry check forward to when the first message in this offline session's backlog expires.
     pub fn note_expiry(&self, backlog: &PackedBacklog<QueuedMessage>) {
         self.expires_ms.fetch_min(backlog.expires_ms(), Relaxed);
     }
@@ -120,7 +123,7 @@ impl Sleepers {
         if backlog.is_some_and(|backlog| backlog.loose_bytes() > 0) && !sleeper.is_listed.swap(true, Relaxed)
         {
             let mut unsealed = self.unsealed.lock();
-            // Sessions may come and end for ever without any being sealed.
+            // Drop ended sessions before the list grows. If nothing is ever paged out, nothing else removes them.
             if unsealed.len() == unsealed.capacity() {
                 unsealed.retain(|client| client.strong_count() > 0);
                 let left = unsealed.len();
@@ -146,19 +149,20 @@ impl Sleepers {
     pub(super) fn recount(&self, before: SleeperCounts, after: SleeperCounts) {
         let [before, after] = [before, after].map(|it| [it.subscriptions, it.queued, it.loose_bytes]);
         for ((sum, before), after) in self.sums.iter().zip(before).zip(after) {
-            // A decrease wraps around.
+            // A decrease works too, because both the difference and the addition wrap around.
             sum.fetch_add(after.wrapping_sub(before), Relaxed);
         }
     }
 
-    /// Like [`StoredCopy::note_with_messages`], for a sleeper.
+    /// Marks a packed offline session to be saved with its new messages, like [`StoredCopy::note_with_messages`].
     pub(super) fn note_unsaved(&self, client: &Arc<Client>) {
         self.changed.upgrade().inspect(|changed| changed.lock().push(client.clone()));
         self.gate.activity.note();
         self.gate.want_messages();
     }
 
-    /// Returns whether a stale session may turn up for any client.
+    /// Returns whether all sessions have to record changes for a merge, because an older instance of any of them may
+    /// turn up.
     pub(super) fn have_all_notes(&self) -> bool {
         self.asks(|cluster| cluster.handovers.expects_any_stale_session())
     }
@@ -185,7 +189,7 @@ impl Sleepers {
         self.zero
     }
 
-    /// Notes the cluster, which knows whether a session that wakes expects a stale one.
+    /// Sets the cluster. A session that is unpacked asks it whether an older instance may still have to be merged.
     pub(in crate::broker) fn join(&self, cluster: &Arc<Cluster>) {
         self.cluster.get_or_init(|| Arc::downgrade(cluster));
     }

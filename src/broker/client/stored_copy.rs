@@ -1,4 +1,4 @@
-//! Notes which sessions differ from their stored copies, and which of their output has to wait for that.
+//! Tracks which sessions have unsaved changes, and which of their output has to wait until those are saved.
 
 use std::collections::VecDeque;
 use std::sync::{Arc, Weak};
@@ -13,10 +13,11 @@ use super::{Client, ClientState};
 use crate::custody::id_reserve::{IdReserve, IdSupply};
 use crate::session::saved::SavedMessages;
 
-/// A client that has more messages to acknowledge than this will not have a new one soon.
+/// If a subscriber has more unacknowledged messages than this, a publisher does not wait for its acknowledgement, and
+/// the new message is saved instead.
 const AHEAD_MAX: u32 = 1 << 15;
 
-/// The link between a session and its stored copy.
+/// Tracks what the disk and the keeper have of a session, and what has changed since.
 pub struct StoredCopy {
     pub number: u64,
     pub client: Weak<Client>,
@@ -24,46 +25,48 @@ pub struct StoredCopy {
     pub changed: Weak<Mutex<Vec<Arc<Client>>>>,
     pub gate: Arc<DurabilityGate>,
     pub sleepers: Arc<Sleepers>,
-    /// Whether the session is in `changed`.
+    /// Whether the session is already in the broker's list of sessions to save.
     pub is_noted: bool,
-    /// Whether the next save has to have the new messages. Otherwise their publishers still wait, and nothing else has
-    /// changed but the progress of deliveries.
+    /// Whether the next save has to include the session's new messages. If not, their publishers are still
+    /// unacknowledged, and only the progress of deliveries has changed.
     pub needs_messages: bool,
-    /// Whether something other than the session's messages has changed, too.
+    /// Whether the session has unsaved changes other than messages, such as subscriptions or its will.
     pub is_record_changed: bool,
     pub messages: SavedMessages,
-    /// The number of the last copy of the node's state that has got the whole session.
+    /// The number of the last replica of this node that was sent the whole session.
     pub copied: u64,
     pub parts: StoredParts,
-    /// `None` while the client is not connected.
+    /// The deliveries that were sent without being saved first. `None` while the client is offline.
     pub ahead: Option<Box<AheadOfCopy>>,
 }
 
 /// The parts of a session that are stored.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum StoredParts {
-    /// Its will, because the session ends with its connection, or sessions are not stored.
+    /// Only the will is saved, because the session ends with its connection, or this node saves no sessions.
     Will,
-    /// Its will, and its messages of shared subscriptions. These are their groups', and outlive the session.
+    /// The will and the messages of shared subscriptions are saved. Those messages belong to their groups, and outlive
+    /// the session.
     Jobs,
-    /// All of it.
+    /// The whole session is saved.
     All,
 }
 
-/// The deliveries by which a connection is ahead of its session's stored copy.
+/// Tracks the messages that a connected client is sent before they are saved.
 #[derive(Default)]
 pub struct AheadOfCopy {
-    /// The turns that wait for the client, oldest first. Each has the [count](crate::session::Session::delivery_counts)
-    /// at which its last delivery has ended.
+    /// The publishers' turns (bursts of deliveries) that wait for this client's acknowledgements, oldest first. Each
+    /// has the [count](crate::session::Session::delivery_counts) of ended deliveries at which it is complete.
     turns: VecDeque<(u32, Arc<UnsavedTurn>)>,
     pub ids: IdReserve,
 }
 
-/// Turns whose last delivery was acknowledged. Confirm them when the client is not locked any more.
+/// Publishers' turns (bursts of deliveries) that all subscribers have acknowledged. Confirm them after unlocking the
+/// client.
 pub type AcknowledgedTurns = SmallVec<[Arc<UnsavedTurn>; 4]>;
 
 impl StoredCopy {
-    /// Notes the session for the next batch.
+    /// Marks the session as changed, so that the next batch saves it.
     #[inline]
     pub fn note(&mut self) {
         if !self.is_noted
@@ -75,13 +78,14 @@ impl StoredCopy {
         }
     }
 
-    /// Like [`StoredCopy::note`], for a batch that has the new messages of all sessions.
+    /// Like [`StoredCopy::note`], and also makes the next batch save the new messages of all sessions.
     pub fn note_with_messages(&mut self) {
         self.note();
         if !std::mem::replace(&mut self.needs_messages, true) && self.parts != StoredParts::Will {
             self.gate.want_messages();
         }
-        // Messages may have changed their places, so these turns wait for the batch.
+        // The queue may have been reordered, so counting acknowledgements no longer works. The publishers wait for the
+        // save instead.
         if let Some(ahead) = &mut self.ahead {
             ahead.turns.clear();
         }
@@ -94,22 +98,22 @@ impl ClientState {
         self.gate().is_some()
     }
 
-    /// Returns the node's gate, if the session is stored.
+    /// Returns the gate that holds output back until changes are saved, or `None` unless the whole session is saved.
     #[inline]
     pub fn gate(&self) -> Option<&Arc<DurabilityGate>> {
         self.stored_copy.as_ref().filter(|copy| copy.parts == StoredParts::All).map(|copy| &copy.gate)
     }
 
-    /// Returns the link to the stored copy, if that has a new message of this kind.
+    /// Returns the tracker of the session's saved state, if a new message has to be saved. `is_shared` says whether the
+    /// message comes through a shared subscription.
     #[inline]
     pub fn copy_for(&mut self, is_shared: bool) -> Option<&mut StoredCopy> {
         let has_it = |parts| parts == StoredParts::All || is_shared && parts == StoredParts::Jobs;
         self.stored_copy.as_deref_mut().filter(|copy| has_it(copy.parts))
     }
 
-    /// Notes that messages or packet identifiers of the session change, and holds back the client's output until the
-    /// change is safe. Returns the list of waiting clients if the output of other clients that learn of the change
-    /// has to wait, too.
+    /// Marks the session's messages or packet identifiers as changed, and holds back the client's output until the
+    /// change is saved. Returns the gate if other clients that learn of the change have to wait, too.
     pub fn note_unsaved(&mut self) -> Option<Arc<DurabilityGate>> {
         let copy = self.stored_copy.as_mut().filter(|copy| copy.parts == StoredParts::All)?;
         copy.note_with_messages();
@@ -128,7 +132,7 @@ impl ClientState {
         self.note_sent();
     }
 
-    /// Notes a change of the queue that no client learns of.
+    /// Marks the session's queue for saving without holding back any output, for a change that no client learns of.
     pub fn note_stored_form(&mut self) {
         self.stored_copy
             .iter_mut()
@@ -136,8 +140,8 @@ impl ClientState {
             .for_each(|copy| copy.note_with_messages());
     }
 
-    /// Notes that deliveries have got on. QoS 1 messages in the outbox leave at once if their packet identifiers are
-    /// reserved. Output of QoS 2 waits until the change is safe.
+    /// Marks the progress of deliveries for saving. QoS 1 messages in the outbox are sent at once if the saved session
+    /// reserves their packet identifiers. QoS 2 output waits until the change is saved.
     #[inline]
     pub fn note_sent(&mut self) {
         let Some(copy) = self.stored_copy.as_mut().filter(|copy| copy.parts == StoredParts::All) else {
@@ -164,7 +168,8 @@ impl ClientState {
         }
     }
 
-    /// Notes that publishes of the client are confirmed. A PUBREC waits until its packet identifier is safe.
+    /// Handles newly queued acknowledgements of the client's publishes: holds a PUBREC back until its packet identifier
+    /// is saved.
     #[inline]
     pub fn note_confirmed(&mut self) {
         if self.stored_copy.is_some() && self.session.take_exactly_once() {
@@ -172,8 +177,8 @@ impl ClientState {
         }
     }
 
-    /// Lets a turn wait until the client has acknowledged its newest message, which has QoS 1. Returns `false` if that
-    /// will not be soon, or the message has to be saved anyway.
+    /// Makes the publisher of `turn` wait until this client has acknowledged its newest message, which has QoS 1.
+    /// Returns `false` if that will not be soon, or the message has to be saved anyway.
     #[inline]
     pub fn await_acknowledgement(&mut self, turn: &Arc<UnsavedTurn>) -> bool {
         let Some(copy) = &mut self.stored_copy else { return false };
@@ -198,13 +203,14 @@ impl ClientState {
         true
     }
 
-    /// Returns whether turns wait for the client's acknowledgements.
+    /// Returns whether any publisher waits for this client to acknowledge a message.
     #[inline]
     pub fn is_awaited(&self) -> bool {
         self.stored_copy.as_ref().and_then(|copy| copy.ahead.as_ref()).is_some_and(|it| !it.turns.is_empty())
     }
 
-    /// Notes that the session has handled acknowledgements of its client.
+    /// Call this after the session has handled acknowledgements. Returns the publishers' turns (bursts of deliveries)
+    /// that now wait for no subscriber.
     pub fn note_acknowledged(&mut self) -> AcknowledgedTurns {
         let (mut done, (ended, _)) = (AcknowledgedTurns::new(), self.session.delivery_counts());
         if let Some(ahead) = self.stored_copy.as_mut().and_then(|copy| copy.ahead.as_mut()) {

@@ -14,7 +14,7 @@ pub struct Lag {
     /// The age of the oldest message that the client has not received or not acknowledged, but not longer than it has
     /// been connected.
     pub waiting: Duration,
-    /// The topic of that message, if it is known.
+    /// The topic of the oldest unacknowledged message, if it is known.
     pub topic: Option<String>,
     /// Number of messages that were sent and not acknowledged.
     pub inflight: usize,
@@ -78,7 +78,8 @@ impl Client {
         }
     }
 
-    /// Returns whether the client's user name, its last address or any of its filters passes its test. It wakes no session.
+    /// Returns whether the client's user name, its last address or any of its filters satisfies the respective
+    /// predicate. Does not unpack an offline session.
     pub fn has_any(
         &self,
         user: impl Fn(&str) -> bool,

@@ -17,7 +17,7 @@ impl Client {
         self.traced.load(Ordering::Relaxed)
     }
 
-    /// Adds a trace, and reports that the client already had a session.
+    /// Attaches an operator's trace to this client, and adds a first event that describes the existing session.
     pub(crate) fn trace(&self, trace: &Arc<Trace>) {
         let mut state = self.lock();
         if !state.record.is_here() {
@@ -30,7 +30,7 @@ impl Client {
         self.tap(&mut state, trace);
     }
 
-    /// Adds a trace without reporting anything.
+    /// Attaches an operator's trace to this client, without adding an event.
     pub(crate) fn tap(&self, state: &mut ClientState, trace: &Arc<Trace>) {
         let tap = Tap::midway(self.id(), state.session.outbound_aliases(), state.session.outbox().len());
         state.tap.get_or_insert_with(|| Box::new(tap)).add(trace);
@@ -63,7 +63,7 @@ impl ClientState {
         }
     }
 
-    /// Reports bytes that are about to be written.
+    /// Passes output that is about to be written to the client's traces.
     #[cold]
     pub fn trace_written(&mut self, bytes: &Outbox) {
         if self.tap.as_mut().is_some_and(|tap| tap.is_over()) {
@@ -74,7 +74,7 @@ impl ClientState {
         }
     }
 
-    /// Reports a message for the client that was not sent at once.
+    /// Adds an event to the client's traces if a message for it was queued or dropped instead of sent.
     #[cold]
     pub(crate) fn trace_unsent(&self, id: &str, frames: &Frames<'_>, delivered: Delivered) {
         let (event, why) = match delivered {

@@ -1,7 +1,8 @@
-//! The deliveries of one turn to stored sessions, while their publisher waits.
+//! Tracks a *turn*, the deliveries that a task makes before it yields, while the publisher waits for its
+//! acknowledgements.
 //!
-//! The publisher gets its confirmation when all these sessions have acknowledged their messages, or when a batch has
-//! them, whichever is first. In the first case no message is ever encoded.
+//! The publisher is acknowledged when all persistent sessions have acknowledged their messages, or when a batch has
+//! saved the messages, whichever is first. In the first case no message is ever encoded for the store.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU32, Ordering};
@@ -16,43 +17,47 @@ use crate::cluster::host::{Confirm, Receipt};
 use crate::machine::clock;
 use crate::session::ack_ring::Slot;
 
-/// The kind of a turn's waiter.
+/// The kind of sender that waits until its messages to persistent sessions are acknowledged or saved.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum WaiterKind {
-    /// A publisher on this node. It waits until the batch is safe.
+    /// A publisher on this node. It waits until its messages are written and on the keeper.
     Publisher,
-    /// The node of the publishers. It keeps its own copy, so it waits only until the batch is written.
+    /// Another node that has forwarded the messages. It still holds them, so it waits only until they are written here,
+    /// and not for the keeper.
     Origin,
 }
 
-/// The one that waits for a turn. Later publishes of the turn are acknowledged after the first, so they wait, too.
+/// The sender that waits until a burst of its publishes is acknowledged by subscribers or saved. Only the first publish
+/// is tracked, because later ones are acknowledged after it.
 #[derive(Debug)]
 pub enum Waiter {
-    /// A publisher, with its first publish that a stored session got.
+    /// A publisher on this node, with the acknowledgement slot of its first publish that went to a persistent session.
     Publisher(Arc<Client>, Slot),
-    /// Another node, with its first such forward.
+    /// Another node, with the receipt for its first forwarded message that went to a persistent session.
     Origin(Receipt),
 }
 
-/// The part of a turn that its subscribers and the saver share.
+/// A burst of deliveries to persistent sessions (a turn) whose sender waits. The subscribers and the saver task share
+/// it, because either can confirm it.
 #[derive(Debug)]
 pub struct UnsavedTurn {
-    /// The kind of the waiter.
+    /// Whether a local publisher or another node waits for the deliveries.
     pub kind: WaiterKind,
-    /// The number of sessions that have still to acknowledge. The running turn counts as one.
+    /// The number of sessions that have still to acknowledge, plus one while the publisher's task is still delivering.
     open: AtomicU32,
     is_over: AtomicBool,
     waiter: Mutex<Option<Waiter>>,
 }
 
-/// A turn that is still delivering. Drop it when no client and no stream is locked.
+/// A burst of deliveries (a turn) that a task is still adding to. Dropping it may acknowledge the publisher, so drop it
+/// when no client and no stream is locked.
 #[derive(Debug)]
 pub struct RunningTurn {
-    /// The shared part.
+    /// The state through which subscribers or the saver task confirm the deliveries to the publisher.
     pub shared: Arc<UnsavedTurn>,
     /// The number of deliveries that wait for their acknowledgement.
     pub deliveries: u32,
-    /// Whether there was a delivery for which no acknowledgement will come soon.
+    /// Whether the messages have to be saved at once, because some subscriber will not acknowledge soon.
     pub needs_batch: bool,
     /// Whether a queue has got a job.
     pub has_jobs: bool,
@@ -74,13 +79,14 @@ impl UnsavedTurn {
         before == 1
     }
 
-    /// Returns whether the waiter has its answer.
+    /// Returns whether the publisher or origin no longer waits, because it was acknowledged or given up.
     #[inline]
     pub fn is_over(&self) -> bool {
         self.is_over.load(Ordering::Acquire)
     }
 
-    /// Tells the waiter that the messages are safe. No client and no stream may be locked.
+    /// Acknowledges the messages to the waiting publisher or origin. The caller must hold no lock of a client or a
+    /// stream.
     pub fn confirm(&self, now: Instant) {
         match self.take_waiter() {
             Some(Waiter::Publisher(client, slot)) => {
@@ -108,7 +114,7 @@ impl UnsavedTurn {
 }
 
 impl RunningTurn {
-    /// Begins a turn without deliveries.
+    /// Starts to track a burst of deliveries, with none so far.
     pub fn new(kind: WaiterKind, gate: Arc<DurabilityGate>, since: Instant) -> RunningTurn {
         let shared =
             Arc::new(UnsavedTurn { kind, open: 1.into(), is_over: false.into(), waiter: None.into() });
@@ -123,13 +129,13 @@ impl RunningTurn {
         }
     }
 
-    /// Returns whether the waiter is known.
+    /// Returns whether the publisher or origin to acknowledge has been set.
     #[inline]
     pub fn has_waiter(&self) -> bool {
         self.has_waiter
     }
 
-    /// Sets the waiter.
+    /// Sets the publisher or origin to acknowledge. Panics if one is set already.
     pub fn set_waiter(&mut self, waiter: Waiter) {
         assert!(!std::mem::replace(&mut self.has_waiter, true), "a turn has two waiters");
         *self.shared.waiter.lock() = Some(waiter);

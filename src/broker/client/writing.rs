@@ -13,7 +13,7 @@ use crate::session::outbox::{MAX_SLICES, Outbox};
 /// Most times in a row that a task writes an outbox which other tasks keep filling.
 const ROUNDS_MAX: usize = 4;
 
-/// The output that any task has written to a client since the last count.
+/// Statistics of the output that was written to a client since they were last taken for the metrics.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Written {
     /// Number of bytes that the socket accepted.
@@ -26,16 +26,17 @@ pub struct Written {
     pub all: bool,
 }
 
-/// The connection whose packets led to output for a client. It has four bytes, because every client has one. Two
-/// connections may be equal, but hardly ever are.
+/// Identifies the connection whose packets caused output for a client. It has only four bytes, because every client has
+/// one, so two connections may collide, but rarely do.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct OutputSource(u32);
 
 impl OutputSource {
-    /// The source of output that is never postponed.
+    /// Stands for no connection. Output with this source is written at once, and never delayed to be combined with
+    /// more.
     pub const NONE: OutputSource = OutputSource(0);
 
-    /// Returns the connection with this signal.
+    /// Derives a connection's identifier from the address of its signal.
     pub fn of(signal: &Arc<Signal>) -> OutputSource {
         OutputSource((Arc::as_ptr(signal).addr() >> 4) as u32)
     }
@@ -69,7 +70,7 @@ impl Client {
         (!postponed).then(|| state.take_written())
     }
 
-    /// Like [`Client::flush`], for callers that cannot count the output. The next writer counts it.
+    /// Like [`Client::flush`], for callers that cannot update the metrics. The next writer counts the output.
     pub fn flush_uncounted(&self, now: Instant) {
         if let Ok(mut state) = self.lock_as_it_is() {
             flush(&mut state, now);
@@ -144,7 +145,8 @@ impl ClientState {
         if !self.flushing {
             return signal.close(why(!self.within_frame && !self.is_connack_gated()));
         }
-        // The task that is writing will know whether its last write ended with a packet.
+        // Leave the closing to the task that is writing: only it will know whether its write ended between packets, so
+        // that a DISCONNECT may follow.
         let former = Former { epoch: self.epoch, signal, why };
         if let Some(earlier) = self.former.replace(Box::new(former)) {
             earlier.signal.close((earlier.why)(false));
@@ -163,8 +165,8 @@ impl ClientState {
         self.blocked.then(|| self.read_at.age(now)).flatten()
     }
 
-    /// Notes that the caller will flush the outbox. Returns `false` if another task has already promised it. If that
-    /// task lets others run before, and the outbox grows large, the caller takes the promise over.
+    /// Makes the caller responsible for flushing the outbox. Returns `false` if another task already is. If that task
+    /// has postponed its flush and the outbox has grown large, the caller takes over.
     pub fn touch(&mut self) -> bool {
         let takes_over = self.postponed && self.session.fills_outbox();
         self.postponed &= !takes_over;

@@ -17,7 +17,7 @@ pub struct Request<'a> {
     pub connect: &'a Connect<'a>,
     /// The bytes of the packet.
     pub frame: &'a [u8],
-    /// The connection that it arrived on.
+    /// The connection on which the CONNECT arrived.
     pub attachment: Attachment,
     /// The name in the client's certificate, if the transport has checked one.
     pub certificate: Option<&'a str>,
@@ -27,9 +27,9 @@ pub struct Request<'a> {
 
 /// The state of a CONNECT.
 pub enum ConnectProgress {
-    /// It is accepted.
+    /// The client is accepted, and its connection is open.
     Open(Connected),
-    /// It has to wait. Continue with [`Connector::poll_connect`].
+    /// The CONNECT cannot be answered yet. Continue with [`Connector::poll_connect`].
     Pending(Box<PendingConnect>),
 }
 

@@ -2,7 +2,7 @@
 
 use std::sync::atomic::{AtomicUsize, Ordering};
 
-/// A number of bytes, of which parts are in use.
+/// A memory limit that many connections share, with the bytes that they use now.
 #[derive(Debug)]
 pub struct Budget {
     held: AtomicUsize,

@@ -12,9 +12,11 @@ use crate::machine::clock;
 #[derive(Debug)]
 pub(crate) struct ContestedIds(RecentCounts);
 
-/// The time in which takeovers are counted together. The operator is warned once in it.
+/// The period in which the takeovers of one client identifier are counted. The operator is warned at most once in a
+/// period.
 const WINDOW: Duration = Duration::from_secs(300);
-/// Number of takeovers in that time that cause a warning. A device with a bad network has one or two.
+/// The number of takeovers of one client identifier within `WINDOW` that causes a warning. A device with a bad network
+/// has one or two.
 const TAKEOVERS: u32 = 4;
 
 impl Default for ContestedIds {

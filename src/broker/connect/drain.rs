@@ -18,7 +18,7 @@ use crate::codec::packet::ReasonCode;
 pub struct DrainTargets {
     /// Whether the node is drained.
     on: AtomicBool,
-    /// The lock is held for one access at a time.
+    /// The nodes that take this node's clients. The lock is held for one access at a time.
     drain_targets: RwLock<Arc<[DrainTarget]>>,
 }
 
@@ -36,7 +36,7 @@ pub enum Whereabouts {
 }
 
 impl Intake {
-    /// Starts to send clients to these nodes: those that want to connect, and those that are disconnected.
+    /// Starts to redirect clients to these nodes, both new clients and those that this node disconnects.
     pub fn send_elsewhere(&self, drain_targets: Vec<DrainTarget>) {
         *self.drain.drain_targets.write() = drain_targets.into();
         self.drain.on.store(true, Ordering::Release);
@@ -93,7 +93,7 @@ impl Intake {
         preferred_node(&drain_targets, client)?.mqtt.clone()
     }
 
-    /// Returns the state of the client.
+    /// Returns whether the client is connected or offline, or its session has moved or ended.
     pub fn whereabouts(&self, client: &Client) -> Whereabouts {
         let Ok(state) = client.lock_as_it_is() else { return Whereabouts::Away };
         match (state.record.ended, state.record.shipped, &state.attachment) {

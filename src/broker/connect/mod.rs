@@ -1,5 +1,8 @@
 //! Accepts or refuses connections, and opens and closes them.
 //!
+//! For example, `pump-7`, whose session on node A subscribes to `cmd/7`, sends a CONNECT to node B. B authenticates the
+//! client, waits until the session has moved from A, and sends a CONNACK with Session Present.
+//!
 //! A client identifier has at most one open connection. The former connection's packets are handled before its session
 //! goes to the next one. The folder knows no sockets: `net` polls a [`PendingConnect`] until it has an answer.
 
@@ -41,7 +44,7 @@ use overload::Overload;
 pub use pending_connect::PendingConnect;
 use takeover_order::ConnectQueue;
 
-/// The admission of further clients.
+/// Decides whether and when new clients may connect, given memory, overload, a drain and their earlier connections.
 pub struct Intake {
     context: Arc<BrokerContext>,
     sessions: Arc<Sessions>,

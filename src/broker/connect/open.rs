@@ -34,22 +34,23 @@ pub struct Connected {
     pub silence_max: Option<Duration>,
     /// The Authentication Method that the client has used, and may use again.
     pub method: Option<Box<str>>,
-    /// The limits that the client was told.
+    /// The limits that apply to this connection, as of its CONNACK.
     pub limits: Arc<Limits>,
     /// Whether the client is a bridge of 3.1 or 3.1.1, according to the bridge bit or its will.
     pub is_bridge: bool,
-    /// Whether the client has sent [`KEEP_ORDER`].
+    /// Whether the client is a bridge that has sent [`KEEP_ORDER`]: none of its publishes may overtake a refused one.
     pub keeps_order: bool,
-    /// The rights of the client, if it is an edge.
+    /// The grant and the topics of the client, if it is an edge node.
     pub edge: Option<Box<EdgeRights>>,
-    /// Whether the client is an edge whose [`EDGE_URGENT`] fits its grant.
+    /// Whether the client is an edge node whose second session, for urgent topics, has the filters of its grant,
+    /// according to [`EDGE_URGENT`].
     pub has_urgent_lane: bool,
-    /// Whether the client is an edge that has asked for [`COMPRESSION`].
+    /// Whether the client is an edge node that has asked for [`COMPRESSION`].
     pub is_compressed: bool,
 }
 
 impl Connected {
-    /// Adds what is only in the bytes of the CONNECT, but not in the decoded packet.
+    /// Reads the bridge bit from the raw CONNECT, because the decoded packet does not have it.
     pub(super) fn with_frame(self, frame: &[u8]) -> Connected {
         Connected { is_bridge: self.is_bridge || codec::has_bridge_bit(frame), ..self }
     }
@@ -98,7 +99,7 @@ impl Connector {
         if assigned.is_some() {
             self.check_will(connect, id, &identity, &attachment)?;
         }
-        // The edge may have been revoked while its session was on its way.
+        // Check an edge node again: it may have been revoked while its session was moving to this node.
         let admit = |_| self.permissions.tables.admit_edge(connect).map(Box::new).ok_or(Denial::Edge);
         let edge = edge_name(id)
             .map(admit)
@@ -117,7 +118,8 @@ impl Connector {
         // A client inside this node needs no Keep Alive, because its connection cannot break unnoticed.
         let told = connect.version == ProtocolVersion::V500 && !identity.is_node();
         let keep_alive_secs = capabilities.keep_alive_secs(connect.keep_alive_secs, told);
-        // A node that cannot be reached may have served the client after this one.
+        // An unreachable node may have served the client more recently than this node, and have used further packet
+        // identifiers.
         let may_have_moved = !connect.clean_start
             && self.context.cluster().is_some_and(|cluster| !cluster.context.reaches_all());
         loop {
@@ -172,7 +174,8 @@ impl Connector {
                 let answer = self.connack(connect, &limits, set, is_present);
                 let mut negotiated = negotiate(connect, &limits.session);
                 if identity.is_node() {
-                    // A bridge cannot wait for the PUBRELs of a broker that sends its whole backlog before them.
+                    // Lift the Receive Maximum for this node's own bridges. A remote broker may send its whole backlog
+                    // before any PUBREL, so a bridge cannot wait for those.
                     negotiated.announced_receive_maximum =
                         negotiated.announced_receive_maximum.and(Some(u16::MAX));
                 }
@@ -268,7 +271,7 @@ impl Connector {
         let epoch = state.attach(attachment);
         state.record.connection.iter_mut().for_each(|connection| connection.epoch = epoch);
         if let Some(attachment) = state.attachment.as_ref().filter(|it| it.certificate.is_some()) {
-            // It may have been revoked since the handshake.
+            // The client's certificate may have been revoked since the TLS handshake.
             attachment.end_if_revoked(&self.permissions.revoked());
         }
         // A ban may have begun since CONNECT.
@@ -328,7 +331,7 @@ impl Connector {
                 record.lineage.note_connected(claimed.stamp.0);
             }
             if let Some(ancestry) = record.lineage.ancestry.if_allocated().filter(|_| !is_present) {
-                // The client counts on no subscription from before.
+                // CONNACK says that no session is present, so a later merge must not bring back earlier subscriptions.
                 ancestry.notes.since = ancestry.notes.since.and(Some(ancestry.version.rank));
             }
             if !is_present {
@@ -363,7 +366,7 @@ impl Connector {
         Wanted { discard: connect.clean_start, is_transient: self.session_expiry(connect).is_zero() }
     }
 
-    /// Returns the user properties of the CONNACK for an edge.
+    /// Returns the user properties of the CONNACK for an edge node.
     fn greeting(&self, edge: &EdgeRights) -> Vec<(&'static str, String)> {
         let mut properties = vec![(EDGE_GRANT, serde_json::to_string(&edge.topics).expect("texts are JSON"))];
         properties.push((EDGE_CERTIFICATES, String::new()));
@@ -395,7 +398,7 @@ impl Connector {
         let expiry = self.session_expiry(connect);
         let asked = u64::from(connect.properties.session_expiry_interval_secs.unwrap_or(0));
         let changed = (asked != expiry.as_secs()).then_some(expiry.as_secs() as u32);
-        // Only bridges ask for it, by sending the name of their own cluster.
+        // CONNACK names this cluster only to bridges, which ask by sending the name of their own cluster.
         let asked_for_name = connect.properties.user_properties.iter().any(|(name, _)| *name == BRIDGE_MARK);
         let name =
             asked_for_name.then(|| self.context.cluster().map_or("", |cluster| cluster.context.name()));
@@ -437,20 +440,22 @@ pub const BRIDGE_MARK: &str = "rumormq-bridge";
 /// does, the node refuses its later QoS 1 and 2 publishes as well, so that none of them overtakes.
 pub const KEEP_ORDER: (&str, &str) = ("rumormq-keep-order", "1");
 
-/// The user property of CONNACK with the topics of an edge, in JSON.
+/// The user property of CONNACK that tells an edge node its granted topics, in JSON.
 pub const EDGE_GRANT: &str = "rumormq-grant";
 
-/// The user property of CONNACK with which a hub says that it takes the certificates of Sparkplug from an edge.
+/// The user property of CONNACK with which a hub says that it accepts Sparkplug birth certificates from an edge node.
 pub const EDGE_CERTIFICATES: &str = "rumormq-certificates";
 
-/// The user property about the urgent session of an edge. In the ordinary CONNECT, it has the checksum of the filters to
-/// which that session is subscribed. In CONNACK, an empty one says that the session exists, and others have its filters.
+/// The user property about an edge node's second session, which carries urgent topics. In the CONNECT of the ordinary
+/// session, it has the checksum of the urgent session's filters. In CONNACK, an empty value says that the urgent
+/// session exists, and further values list its filters.
 pub const EDGE_URGENT: &str = "rumormq-urgent";
 
-/// The user property of CONNECT with which an edge asks for compression, from a CONNACK that accepts it.
+/// The user property of CONNECT with which an edge node asks for compression. Compression begins with the CONNACK that
+/// accepts the edge node.
 pub const COMPRESSION: (&str, &str) = ("rumormq-compression", "zstd");
 
-/// Returns whether a CONNECT is that of an edge with [`COMPRESSION`].
+/// Returns whether a CONNECT comes from an edge node and asks for [`COMPRESSION`].
 pub fn asks_for_compression(connect: &Connect<'_>) -> bool {
     edge_name(connect.client_id).is_some() && connect.properties.user_properties.contains(&COMPRESSION)
 }

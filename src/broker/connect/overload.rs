@@ -12,7 +12,7 @@ use super::Intake;
 pub struct Load {
     /// Resident memory in bytes; 0 if it is not known.
     pub memory: usize,
-    /// How long after its time a task ran.
+    /// How much later than scheduled a task ran.
     pub lag: Duration,
 }
 
@@ -24,12 +24,14 @@ pub(crate) struct Overload(Mutex<State>);
 struct State {
     /// The limit that is exceeded.
     exceeded: Option<&'static str>,
-    /// Whether the last measurement was late, too. A single one may only mean that the process was paused.
+    /// Whether the previous measurement exceeded `max_lag`. Overload takes two in a row, because one may only mean that
+    /// the process was paused.
     was_late: bool,
 }
 
 impl Intake {
-    /// Returns whether any limit needs [`Intake::note_load`]. So does one that was taken back while it was exceeded.
+    /// Returns whether [`Intake::note_load`] has to be called: a memory or lag limit is set, or the node still counts
+    /// as overloaded by a limit that was removed.
     pub fn watches_load(&self) -> bool {
         let limits = self.context.limits();
         limits.rates.max_memory > 0 || !limits.rates.max_lag.is_zero() || self.exceeded_limit().is_some()
@@ -42,7 +44,7 @@ impl Intake {
         let mut state = self.overload.0.lock();
         let is_late = !max_lag.is_zero() && load.lag > max_lag;
         let was_late = std::mem::replace(&mut state.was_late, is_late);
-        // The node does not change its mind with every measurement around the limit.
+        // Hysteresis: an overload ends only when the memory is 5 % below the limit.
         let kept = if state.exceeded == Some("max_memory") { max_memory / 20 } else { 0 };
         let exceeded = match load.memory {
             memory if max_memory > 0 && memory > max_memory - kept => Some("max_memory"),

@@ -30,15 +30,15 @@ pub struct PendingConnect {
     frame: Box<[u8]>,
     version: ProtocolVersion,
     max_packet_size: u32,
-    /// Moved to the connection when it opens.
+    /// The handle to the client's connection. The session takes it when the client is accepted.
     attachment: Option<Attachment>,
     stage: Stage,
     /// AUTH packets for the client.
     outbox: Outbox,
 }
 
-/// The results of the wait: the position behind former connections, and the session from another node. Both are kept
-/// until the connection is open.
+/// The guards that a CONNECT holds until its connection is open: its place in the queue of the client's connects, and
+/// the session that has arrived from another node.
 pub type Awaited = (Option<Follower>, Option<PendingSession>);
 
 /// The steps from CONNECT to CONNACK, in their order.
@@ -49,7 +49,7 @@ pub(super) enum Stage {
     Exchanging(Box<dyn Exchange>),
     /// The client's identity is known.
     Known(Proof),
-    /// The client's former connections and its session are awaited.
+    /// The CONNECT waits for the client's former connections to handle their input, and for the session to move here.
     Opening(Proof, Wait<Awaited>),
     /// The connect is complete.
     Over,
@@ -152,7 +152,7 @@ impl Connector {
             return Err(Refused(ReasonCode::ClientIdentifierNotValid));
         }
         if id.is_empty() {
-            // The client gets a new identifier.
+            // The client will be assigned a new identifier, so there is no former connection or session to wait for.
             return Ok(after_will(self.permissions.ask_about_will(connect, identity, attachment), None));
         }
         let identity = self.permissions.scoped(identity, id, connect, attachment)?;
@@ -262,7 +262,7 @@ impl Connector {
     }
 }
 
-/// Returns the wait for the decision about the client's will, followed by `awaited`.
+/// Returns a future that first waits for the authorization of the client's will, and then for `awaited`.
 fn after_will(
     will: Option<impl Future<Output = Result<(), ReasonCode>> + Send + 'static>,
     awaited: Option<Wait<Awaited>>,

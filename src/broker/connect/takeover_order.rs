@@ -46,7 +46,7 @@ impl Follower {
     pub async fn wait(&mut self) {
         let deadline = Instant::now() + PREDECESSOR_TIMEOUT;
         for handled in self.predecessors.drain(..) {
-            // An error means that the connection has ended.
+            // Only the timeout matters. An error of `handled` itself means that the former connection has ended.
             if timeout_at(deadline, handled).await.is_err() {
                 tracing::debug!(client = &*self.id, "an earlier connection has not ended in time");
             }
@@ -69,7 +69,8 @@ impl Intake {
     /// need not wait.
     pub(super) fn follow(&self, id: &str, signal: &Arc<Signal>) -> Option<Follower> {
         let mut last = self.connects.last.lock();
-        // The connect before this one may be refused. Then the open connection is still the former one.
+        // Wait for both the client's previous CONNECT and its open connection, which stays open if that CONNECT is
+        // refused.
         let connecting = last.get(id).and_then(|signal| signal.finish_received());
         let predecessors: Vec<Handled> =
             connecting.into_iter().chain(self.sessions.finish_received(id)).collect();

@@ -15,7 +15,7 @@ use crate::codec::packet::{Connect, Properties, ProtocolVersion, QoS, ReasonCode
 use crate::topic::{Topic, discouraged_character};
 
 impl Connector {
-    /// Checks the client's will.
+    /// Refuses a CONNECT whose will has an invalid topic, needs a disabled feature, or is not authorized.
     pub(super) fn check_will(
         &self,
         connect: &Connect<'_>,
@@ -35,7 +35,8 @@ impl Connector {
             .check_will(will)
             .map_err(Refused)?;
         let mut topics = [Some(will.topic), will.properties.response_topic].into_iter().flatten();
-        // 3.1.1 has no return code for this. Its client is accepted, and the will is refused when it is due.
+        // MQTT 3.1.1 has no return code for an invalid will topic. Such a client is accepted, and its will is refused
+        // when it is due.
         if connect.version == ProtocolVersion::V500
             && topics.any(|topic| discouraged_character(topic.as_str()).is_some())
         {
@@ -54,7 +55,8 @@ impl Connector {
             .unwrap_or(Err(Refused(ReasonCode::TopicNameInvalid)))
     }
 
-    /// Returns the will of a CONNECT with its whole topic. That of an edge is the hub's own.
+    /// Returns the will of a CONNECT, with the mountpoint before its topic. For the ordinary session of an edge node,
+    /// the hub sets the will itself: a retained `0` on the edge node's `state` topic.
     pub(super) fn will(&self, connect: &Connect<'_>, identity: &Identity) -> Option<Box<PendingWill>> {
         if let Some(topic) = edge_name(connect.client_id).map(|name| edge_topic(name, "state")) {
             (Lane::of_session(connect.client_id).0 == Lane::Ordinary).then_some(())?;

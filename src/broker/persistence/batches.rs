@@ -1,4 +1,4 @@
-//! Numbers the batches, so that a disk and a copy can be compared.
+//! Numbers the saved batches of changes, so that a node can tell whether its disk or its replica is newer.
 
 use std::collections::BTreeMap;
 
@@ -8,9 +8,10 @@ use rumormq_gossip::{Incarnation, ReplicaId};
 use super::entries::{for_each, write};
 use crate::store::{Changes, StateFile, StoreError, Table};
 
-/// The number of the last batch of each start that the state has.
+/// The table with the number of the last saved batch of each incarnation of the node.
 pub(super) const BATCHES: Table = Table("batches");
-/// The most earlier starts that are remembered. The copy of an older one is merged session by session.
+/// The most earlier incarnations whose last batch is remembered. The replica of an older incarnation is merged session
+/// by session.
 const STARTS_MAX: usize = 16;
 
 /// The numbers of this node's batches.
@@ -19,24 +20,25 @@ pub(super) struct Batches(Mutex<Numbers>);
 
 #[derive(Debug, Default)]
 struct Numbers {
-    /// The last batch of each earlier start.
+    /// The number of the last batch that each earlier incarnation has saved on the disk.
     restored: BTreeMap<ReplicaId, u64>,
     last: u64,
-    /// The start that has numbered the last batch.
+    /// The incarnation of this node that numbered the last batch.
     start: Option<Incarnation>,
-    /// Whether a new keeper or the disk has still to get `restored`.
+    /// Whether the next batch has to repeat the batch numbers of earlier incarnations, for a new keeper or a damaged
+    /// disk.
     resends: bool,
 }
 
 impl Batches {
-    /// Reads the numbers of earlier starts. Returns the last of these starts.
+    /// Reads the last batch number of each earlier incarnation from the disk. Returns the latest of these incarnations.
     pub fn restore(
         &self,
         state: &StateFile,
         unreadable: &mut usize,
     ) -> Result<Option<ReplicaId>, StoreError> {
         let Numbers { restored, resends, .. } = &mut *self.0.lock();
-        // A damaged state may lack any batch, so that every copy counts as newer.
+        // A damaged disk may lack any batch. Its batch numbers are reset to 0, so that every replica counts as newer.
         *resends = !state.damage().is_empty();
         for_each(state, BATCHES, unreadable, |start, last: u64| {
             restored.insert(postcard::from_bytes(start).ok()?, if *resends { 0 } else { last });
@@ -45,17 +47,18 @@ impl Batches {
         Ok(restored.last_key_value().map(|(start, _)| start.clone()))
     }
 
-    /// Returns the last batch of each earlier start.
+    /// Returns the last batch of each earlier incarnation.
     pub fn restored(&self) -> Vec<(ReplicaId, u64)> {
         self.0.lock().restored.clone().into_iter().collect()
     }
 
-    /// Notes that a new keeper does not know from which starts the state descends.
+    /// Makes the next batch repeat the batch numbers of earlier incarnations, because a new keeper does not have them.
     pub fn begin_resend(&self) {
         self.0.lock().resends = true;
     }
 
-    /// Returns whether the next batch needs a number even if it is empty. A start that the disk does not know counts as lost.
+    /// Returns whether the next batch needs a number even if it is empty. The state of an incarnation that has no batch
+    /// number on the disk counts as lost.
     pub fn is_due(&self, me: &ReplicaId) -> bool {
         let numbers = self.0.lock();
         numbers.resends || numbers.start != Some(me.incarnation)

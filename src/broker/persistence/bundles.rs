@@ -1,8 +1,9 @@
-//! The new messages of many sleepers, in few entries.
+//! Saves the new messages of many offline sessions in few store entries.
 //!
 //! A publish to a whole fleet would give one batch an entry in [`QUEUED`] for each session, and all clients would wait
-//! for that batch. So sessions with neighbouring numbers share a *bundle* of these entries, and later batches unpack a few
-//! bundles each. A bundle counts as if it were unpacked. A session leaves its bundle before any other change of it is written.
+//! for that batch. So sessions with neighbouring numbers share one entry, a *bundle*, and each later batch unpacks a
+//! few bundles into ordinary entries. Readers treat a bundle as if it were unpacked. A session's messages leave the
+//! bundle before any other change of that session is written.
 
 use std::collections::BTreeMap;
 
@@ -12,41 +13,43 @@ use super::entries::{for_each_raw, read_number, write_after};
 use super::sessions::{PROGRESS, QUEUED, queued_key};
 use crate::store::{Changes, StateFile, StoreError, Table};
 
-/// The bundles by [number](bundle_of): their [`Addition`]s, one after the other.
+/// The table of bundles, each with the new messages of several offline sessions. The key is the bundle's
+/// [number](bundle_of), and the value is its [`Addition`]s, one after the other.
 pub(super) const BUNDLES: Table = Table("bundles");
-/// The most sessions of a bundle. It is written again whenever one of them changes.
+/// The most sessions whose new messages share one store entry (a bundle). The entry is rewritten whenever one of them
+/// changes.
 const SESSIONS_MAX: u64 = 64;
-/// The bytes of bundles that one batch unpacks.
+/// How many bytes of bundles (entries shared by several sessions) one batch splits into an entry for each message.
 const TURN_BYTES: usize = 12 << 10;
 
-/// A further message of a session.
+/// A new message of an offline session, as saved in a store entry that several sessions share (a bundle).
 #[derive(Clone, Copy, Debug, Serialize, Deserialize)]
 pub(super) struct Addition<'a> {
     pub session: u64,
     /// The message's number in the session.
     pub number: u64,
-    /// The value in [`QUEUED`].
+    /// The encoded reference to the message and its delivery options, as the table [`QUEUED`] would store it.
     #[serde(with = "serde_bytes")]
     pub queued: &'a [u8],
-    /// The value in [`PROGRESS`], if the message changes it.
+    /// The session's new value in the table [`PROGRESS`], if the message changes that value.
     #[serde(with = "serde_bytes", borrow)]
     pub progress: Option<&'a [u8]>,
 }
 
-/// The bundles of a node.
+/// This node's bundles: store entries that each hold the new messages of several offline sessions.
 #[derive(Debug, Default)]
 pub(super) struct Bundles {
     stored: BTreeMap<u64, Vec<u8>>,
-    /// The additions of the batch that is being collected.
+    /// The encoded messages that the batch being collected adds to each bundle, by bundle number.
     new: BTreeMap<u64, Vec<u8>>,
 }
 
-/// Returns the number of a session's bundle.
+/// Returns the number of the store entry (bundle) that a session shares with its neighbours for new messages.
 pub(super) fn bundle_of(session: u64) -> u64 {
     session / SESSIONS_MAX
 }
 
-/// Returns the additions of a bundle, oldest first.
+/// Decodes the messages in a bundle, the store entry that several offline sessions share. The oldest comes first.
 pub(super) fn additions(mut bundle: &[u8]) -> impl Iterator<Item = Addition<'_>> {
     std::iter::from_fn(move || {
         let addition;
@@ -56,7 +59,7 @@ pub(super) fn additions(mut bundle: &[u8]) -> impl Iterator<Item = Addition<'_>>
 }
 
 impl Bundles {
-    /// Reads the bundles that an earlier start has not unpacked.
+    /// Reads the bundles from the disk that an earlier incarnation had not yet split into an entry for each message.
     pub fn restore(&mut self, state: &StateFile, unreadable: &mut usize) -> Result<(), StoreError> {
         for_each_raw(state, BUNDLES, unreadable, |key, bundle| {
             let readable = additions(bundle).fold(Vec::new(), |bytes, it| write_after(bytes, &it));
@@ -67,18 +70,19 @@ impl Bundles {
         })
     }
 
-    /// Returns the additions of all stored bundles.
+    /// Returns the messages of all saved bundles, each with the number of its session.
     pub fn additions(&self) -> impl Iterator<Item = Addition<'_>> {
         self.stored.values().flat_map(|bundle| additions(bundle))
     }
 
-    /// Notes an addition for this batch.
+    /// Adds a session's new message to the session's bundle, which is written with the current batch.
     pub fn add(&mut self, addition: Addition<'_>) {
         let bundle = self.new.entry(bundle_of(addition.session)).or_default();
         *bundle = write_after(std::mem::take(bundle), &addition);
     }
 
-    /// Gives the additions of a session entries of their own. Call this before another change of it is written.
+    /// Moves a session's messages from the entry that it shares with other sessions into entries of their own. Call
+    /// this before any other change of the session is written.
     pub fn take_out(&mut self, session: u64, changes: &mut Changes) {
         let number = bundle_of(session);
         if self.stored.get_mut(&number).is_some_and(|bundle| take_out(bundle, session, changes)) {
@@ -89,7 +93,8 @@ impl Bundles {
         }
     }
 
-    /// Ends a batch: unpacks some older bundles, and writes the changed ones.
+    /// Ends a batch: splits some older bundles into an entry for each message, and writes the bundles that have
+    /// changed.
     pub fn finish_batch(&mut self, changes: &mut Changes) {
         let mut unpacked = 0;
         while unpacked < TURN_BYTES
@@ -119,7 +124,7 @@ impl Addition<'_> {
     }
 }
 
-/// Returns whether the bundle had any addition of the session.
+/// Moves the messages of `session` from `bundle` into entries of their own. Returns whether there were any.
 fn take_out(bundle: &mut Vec<u8>, session: u64, changes: &mut Changes) -> bool {
     let taken = additions(bundle).filter(|it| it.session == session).inspect(|it| it.put(changes)).count();
     if taken > 0 {

@@ -26,7 +26,8 @@ impl Storage {
             pins + streams.unsaved_forwards() + cluster.shared.with_backlogs(|it| it.unsaved())
         });
         let changed = entries + self.delayed.unsaved() + unsaved.sessions.len() + of_cluster;
-        // This is read last, because changes are counted here before they are taken from the lists above.
+        // Read `under_way` last: a change is counted there before it leaves its list of unsaved changes, so none is
+        // missed.
         changed + unsaved.under_way.load(Ordering::Acquire)
     }
 
@@ -42,7 +43,8 @@ impl Storage {
         let clocks = Clocks::read();
         self.sweep_tombstones(clocks.now);
         self.context.blocks.take_removed(changes);
-        // All that has left a copy by now is a part of this node's own state.
+        // Collect the replicas first. Anything taken over from a replica by now is in this node's own state, which is
+        // collected next.
         let (kept, mut passed_on, is_passing) = self.copies.take_unsaved(full_sync.passes_on());
         let atomic = self.unsaved.atomic.write();
         self.take_retained(changes, clocks.now);

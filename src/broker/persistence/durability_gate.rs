@@ -1,4 +1,5 @@
-//! Holds back output to clients until the changes behind it are [safe](crate::custody::saver).
+//! Holds back output to clients until the changes that caused it are [safe](crate::custody::saver): written, and on the
+//! keeper.
 //!
 //! 1. A task that changes stored state [holds back](crate::broker::client::ClientState::withhold) the output of every client
 //!    that it tells about the change: SUBACK, and each packet of QoS 2. A PUBACK waits for its
@@ -17,10 +18,11 @@ use crate::broker::client::{Client, Close, UnsavedTurn};
 use crate::cluster::SavedStreams;
 use crate::machine::clock;
 
-/// The most clients that one task releases.
+/// The most waiting clients and publishers that one task answers after a batch is saved.
 const RELEASES_A_TASK: usize = 64;
 
-/// The clients and turns that wait for a batch, and the streams whose publishers do.
+/// The clients, publishers and outgoing streams whose output or acknowledgements wait until a batch of changes is
+/// saved.
 #[must_use]
 #[derive(Default)]
 pub struct Waiting {
@@ -31,14 +33,15 @@ pub struct Waiting {
 }
 
 impl Waiting {
-    /// Adds those that wait for a later batch. All of them wait for that one then.
+    /// Adds the waiters of a later batch. All waiters then wait for that later batch.
     pub fn append(&mut self, mut later: Waiting) {
         self.clients.append(&mut later.clients);
         self.turns.append(&mut later.turns);
         (self.batch, self.streams) = (later.batch, later.streams);
     }
 
-    /// Takes a share for another task, unless one task can release all that is left.
+    /// Splits off some of the waiters for another task to release. Returns `None` if one task can release all that are
+    /// left.
     pub fn split_off(&mut self) -> Option<Waiting> {
         (self.clients.len() + self.turns.len() > RELEASES_A_TASK).then(|| {
             let clients = self.clients.split_off(self.clients.len().saturating_sub(RELEASES_A_TASK));
@@ -49,7 +52,8 @@ impl Waiting {
 }
 
 impl Storage {
-    /// Sets aside the output that waits. The changes that are collected after this include those behind the output.
+    /// Assigns all held-back output to `batch`, and returns its clients. Call this before collecting the batch, so that
+    /// the batch has the changes that caused the output.
     pub(super) fn cover_gated(&self, batch: u64) -> Vec<Arc<Client>> {
         let clients = self.gate.take_clients();
         for client in &clients {

@@ -29,7 +29,7 @@ pub fn for_each<T: DeserializeOwned>(
     for_each_raw(state, table, unreadable, |key, value| take(key, postcard::from_bytes(value).ok()?))
 }
 
-/// Decodes a value, and a second one after it. Release a0e3e2a has written only the first.
+/// Decodes two consecutive values. If the second is missing, as in data of release a0e3e2a, returns its default.
 pub fn read_both<A: DeserializeOwned, B: DeserializeOwned + Default>(bytes: &[u8]) -> Option<(A, B)> {
     let (first, rest) = postcard::take_from_bytes(bytes).ok()?;
     Some((first, if rest.is_empty() { B::default() } else { postcard::from_bytes(rest).ok()? }))

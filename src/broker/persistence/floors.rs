@@ -1,4 +1,5 @@
-//! The stored pins of this node's [floors](crate::custody::Floors).
+//! Saves and restores the pins of this node's [floors](crate::custody::Floors). A pin marks the position from which an
+//! origin has to keep its forwarded messages for a session.
 
 use rumormq_gossip::ReplicaId;
 
@@ -9,12 +10,14 @@ use crate::custody::Pin;
 use crate::store::{Changes, StateFile, StoreError, Table};
 use crate::topic::TopicFilter;
 
-/// The pins by client identifier, after a zero byte and before their routes. Earlier releases have written a list that is
-/// never empty, in which each pin also has its origin as a replica.
+/// The table of pins: the stream positions from which origins keep messages for a session. The key is the client
+/// identifier. The value is a zero byte, the pins, and the session's routes. Earlier releases wrote a non-empty list
+/// instead, in which each pin also names its origin's incarnation.
 const SLOTS: Table = Table("slots");
 
 impl Storage {
-    /// Adds the pins that have changed to `changes`.
+    /// Adds the changed pins to `changes`. A pin is the stream position from which an origin keeps messages for a
+    /// session.
     pub(super) fn take_floors(&self, cluster: &Cluster, changes: &mut Changes) {
         let mut floors = cluster.streams.floors();
         self.unsaved.begin(floors.unsaved());
@@ -27,7 +30,8 @@ impl Storage {
         }
     }
 
-    /// Restores the pins of the last start, and notes changes from then on.
+    /// Restores the pins (stream positions from which origins keep messages for a session), and tracks their changes
+    /// from then on.
     pub(super) fn restore_floors(&self, state: &StateFile, unreadable: &mut usize) -> Result<(), StoreError> {
         let Some(cluster) = self.context.cluster() else { return Ok(()) };
         let (mut floors, mut routes) = (cluster.streams.floors(), Vec::new());

@@ -1,4 +1,4 @@
-//! Stored forwards: messages for other nodes that may be in no other place.
+//! Saves and restores the messages that wait to be forwarded to other nodes, and may exist nowhere else.
 
 use std::collections::HashMap;
 use std::sync::Arc;
@@ -15,17 +15,20 @@ use crate::machine::clock::Clocks;
 use crate::message::Message;
 use crate::store::{Changes, StateFile, StoreError, Table};
 
-/// This node's own streams: a [`SavedBuffered`] by the destination's name and the position in the stream.
+/// The table of messages that this node has to forward: a [`SavedBuffered`] by the destination's name and the position
+/// in the stream.
 pub(super) const BUFFERED: Table = Table("buffered");
-/// Inherited streams: a [`SavedBuffered`] by the [`StreamName`] and the position in the stream.
+/// The table of messages that this node forwards on behalf of an unreachable or ended origin: a [`SavedBuffered`] by
+/// the [`StreamName`] and the position in the stream.
 pub(super) const INHERITED: Table = Table("inherited");
 
-/// The runs of this node's own streams, with keys like those of [`BUFFERED`].
+/// The table of the paged-out parts (runs) of this node's streams to other nodes, with keys like those of [`BUFFERED`].
 pub(super) const BUFFERED_RUNS: Table = Table("buffered_runs");
-/// The runs of inherited streams, with keys like those of [`INHERITED`].
+/// The table of the paged-out parts (runs) of streams taken over from other origins, with keys like those of
+/// [`INHERITED`].
 pub(super) const INHERITED_RUNS: Table = Table("inherited_runs");
 
-/// How a message waits for a node.
+/// The saved entry of a message that waits to be forwarded to another node.
 #[derive(Serialize, Deserialize)]
 pub(super) struct SavedBuffered {
     /// The number of the message in [`MESSAGES`](super::sessions::MESSAGES).
@@ -33,7 +36,8 @@ pub(super) struct SavedBuffered {
     /// The stamp of the message if it was retained.
     retained: Option<u64>,
     since_ms: u64,
-    /// The number of the publish. It follows the other fields, for release a0e3e2a has not written it.
+    /// The origin's number for the publish. It is encoded separately after the other fields, because release a0e3e2a
+    /// did not write it.
     #[serde(skip)]
     number: Option<u64>,
 }
@@ -84,7 +88,8 @@ impl Storage {
         changes.set(table, &key, saved.map(|saved| write(&(&saved, saved.number))));
     }
 
-    /// Restores the messages that wait for other nodes. Those of the node's own streams belong to its last start.
+    /// Restores the messages that wait to be forwarded to other nodes. Messages published on this node get
+    /// `last_start`, the previous incarnation, as their origin.
     pub(super) fn restore_forwards(
         &self,
         state: &StateFile,
@@ -93,7 +98,7 @@ impl Storage {
         unreadable: &mut usize,
     ) -> Result<(), StoreError> {
         let (Some(cluster), clocks) = (self.context.cluster(), Clocks::read()) else { return Ok(()) };
-        // A message is deleted before the entry, so it may be missing.
+        // A message is deleted from the disk before the entries that refer to it, so it may be missing.
         let forward = |saved: SavedBuffered| {
             Some(messages.get(&saved.message)?.clone()).map(|it| saved.into_forward(it, clocks))
         };

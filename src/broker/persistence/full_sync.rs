@@ -1,4 +1,4 @@
-//! Collects the whole state of a node, one part with each batch, for another node that has nothing of it yet.
+//! Collects the whole state of this node for a new keeper, one part with each batch of changes.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -11,15 +11,16 @@ use crate::cluster::copies::CopyScope;
 /// How many whole sessions are collected for one batch. Clients wait while they are collected.
 const SESSIONS_MAX: usize = 1000;
 
-/// The state that another node has still to get. A session that changes meanwhile is sent at once, as a whole.
+/// The part of this node's state that a new keeper has still to get. A session that changes meanwhile is sent at once,
+/// as a whole.
 #[derive(Default)]
 pub struct FullSync {
     left: Vec<Arc<Client>>,
-    /// Whether stored forwards are left.
+    /// Whether the keeper has still to get some of the messages that wait here for other nodes.
     has_forwards: bool,
-    /// Whether the node also gets the copies that are passed on.
+    /// Whether the keeper also gets the replicas of other nodes that this node passes on.
     passes_on: bool,
-    /// Whether the disk gets all of it again, too.
+    /// Whether all sessions are also written to the disk again, not only sent to the keeper.
     rewrites: bool,
 }
 
@@ -34,7 +35,7 @@ impl FullSync {
         self.left.len()
     }
 
-    /// Lets the disk get the sessions again that it has already.
+    /// Makes the full sync also rewrite the sessions that the disk has already.
     pub fn with_disk(self) -> FullSync {
         FullSync { rewrites: true, ..self }
     }
@@ -47,7 +48,8 @@ impl FullSync {
         self.passes_on
     }
 
-    /// Calls `resend` if forwards are left. It returns whether that is still so.
+    /// Calls `resend` if the keeper still lacks messages that wait for other nodes. `resend` returns whether more are
+    /// left.
     pub(super) fn resend_forwards(&mut self, resend: impl FnOnce() -> bool) {
         self.has_forwards = self.has_forwards && resend();
     }
@@ -59,8 +61,8 @@ impl FullSync {
 }
 
 impl Storage {
-    /// Begins to collect this part of the state with the next batches. From now on its changes are noted, if they were
-    /// not before.
+    /// Begins to send all state within `scope` to a new keeper, spread over the next batches. Turns on change tracking
+    /// for that scope if it was off.
     pub fn begin_full_sync(&self, scope: CopyScope) -> FullSync {
         if scope == CopyScope::Wills {
             self.unsaved.notes_wills.store(true, Ordering::Relaxed);
@@ -72,7 +74,7 @@ impl Storage {
         }
         self.unsaved.sessions.begin_sync();
         self.unsaved.batches.begin_resend();
-        // A session that a client opens from now on is noted by itself.
+        // A session that opens after this listing marks itself as changed, so the keeper gets it, too.
         let left: Vec<_> = self.sessions.clients().collect();
         for client in left.iter().filter(|client| !client.is_asleep()) {
             self.tie_to_copy(client, &mut client.lock());

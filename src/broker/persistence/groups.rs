@@ -1,5 +1,5 @@
-//! The shared subscriptions that have members on other nodes. If such a node is away after a restart of the whole
-//! cluster, no other node can tell of its members, and their messages have to wait nevertheless.
+//! Saves which shared subscriptions have members on other nodes. If such a node stays down after a restart of the whole
+//! cluster, no other node knows its members, but messages still have to wait for them.
 
 use std::collections::BTreeSet;
 use std::sync::atomic::Ordering;
@@ -12,10 +12,11 @@ use crate::custody::Phase;
 use crate::store::{Changes, StateFile, StoreError, Table};
 use crate::topic::SubscriptionFilter;
 
-/// The key is a shared subscription. The value is empty.
+/// The table of groups that have members on other nodes. The key is the shared subscription, and the value is empty.
 const GROUPS: Table = Table("groups");
 
-/// The groups on disk. No other lock is taken while one of these is held.
+/// The groups that the disk lists as having members on other nodes, and the groups to check again. No other lock is
+/// taken while either lock is held.
 #[derive(Default)]
 pub(super) struct SavedGroups {
     saved: Mutex<BTreeSet<SubscriptionFilter>>,

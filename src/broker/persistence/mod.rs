@@ -1,12 +1,16 @@
-//! The state that the broker keeps on disk and restores at its next start: sessions, retained messages, and delayed
+//! Saves sessions, retained messages and delayed messages on disk, and restores them when the node restarts.
+//!
+//! For example, node A queues a QoS 1 message on `cmd/7` for the offline client `pump-7`. The next *batch*, a set of
+//! changes that are saved together, takes the message to A's disk and to A's keeper B. Then the publisher gets its
+//! PUBACK.
+//!
+//! The broker serves from memory, except for the paged-out parts ([runs](crate::backlog)) of long backlogs. It notes
+//! what changes (`Unsaved`). The saver task regularly collects these changes ([`Storage::take_unsaved`]) and writes
+//! them in one batch, so the disk has a recent and consistent state. Without a saver, nothing is noted.
+//!
+//! While all publishers of new messages still wait for their subscribers' acknowledgements, a batch leaves these
+//! messages out. It then stores the sessions, and the positions in other nodes' streams, as they were before these
 //! messages.
-//!
-//! The broker serves from memory, but for the [runs](crate::backlog) of long queues. It notes what changes (`Unsaved`). A writer regularly collects these changes
-//! ([`Storage::take_unsaved`]) and writes them in one batch, so the disk has a recent and consistent state of
-//! everything. Without a writer, nothing is noted.
-//!
-//! While all publishers of new messages still wait for their subscribers, a batch leaves these messages out. It then has
-//! the state from before them, with the positions in other nodes' streams from before them.
 
 mod batches;
 mod bundles;
@@ -60,13 +64,13 @@ use sessions::UnsavedSessions;
 use shares::{CopiedJobs, RestoredShare};
 use wills::OrphanedWills;
 
-/// Operators' decisions about clients. The value is the stamp (8 bytes, little endian), followed by the value in the
-/// replicated set.
+/// The table of operators' access entries, such as bans. The value is the entry's timestamp (8 bytes, little endian),
+/// followed by its value in the replicated set.
 const ACCESS: Table = Table("access");
 /// Delayed messages: a [`SavedDelayed`] by number.
 const DELAYED: Table = Table("delayed");
 
-/// The changes for the disk and for other nodes, and the copies of other nodes' sessions.
+/// Collects this node's changes for its disk and its keeper, and holds the replicas of other nodes.
 pub struct Storage {
     context: Arc<BrokerContext>,
     router: Arc<Router<Subscriber>>,
@@ -77,9 +81,9 @@ pub struct Storage {
     unsaved: Unsaved,
     /// Clients whose output waits until a change is stored.
     pub gate: Arc<DurabilityGate>,
-    /// The stored sessions that sleep.
+    /// Bookkeeping for the persistent sessions of offline clients that are packed to save memory.
     pub sleepers: Arc<Sleepers>,
-    /// Sessions of other nodes.
+    /// The replicas that this node holds as the keeper of other nodes.
     copies: CopiedStates,
     orphaned_wills: OrphanedWills,
 }
@@ -112,7 +116,7 @@ impl Storage {
         }
     }
 
-    /// Notes the value that a key has in the set of operators' decisions about clients.
+    /// Marks a changed access entry, such as a ban, for the next write to disk. `None` removes the key.
     pub(super) fn note_access(&self, key: &[u8], entry: Option<&Entry>) {
         self.context.activity.note();
         if self.unsaved.has_disk.load(Ordering::Relaxed) {
@@ -124,25 +128,26 @@ impl Storage {
 /// The changes since the last write.
 #[derive(Default)]
 struct Unsaved {
-    /// Whether changes are noted.
+    /// Whether changes are tracked for saving. That starts when the node has a disk, or replicates its sessions.
     is_on: AtomicBool,
-    /// Whether at least wills are noted, for a node that gets nothing else.
+    /// Whether wills are tracked even if other changes are not, because the keeper's replica has only wills.
     notes_wills: AtomicBool,
-    /// Whether there is a disk. Retained messages are noted only for a disk, because other nodes need no copy of them.
+    /// Whether the node has a disk. Retained messages are tracked only for a disk, because the keeper has them anyway.
     has_disk: AtomicBool,
     retained: retained::SavedRetained,
-    /// The changed decisions of operators about clients. `None` stands for a key that has no value any more.
+    /// The access entries, such as bans, that have changed since the last write. `None` stands for a removed key.
     access: Mutex<HashMap<Box<[u8]>, Option<Entry>>>,
     sessions: UnsavedSessions,
     positions: SavedPositions,
     batches: Batches,
     groups: groups::SavedGroups,
-    /// The new blocks of the batch that is being collected.
+    /// The new blocks of message bodies, by name, that go to the keeper with the batch that is being collected.
     for_keeper: Mutex<Vec<(u64, Bytes)>>,
-    /// Restored messages for shared subscriptions whose origins had a copy.
+    /// Messages of shared subscriptions in restored sessions that their origins also held, and may have given to other
+    /// members since.
     restored_shares: Mutex<Vec<RestoredShare>>,
     restored_jobs: Mutex<CopiedJobs>,
-    /// The calls that wait until all changes so far are stored.
+    /// The callbacks to run when all changes so far are stored.
     awaited: Mutex<Vec<WhenStored>>,
     /// Read-locked during changes that go into one batch, write-locked while a batch is collected.
     atomic: RwLock<()>,
@@ -158,33 +163,35 @@ struct Unsaved {
     is_short: AtomicBool,
 }
 
-/// A batch that was collected and is not stored yet.
+/// A batch of changes that was collected and is not stored yet, with the clients and nodes that wait for it.
 pub struct Saving {
-    /// Its number. The first batch has 1.
+    /// The number of the batch, counted from 1.
     pub number: u64,
     /// The other nodes that wait until the batch is written. Pass them to [`Storage::release_waiting`].
     pub origins: Waiting,
-    /// The clients that wait until the batch is safe. Pass them to [`Storage::release_waiting`] or
+    /// The clients that wait until the disk and the keeper have the batch. Pass them to [`Storage::release_waiting`] or
     /// [`Storage::give_up_waiting`].
     pub waiting: Waiting,
     /// The value for [`Storage::handle_stored`], once the batch is stored.
     pub stored: Stored,
-    /// The changes that only the keeper gets, encoded: the copies that are passed on, and sessions that the disk has already.
+    /// Encoded changes for the keeper only: other nodes' replicas that this node passes on, and sessions that the disk
+    /// has already.
     pub passed_on: Vec<u8>,
-    /// Whether the keeper lacked a part of these copies before this batch.
+    /// Whether, before this batch, the keeper still lacked a part of the other nodes' replicas that this node passes
+    /// on.
     pub is_passing: bool,
-    /// The new blocks, by their names. The keeper gets them with their runs.
+    /// The new blocks of message bodies, by name. The keeper gets them with the backlog entries that refer to them.
     pub blocks: Vec<(u64, Bytes)>,
 }
 
-/// The progress that counts once a batch is stored.
+/// The bookkeeping to do once a batch of changes is stored: positions to confirm to other nodes, and callbacks to run.
 #[derive(Default)]
 pub struct Stored {
-    /// How far the stored sessions are in the streams of other nodes.
+    /// For each origin, the position in its stream of forwarded messages that the saved sessions have reached.
     positions: BTreeMap<ReplicaId, StreamPosition>,
     /// The number of changes in the batch.
     count: usize,
-    /// The calls that have waited for the batch.
+    /// The callbacks to run when the batch is stored.
     awaited: Vec<WhenStored>,
 }
 
@@ -196,7 +203,7 @@ impl Stored {
         self.awaited.extend(next.awaited);
     }
 
-    /// Returns whether a call waits for the batch.
+    /// Returns whether any callback waits for the batch to be stored.
     pub fn is_awaited(&self) -> bool {
         !self.awaited.is_empty()
     }
@@ -217,7 +224,7 @@ impl Unsaved {
         self.collected.fetch_add(count, Ordering::Relaxed);
     }
 
-    /// Adds the changed decisions of operators to `changes`.
+    /// Adds the access entries, such as bans, that have changed since the last call to `changes`.
     fn take_access(&self, changes: &mut Changes) {
         let entries = {
             let mut changed = self.access.lock();
@@ -247,28 +254,29 @@ impl Storage {
         self.unsaved.notes_wills()
     }
 
-    /// Returns the number of the batch that gets the changes so far.
+    /// Returns the number of the next batch, which will save all changes made so far.
     pub(super) fn next_batch(&self) -> u64 {
         self.unsaved.batch.load(Ordering::Relaxed) + 1
     }
 
-    /// Puts all changes until the guard is dropped into one batch.
+    /// Returns a guard that delays the collection of changes, so that all changes made under it are saved in one batch.
     pub(super) fn begin_atomic_change(&self) -> Option<RwLockReadGuard<'_, ()>> {
         self.unsaved.is_on().then(|| self.unsaved.atomic.read())
     }
 
-    /// Handles a stored batch: other nodes may forget what they have sent for it.
+    /// Handles a batch that is now stored: lets the origins drop the forwarded messages that it covers, and runs the
+    /// waiting callbacks.
     pub fn handle_stored(&self, stored: Stored) {
         self.unsaved.under_way.fetch_sub(stored.count, Ordering::AcqRel);
-        // Sessions that are not stored have no position that is.
+        // If this node does not save sessions, it has no saved stream positions to confirm.
         if let Some(cluster) = self.context.cluster().filter(|_| self.unsaved.is_on()) {
             cluster.streams.handle_stored(&stored.positions);
         }
         stored.awaited.into_iter().for_each(|then| then());
     }
 
-    /// Calls `then` when the present state is on disk, and on another node if that has a copy. If nothing is stored, or
-    /// the disk fails, this is now.
+    /// Calls `then` when the present state is on disk, and on the keeper if there is one. Calls it at once if this node
+    /// saves nothing, or the disk fails.
     pub(super) fn when_stored(&self, then: WhenStored) {
         if !self.unsaved.is_on() || self.is_disk_failing() {
             return then();
@@ -280,7 +288,8 @@ impl Storage {
     /// Notes whether the disk works. After a failure, QoS 1 and 2 publishes that need the disk are refused until a
     /// write succeeds.
     pub fn note_disk(&self, works: bool) {
-        // In this order, no publish is accepted whose acknowledgement does not wait.
+        // Refuse publishes while the settings below change. Otherwise one could be acknowledged without waiting for the
+        // disk.
         self.unsaved.is_failing.store(true, Ordering::Release);
         self.context.cluster().inspect(|cluster| cluster.streams.floors().lacks_disk = !works);
         self.gate.note_disk(works);
@@ -294,7 +303,8 @@ impl Storage {
         self.let_publishers_wait();
     }
 
-    /// Lets publishers wait until their messages for unreachable nodes are safe, if there is anything to wait for.
+    /// Makes publishers wait until their messages for unreachable nodes are saved, if there is a disk or a keeper to
+    /// save them.
     fn let_publishers_wait(&self) {
         if let Some(cluster) = self.context.cluster() {
             cluster.streams.wait_for_storage(self.gate.is_on());
@@ -307,7 +317,7 @@ impl Storage {
         self.unsaved.is_failing.load(Ordering::Relaxed)
     }
 
-    /// Notes whether the volume is nearly full. Then publishes are refused as if it failed.
+    /// Records whether the disk is nearly full. While it is, publishes are refused as after a disk failure.
     pub fn note_short_of_space(&self, is_short: bool) {
         self.unsaved.is_short.store(is_short, Ordering::Relaxed);
     }
@@ -332,8 +342,9 @@ impl Storage {
         is_stored.recv_timeout(limit).is_ok() && !self.is_disk_failing()
     }
 
-    /// Returns whether a QoS 1 or 2 publish is refused because the disk fails. This is so if it is retained, or if a
-    /// stored session would get it.
+    /// Returns whether to refuse a QoS 1 or 2 publish because the disk fails or is nearly full. That applies if the
+    /// message has to be saved: it is retained, or is for a persistent session, a group's backlog, a queue, an SQL rule
+    /// or a history.
     #[cold]
     pub(super) fn refuses_unsavable(&self, retain: bool, matches: &Match<Subscriber>) -> bool {
         let is_stored = |subscriber: &Subscriber| subscriber.lock().is_stored();

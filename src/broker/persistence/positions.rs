@@ -1,4 +1,5 @@
-//! How far the stored sessions are in the streams of other nodes. After a crash the streams continue from there.
+//! Saves how far this node has applied each origin's stream of forwarded messages to its persistent sessions. After a
+//! crash, the streams continue from there.
 
 use std::collections::BTreeMap;
 
@@ -43,7 +44,7 @@ fn with_some(positions: &BTreeMap<ReplicaId, StreamPosition>) -> BTreeMap<Replic
 }
 
 impl Storage {
-    /// Makes the streams of other nodes continue from the positions of the stored sessions.
+    /// Makes the streams of other nodes continue from the positions of the persistent sessions.
     pub(super) fn restore_positions(
         &self,
         state: &StateFile,

@@ -1,4 +1,4 @@
-//! Restores the state that an earlier start of the node has left on disk.
+//! Restores the state that an earlier incarnation of the node has left on disk.
 
 use std::collections::{BTreeMap, HashMap};
 use std::sync::Arc;
@@ -22,11 +22,11 @@ use crate::store::{PackedMap, StateFile, StoreError, Table};
 
 /// A session from the disk.
 pub struct RestoredSession {
-    /// Its number in the keys of its entries.
+    /// The number that identifies the session in the keys of its store entries.
     pub number: u64,
-    /// Its state.
+    /// The session's state and messages.
     pub image: SessionImage,
-    /// Whether it may have used packet identifiers that the disk does not know.
+    /// Whether the session may have sent messages with packet identifiers that were not saved, and so has to skip some.
     pub reserves_ids: bool,
     /// Whether any part of the disk's state is damaged.
     pub is_damaged: bool,
@@ -34,17 +34,17 @@ pub struct RestoredSession {
     pub now: Instant,
 }
 
-/// Makes a session from the disk a session of the node.
+/// A callback that adds a session read from the disk to the node's live sessions.
 type Install<'a> = &'a dyn Fn(RestoredSession) -> Result<(), MalformedSession>;
 
 /// The number of restored entries.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Restored {
-    /// Sessions.
+    /// The number of restored sessions.
     pub sessions: usize,
-    /// Retained messages.
+    /// The number of restored retained messages.
     pub retained: usize,
-    /// Delayed messages.
+    /// The number of restored delayed messages.
     pub delayed: usize,
     /// Entries that cannot be decoded. They are left out.
     pub unreadable: usize,
@@ -57,9 +57,9 @@ type SavedEntry = (Vec<u8>, Vec<u8>, Stamp);
 type Messages = BTreeMap<u64, QueuedMessage>;
 
 impl Storage {
-    /// Restores the state that an earlier start has left, and notes changes from then on. Call this after
+    /// Restores the state that an earlier incarnation has saved, and tracks changes from then on. Call this after
     /// `Broker::join` and before the node communicates with others. `configure` is called as soon as the cluster's
-    /// configuration is back, because its rules and limits decide what is kept of the rest.
+    /// configuration is restored, because its rules and limits decide how much of the remaining state is kept.
     ///
     /// # Errors
     /// The file cannot be read.
@@ -151,7 +151,8 @@ impl Storage {
         self.restore_forwards(state, last_start.as_ref(), &messages, unreadable)?;
         self.restore_shares(state, &messages, unreadable, clocks)?;
         drop(messages);
-        // One session at a time is decoded, and most fall asleep at once.
+        // To save memory, sessions stay encoded here and are decoded one at a time. Most are packed again once
+        // installed.
         let (heads, runs) = (packed(state, SESSIONS)?, packed(state, RUNS)?);
         let sessions: Vec<u64> = heads.from(&[]).filter_map(|head| read_number(head.key)).collect();
         *unreadable += heads.len() - sessions.len();

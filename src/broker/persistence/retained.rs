@@ -1,4 +1,5 @@
-//! Stored retained messages, and the tombstones of cleared ones. Only a disk gets them: all other nodes have their own.
+//! Saves retained messages, and the tombstones of cleared ones, on disk. They are not sent to the keeper, because every
+//! node has them.
 
 use std::collections::{HashMap, HashSet};
 use std::sync::atomic::Ordering;
@@ -14,13 +15,13 @@ use crate::codec::packet::QoS;
 use crate::machine::clock;
 use crate::store::{Changes, StateFile, StoreError, Table};
 
-/// The key is the topic. The value is the stamp (8 bytes, little endian), followed by the value in the replicated set. A
-/// tombstone has only the stamp.
+/// The key is the topic. The value is the stamp (8 bytes, little endian), followed by the value in the replicated set.
+/// A tombstone has only the stamp.
 const RETAINED: Table = Table("retained");
 /// The time between two searches for stored tombstones that the replicated set has no longer.
 const SWEEP_EVERY: Duration = Duration::from_secs(600);
 
-/// The changes that are not stored yet. No other lock is taken under this one.
+/// The changes of retained messages that are not on disk yet. No other lock is taken under this one.
 #[derive(Default)]
 pub(super) struct SavedRetained(Mutex<Pending>);
 
@@ -28,9 +29,9 @@ pub(super) struct SavedRetained(Mutex<Pending>);
 struct Pending {
     /// The new value by topic. `None` stands for a topic of which nothing is to be stored.
     changed: HashMap<Box<[u8]>, Option<Change>>,
-    /// When they are to be written.
+    /// When the pending changes have to be written to disk. `None` if there are none.
     due: Option<Instant>,
-    /// How long a message with QoS 0 may wait.
+    /// How long a retained message with QoS 0 may wait before it is written to disk.
     qos0_wait: Duration,
     /// The topics with a tombstone on disk.
     cleared: HashSet<Box<[u8]>>,
@@ -70,7 +71,7 @@ impl Storage {
         (pending.qos0_wait, pending.due) = (time, pending.due.map(|_| clock::beginning()));
     }
 
-    /// Notes the entry that a topic has in the replicated set.
+    /// Marks a topic's new retained message, or its tombstone, to be written to disk.
     pub(in crate::broker) fn note_retained(&self, entry: &Entry) {
         if self.unsaved.has_disk.load(Ordering::Relaxed) {
             let change =
@@ -88,7 +89,7 @@ impl Storage {
         }
     }
 
-    /// Adds the changes to `changes`, if they are due.
+    /// Adds the changed retained messages to `changes`, if it is time to write them.
     pub(super) fn take_retained(&self, changes: &mut Changes, now: Instant) {
         let changed = {
             let mut pending = self.unsaved.retained.0.lock();
@@ -105,7 +106,8 @@ impl Storage {
         changed.into_iter().for_each(|(topic, change)| changes.set(RETAINED, &topic, change.map(write)));
     }
 
-    /// Notes which stored tombstones the replicated set has no longer, if it is time for that.
+    /// Marks for deletion the tombstones on disk that the replicated set has dropped. Does so at most once in
+    /// `SWEEP_EVERY`.
     pub(super) fn sweep_tombstones(&self, now: Instant) {
         let mut pending = self.unsaved.retained.0.lock();
         let is_due = now >= *pending.swept_at.get_or_insert(now) + SWEEP_EVERY;
@@ -130,7 +132,8 @@ impl Storage {
             cleared.clone().map(|(topic, ..)| topic[..].into()).collect();
         restored.retained = stored.len() - cleared.count();
         let Some(cluster) = self.context.cluster() else { return Ok(()) };
-        // Each start gives tombstones their whole time again, so those that are much older than the rest stay out.
+        // A restored tombstone gets its full lifetime again. So tombstones much older than the newest entry are not
+        // restored.
         let newest_ms = stored.iter().map(|(.., stamp)| stamp.ms()).max().unwrap_or_default();
         let oldest_ms = newest_ms.saturating_sub(cluster.sets.longest_absence().as_millis() as u64);
         let kept = stored.iter().filter(|(_, value, stamp)| !value.is_empty() || stamp.ms() >= oldest_ms);

@@ -1,4 +1,4 @@
-//! Stored runs, and the new blocks that go to the keeper with them.
+//! Saves runs, the paged-out parts of backlogs, and collects their new blocks of message bodies for the keeper.
 
 use std::sync::atomic::Ordering;
 
@@ -8,15 +8,15 @@ use crate::backlog::{Run, RunChanges, UnseenLosses};
 use crate::broker::context::Batch;
 use crate::store::{Changes, StateFile, StoreError, Table};
 
-/// Has the [`UnseenLosses`] under an empty key.
+/// The table of message losses that no operator has seen yet: one [`UnseenLosses`] under an empty key.
 const LOSSES: Table = Table("losses");
 
-/// Has the [`ClockSteps`](crate::backlog::ClockSteps) under an empty key.
+/// The table of the wall clock's jumps: one [`ClockSteps`](crate::backlog::ClockSteps) under an empty key.
 const CLOCK_STEPS: Table = Table("clock_steps");
 
 impl Storage {
-    /// Adds the changes of a backlog's runs to `changes`. A key is the backlog's name, followed by the number of the run's
-    /// first message.
+    /// Adds a backlog's new and removed runs (paged-out ranges of messages) to `changes`. A key is the backlog's name,
+    /// followed by the number of the run's first message.
     pub(super) fn put_runs(&self, changes: &mut Changes, (table, name): (Table, &[u8]), runs: RunChanges) {
         let key = |run: &Run| [name, &run.first().to_be_bytes()].concat();
         runs.removed.iter().for_each(|run| changes.remove(table, &key(run)));
@@ -30,12 +30,12 @@ impl Storage {
         }
     }
 
-    /// Returns a stored run with references to its blocks.
+    /// Decodes a run (a paged-out range of messages), and links it to the blocks that hold the message bodies.
     pub(super) fn read_run(&self, bytes: &[u8]) -> Option<Run> {
         postcard::from_bytes::<Run>(bytes).ok()?.link(&self.context.blocks)
     }
 
-    /// Lets the publisher of this turn wait for the next batch if the disk is congested.
+    /// Applies backpressure: if the disk is congested, the current publisher is acknowledged only after the next save.
     #[cold]
     pub(in crate::broker) fn wait_if_congested(&self, batch: &mut Batch) {
         if self.context.blocks.is_congested() {

@@ -21,7 +21,7 @@ pub(super) struct SavedDelayed {
 }
 
 impl SavedMessage {
-    /// Encodes what [`SavedMessage::of`] returns, with one copy of the payload.
+    /// Returns the encoding of what [`SavedMessage::of`] would return, but copies the payload only once.
     pub(super) fn write(message: &Message, clocks: Clocks) -> Vec<u8> {
         let bytes = Vec::with_capacity(message.topic().len() + message.payload().len() + 48);
         write_after(bytes, &(clocks.wall_ms, PortableMessage::borrowed(message, clocks.now)))
@@ -39,7 +39,8 @@ impl SavedMessage {
 }
 
 impl SavedDelayed {
-    /// Returns the rest of the delay. It is no longer than it was when it was written, by a clock that may have been ahead.
+    /// Returns the remaining delay in milliseconds. It never exceeds what remained at saving, even if the clock has
+    /// been set back since.
     pub(super) fn left_ms(&self, clocks: Clocks) -> u64 {
         self.due_ms.saturating_sub(clocks.wall_ms.max(self.message.saved_ms))
     }

@@ -1,9 +1,9 @@
-//! Sessions on disk. Only sessions that outlive their connection are stored.
+//! Saves persistent sessions.
 //!
-//! Each stored session has a number, which is part of the keys of its entries: its [`SessionHead`], its
-//! [progress](crate::session::image::MessageProgress), and how it has each of its messages. Each message itself is stored
-//! once. A session is noted as changed under its client's lock. It is compared with its copy on disk when a batch is
-//! collected. So a change that is noted late is written late, but not lost.
+//! Each saved session has a number, which is part of the keys of its entries: its [`SessionHead`], its
+//! [progress](crate::session::image::MessageProgress), and a reference to each of its messages. Each message itself is
+//! stored once. A session is marked as changed under its client's lock. It is compared with its saved state when a
+//! batch is collected. So a change that is marked late is written late, but not lost.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -33,21 +33,22 @@ use crate::session::saved::{Difference, SavedMessages, SavedQueued};
 use crate::session::version::Version;
 use crate::store::{Changes, Table};
 
-/// Sessions: a [`SessionHead`] and its [`ForkNotes`] by number.
+/// The table of sessions without their messages: a [`SessionHead`] and its [`ForkNotes`] by session number.
 pub(super) const SESSIONS: Table = Table("sessions");
 /// The progress of sessions with their messages, by number: a [`MessageProgress`], the [`Version`], and whether the
 /// next packet identifiers are [reserved](crate::custody::id_reserve).
 pub(super) const PROGRESS: Table = Table("progress");
-/// How sessions have their messages. The key is the session's number and the message's number in the session. The value
-/// is the number of the message in [`MESSAGES`] and a [`SavedQueued`]. For a message of a shared subscription,
-/// the origin that keeps a copy of it follows.
+/// The table that says which session has which message queued. The key is the session's number and the message's number
+/// in the session. The value is the number of the message in [`MESSAGES`] and a [`SavedQueued`]. For a message of a
+/// shared subscription, the origin that also holds the message follows.
 pub(super) const QUEUED: Table = Table("queued");
-/// The further messages of sessions: a [run](crate::backlog::Run) by the session's number and that of the run's first message.
+/// The table of sessions' paged-out messages: a [run](crate::backlog::Run) by the session's number and the number of
+/// the run's first message.
 pub(super) const RUNS: Table = Table("runs");
 /// The messages of sessions: a [`SavedMessage`] by number.
 pub(super) const MESSAGES: Table = Table("messages");
 
-/// Sessions whose copy on disk is not up to date.
+/// The sessions that have changed since they were last saved, and the bookkeeping for saving them.
 #[derive(Default)]
 pub(in crate::broker) struct UnsavedSessions {
     pub(super) changed: Arc<Mutex<Vec<Arc<Client>>>>,
@@ -55,32 +56,33 @@ pub(in crate::broker) struct UnsavedSessions {
     unneeded: Unneeded,
     /// Wills on disk that are published or no longer needed.
     wills_over: Mutex<Vec<u64>>,
-    /// The last numbers given.
+    /// The last numbers that were assigned to a session and to a message as their store keys.
     sessions: AtomicU64,
     messages: AtomicU64,
-    /// Counts the copies of the node's state that have begun.
+    /// The number of this node's current replica. It grows whenever a full sync to a keeper begins.
     series: AtomicU64,
-    /// The positions of the last batch that had the new messages.
+    /// The positions in other nodes' streams as of the last batch that included the sessions' new messages.
     positions: Mutex<Positions>,
     pub(super) bundles: Mutex<Bundles>,
 }
 
-/// How far the sessions are in the streams of other nodes.
+/// For each origin, how far its stream of forwarded messages has been applied to this node's sessions.
 type Positions = BTreeMap<ReplicaId, StreamPosition>;
 
-/// The batch for which sessions are compared.
+/// The parameters of the batch for which the changes of sessions are being collected.
 #[derive(Clone, Copy)]
 struct Collecting {
     batch: u64,
-    /// The number of the last copy of the node's state.
+    /// The number of this node's current replica. A session last sent to another replica is written in full.
     series: u64,
-    /// Whether it has the new messages.
+    /// Whether the batch includes the sessions' new messages.
     has_messages: bool,
     clocks: Clocks,
 }
 
 impl UnsavedSessions {
-    /// Links a session to its copy on disk. `known` describes a copy that exists already.
+    /// Creates the tracker of a session's saved state. `known` has the number and the messages of a session that is
+    /// already on disk; other sessions get a new number.
     pub(super) fn tie(
         &self,
         client: &Arc<Client>,
@@ -99,7 +101,7 @@ impl UnsavedSessions {
         self.series.fetch_add(1, Ordering::Relaxed);
     }
 
-    /// Returns the number of the last copy of the node's state.
+    /// Returns the number of this node's current replica, which grows whenever a full sync to a keeper begins.
     pub(super) fn series(&self) -> u64 {
         self.series.load(Ordering::Relaxed)
     }
@@ -114,7 +116,7 @@ impl UnsavedSessions {
         self.changed.lock().len()
     }
 
-    /// Notes that the numbers up to these are in use.
+    /// Makes newly assigned session and message numbers start above these, which are in use on the disk.
     pub(super) fn skip_to(&self, session: u64, message: u64) {
         self.sessions.fetch_max(session, Ordering::Relaxed);
         self.messages.fetch_max(message, Ordering::Relaxed);
@@ -124,7 +126,8 @@ impl UnsavedSessions {
         &self.unneeded
     }
 
-    /// Returns how a session has a message, as a value in [`QUEUED`]. Writes the message itself if it has to be written.
+    /// Encodes a session's reference to a queued message, as a value in [`QUEUED`]. Adds the message itself to
+    /// `changes` if it is not saved yet.
     fn write_queued(&self, changes: &mut Changes, queued: &QueuedMessage, clocks: Clocks) -> Vec<u8> {
         let how = (self.put_message(changes, &queued.message, clocks), SavedQueued::of(queued));
         match queued.token.as_ref().and_then(|token| token.origin()) {
@@ -168,13 +171,13 @@ impl UnsavedSessions {
 }
 
 impl Storage {
-    /// Stores the session of `client`, whose lock `state` is, if it outlives its connection.
+    /// Marks the session of `client` to be saved, if it is persistent. `state` is the client's locked state.
     pub(in crate::broker) fn keep_stored(&self, client: &Arc<Client>, state: &mut ClientState) {
         self.tie_to_copy(client, state);
         state.note_record_unsaved();
     }
 
-    /// Links a restored session to its copy on disk, which has this number.
+    /// Connects a restored session to its entries on disk, whose keys have `number`, so that later changes update them.
     pub(in crate::broker) fn tie_to_restored(
         &self,
         client: &Arc<Client>,
@@ -185,10 +188,12 @@ impl Storage {
         state.stored_copy = Some(self.unsaved.sessions.tie(client, &self.sleepers, Some((number, saved))));
     }
 
-    /// Like [`Storage::keep_stored`], for a session that has not changed.
+    /// Starts to track a session for saving: all of a persistent session, otherwise only its will. Unlike
+    /// [`Storage::keep_stored`], does not mark it as changed.
     pub(in crate::broker) fn tie_to_copy(&self, client: &Arc<Client>, state: &mut ClientState) {
         let is_will_only = state.record.expiry.is_zero() || !self.unsaved.is_on();
-        // A session may begin to outlive its connection, or get a job before it has arrived.
+        // Switch from saving parts of the session to saving all of it. It may have become persistent, or have got a
+        // group's message while it was still moving here.
         if let Some(former) =
             state.stored_copy.take_if(|copy| !is_will_only && copy.parts != StoredParts::All)
         {
@@ -204,7 +209,8 @@ impl Storage {
         }
     }
 
-    /// Stores the messages that a member of a group gets from now on, also if its session is not stored.
+    /// Starts to save the messages that a client gets through shared subscriptions, even if its session is not
+    /// persistent.
     #[inline]
     pub(in crate::broker) fn tie_member(&self, client: &Arc<Client>, state: &mut ClientState) {
         if self.unsaved.is_on() && state.copy_for(true).is_none() {
@@ -213,9 +219,9 @@ impl Storage {
         }
     }
 
-    /// Collects the changes of sessions. Returns how far the sessions are in the streams of other nodes, and the turns
-    /// whose deliveries are in the batch. `atomic` is released when these are known. Sleepers that only a new keeper lacks
-    /// go into `for_keeper`.
+    /// Collects the changes of sessions. Returns the sessions' positions in other nodes' streams, and the publishers'
+    /// turns (bursts of deliveries) that the batch saves. `atomic` is released when both are known. Unchanged offline
+    /// sessions that only a new keeper lacks go into `for_keeper`.
     pub(super) fn take_unsaved_sessions(
         &self,
         batch: u64,
@@ -250,7 +256,8 @@ impl Storage {
             (turns, compared.collect::<Vec<_>>())
         };
         let (positions, (turns, changed)) = match cluster {
-            // A forwarded message is in both its sessions and the stream's position, or in neither.
+            // Pause the incoming streams, so that the batch has a forwarded message both in its sessions and in the
+            // stream's position, or in neither.
             Some(cluster) => cluster.streams.hold_streams(collect),
             None => (BTreeMap::new(), collect()),
         };
@@ -275,7 +282,8 @@ impl Storage {
             with_messages.clone_from(&positions);
             return (positions, turns);
         }
-        // The turns of an earlier batch may not be settled yet.
+        // An earlier batch may have saved messages that are not confirmed yet. Never move a position back behind that
+        // batch.
         for (origin, position) in &mut settled {
             *position =
                 *with_messages.get(origin).filter(|it| it.sequence > position.sequence).unwrap_or(position);
@@ -333,27 +341,28 @@ impl Storage {
 
 /// The change of a session since it was last written.
 enum SessionChange {
-    /// The session has only taken messages in its sleep.
+    /// The session is offline and packed, and has only got new messages.
     Asleep(NewMessages),
-    /// The will of a session that is not stored, if it has changed, and its new messages of shared subscriptions.
+    /// The session is not persistent. Only its will, if changed, and its new messages of shared subscriptions are
+    /// saved.
     Unstored { will: Option<Option<SavedWill>>, jobs: Vec<Job> },
     /// The session has ended, or ends with its present connection.
     Ended(SavedMessages, Vec<Job>),
     Changed {
         difference: Difference,
         record: Option<Box<(SessionHead, ForkNotes)>>,
-        /// The version, if the progress is written.
+        /// The session's version for merges. It is set only if the delivery progress is written, too.
         version: Version,
         /// Whether the session has to skip the next packet identifiers if it is restored.
         reserves_ids: bool,
-        /// Whether nothing has changed since the session fell asleep.
+        /// Whether the session is offline and the disk has it as it is, so that only a new keeper needs it.
         is_on_disk: bool,
     },
 }
 
-/// Compares the session with its copy on disk, and returns the copy's number and the change. Returns `None` if there is
-/// no copy, or the session has to wait for the next batch. If the last copy of the node's state lacks the session, the
-/// change has all of it.
+/// Compares a session with its saved state, and returns the session's number and the change. Returns `None` if the
+/// session is not saved, or has to wait for the next batch. If the current replica lacks the session, the change
+/// contains the whole session.
 fn compare(client: &Arc<Client>, how: Collecting, context: &BrokerContext) -> Option<(u64, SessionChange)> {
     let Collecting { batch, series, has_messages, clocks } = how;
     let mut state = match client.lock_as_it_is() {
@@ -365,7 +374,8 @@ fn compare(client: &Arc<Client>, how: Collecting, context: &BrokerContext) -> Op
     };
     let has_burst = has_messages && state.session.has_burst_to_seal(&context.blocks);
     if has_burst || has_messages && state.is_awaited() && state.session.has_run_to_seal(&context.blocks) {
-        // This batch has the messages anyway, so that the seal asks for no further one.
+        // This batch saves the new messages anyway. Set the flag first, so that paging them out does not request
+        // another such batch.
         state.stored_copy.as_mut()?.needs_messages = true;
         state.note_stored_form();
         if has_burst {
@@ -438,7 +448,7 @@ fn compare(client: &Arc<Client>, how: Collecting, context: &BrokerContext) -> Op
     Some((session, SessionChange::Changed { difference, record, version, reserves_ids, is_on_disk }))
 }
 
-/// Like [`compare`], for a session of which only parts are stored.
+/// Like [`compare`], for a session of which only the will and the messages of shared subscriptions are saved.
 fn compare_unstored(
     client: &Arc<Client>,
     (state, mut copy): (&mut ClientState, Box<StoredCopy>),

@@ -1,4 +1,4 @@
-//! The backlogs of shared subscriptions.
+//! Saves and restores the backlogs of shared subscriptions.
 
 use std::collections::{BTreeMap, HashMap};
 use std::ops::RangeInclusive;
@@ -23,9 +23,11 @@ use crate::session::saved::SavedMessages;
 use crate::store::{Changes, StateFile, StoreError, Table};
 use crate::topic::SubscriptionFilter;
 
-/// A [`SavedShare`] and its place in its backlog, by number. For a [`Job`], the origin that keeps a copy of it follows.
+/// The table of messages that wait for groups: a [`SavedShare`] and its position in the backlog, by entry number. For a
+/// [`Job`], the origin that also holds the message follows.
 pub(super) const SHARES: Table = Table("shares");
-/// The runs of the backlogs, by the shared subscription and the place of the run's first message.
+/// The table of the paged-out parts (runs) of groups' backlogs, by the shared subscription and the position of the
+/// run's first message.
 pub(super) const SHARED_RUNS: Table = Table("shared_runs");
 
 #[derive(Serialize, Deserialize)]
@@ -44,14 +46,16 @@ pub(super) struct RestoredShare {
     pub messages: Vec<(u64, u64)>,
 }
 
-/// A message that a member has whose session is not stored. It is stored as if it were in its group's backlog.
+/// A group's message that was given to a member without a persistent session. It is saved as if it were still in the
+/// group's backlog.
 pub(super) struct Job {
     number: u64,
     kept: SharedMessage,
     origin: Option<u64>,
 }
 
-/// The places of stored [`Job`]s of which other nodes had a copy, each with that origin.
+/// The saved [`Job`]s (group messages given to members) that their origins also held, as pairs of backlog position and
+/// origin.
 #[derive(Default)]
 pub(super) struct CopiedJobs(Vec<(u64, u64)>);
 
@@ -60,7 +64,7 @@ pub(super) struct CopiedJobs(Vec<(u64, u64)>);
 pub(super) struct StoredGroups(BTreeMap<SubscriptionFilter, StoredGroup>, CopiedJobs);
 
 impl CopiedJobs {
-    /// Returns the places of the jobs that these origins have given to other members, in order.
+    /// Returns the sorted backlog positions of the messages from `origins`, which have given them to other members.
     fn of(&self, origins: &[u64]) -> Vec<RangeInclusive<u64>> {
         let theirs = self.0.iter().filter(|(_, origin)| origins.contains(origin));
         let mut places: Vec<_> = theirs.map(|(place, _)| *place..=*place).collect();
@@ -69,7 +73,7 @@ impl CopiedJobs {
     }
 }
 
-/// Returns the jobs that a session has got since the last call.
+/// Returns the messages that a session has got through shared subscriptions since the last call, for saving.
 pub(super) fn take_jobs(
     session: &mut Session,
     saved: &mut SavedMessages,
@@ -88,7 +92,8 @@ pub(super) fn take_jobs(
 }
 
 impl StoredGroups {
-    /// Adds an entry of [`SHARES`]. Returns `None` if it cannot be read, and otherwise the number that is not needed.
+    /// Decodes and adds an entry of [`SHARES`]. Returns `None` if it is unreadable. Otherwise returns the number of an
+    /// entry to delete, if any: a duplicate, or one whose message is gone.
     pub fn add_message(
         &mut self,
         key: &[u8],
@@ -99,7 +104,7 @@ impl StoredGroups {
             (read_number(key)?, postcard::take_from_bytes(value).ok()?);
         let (place, origin): (u64, Option<u64>) = if rest.is_empty() { (0, None) } else { read_both(rest)? };
         self.1.0.extend(origin.map(|origin| (place, origin)));
-        // A message is deleted before the entry, so it may be missing.
+        // A message is deleted from the disk before the entries that refer to it, so it may be missing.
         let Some(message) = message(saved.message) else { return Some(Some(number)) };
         let entry = GroupEntry::new(message, saved.key, if place > 0 { place } else { number });
         let group = self.0.entry(SubscriptionFilter::parse(&saved.share).ok()?).or_default();
@@ -112,7 +117,7 @@ impl StoredGroups {
         Some(())
     }
 
-    /// Returns the places of all messages, in order.
+    /// Returns the backlog positions of all messages of all groups, as sorted ranges.
     pub fn places(&self) -> Vec<RangeInclusive<u64>> {
         let of_run = |run: &Run| match run.last() - run.first() < run.count() as u64 {
             true => vec![run.first()..=run.last()],
@@ -136,8 +141,8 @@ impl StoredGroups {
         }
     }
 
-    /// Gives each backlog to `add`. Until the other nodes have forgotten members that are away, a group that this node
-    /// does not know may still have members there.
+    /// Passes each group's backlog to `add`, and lets it wait for a member until down nodes are forgotten. Such a node
+    /// may have members that this node does not know of.
     pub fn install(
         self,
         cluster: &Cluster,
@@ -155,8 +160,8 @@ impl StoredGroups {
 }
 
 impl Storage {
-    /// Drops the restored messages of shared subscriptions whose origins are these. They have noticed the end of this
-    /// node's last start, and have chosen other members.
+    /// Drops the restored messages of shared subscriptions that came from `origins`. Those nodes saw this node go down,
+    /// and have given the messages to other members.
     pub(crate) fn drop_restored_shares(&self, origins: &[u64]) {
         let jobs = std::mem::take(&mut *self.unsaved.restored_jobs.lock()).of(origins);
         self.context.cluster().inspect(|it| it.shared.with_backlogs(|it| it.remove_places(&jobs, |_| false)));
@@ -165,7 +170,8 @@ impl Storage {
             let numbers =
                 messages.iter().filter(|(_, origin)| origins.contains(origin)).map(|(number, _)| *number);
             let mut state = client.lock();
-            // After a merge, the numbers may be those of other messages.
+            // Skip a session that was used or merged since the restore: after a merge, the numbers may name other
+            // messages.
             if state.record.lineage.ancestry.is_as_restored() {
                 state.session.remove_numbers(&numbers.collect::<Vec<_>>());
                 state.note_unsaved();

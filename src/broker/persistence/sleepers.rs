@@ -1,7 +1,8 @@
-//! Puts the new messages of sleepers into a batch in turns, before the rest of it is collected.
+//! Adds the new messages of sleepers (packed offline sessions) to a batch in small steps, before the rest of the batch
+//! is collected.
 //!
-//! No stream delivers while a batch is collected, so a publish to a whole fleet would stop them all for that long. A message
-//! may go in earlier: the batch is written as a whole, and its positions in the streams are read later.
+//! No incoming stream delivers while a batch is collected, so a publish to a whole fleet would stall all streams.
+//! Adding a message early is safe: the batch is written as a whole, and its stream positions are read later.
 
 use std::sync::Arc;
 
@@ -10,19 +11,20 @@ use crate::broker::client::Client;
 use crate::machine::clock::Clocks;
 use crate::store::Changes;
 
-/// The changed sessions at which one turn looks.
+/// How many changed sessions are examined before the task yields to others.
 const TURN: usize = 256;
 
 impl Storage {
-    /// Adds the new messages of sleepers to `changes`, which have to go to [`Storage::take_unsaved`] next.
+    /// Adds the new messages of packed offline sessions to `changes`. Pass `changes` to [`Storage::take_unsaved`] next.
     pub async fn bundle_sleepers(&self, changes: &mut Changes) {
         if self.sleepers.counts().loose_bytes == 0 {
             return;
         }
-        // The sessions of a forward that is being delivered would all come too late.
+        // Let forwarded messages that are being delivered reach all their sessions, or this pass would miss those
+        // sessions.
         self.context.cluster().inspect(|cluster| cluster.streams.await_deliveries());
         let (unsaved, mut passed) = (&self.unsaved.sessions, 0);
-        // Publishers may list sessions again as fast as they are taken.
+        // Bound the loop, because publishers may mark sessions as changed as fast as it handles them.
         for _ in 0..=self.sessions.registry().len() / TURN {
             let clocks = Clocks::read();
             for client in self.take_sleepers(&mut passed) {
@@ -46,9 +48,11 @@ impl Storage {
         }
     }
 
-    /// Takes a turn's sleepers from the changed sessions. The first `passed` of these stay for the collection.
+    /// Takes up to `TURN` packed offline sessions from the list of changed sessions. `passed` counts the sessions at
+    /// the front of the list that are left for the ordinary collection.
     fn take_sleepers(&self, passed: &mut usize) -> Vec<Arc<Client>> {
         let (mut changed, mut sleepers) = (self.unsaved.sessions.changed.lock(), Vec::new());
+        debug_assert!(*passed <= changed.len(), "skipped sessions have left the list of changed ones");
         for _ in 0..TURN.min(changed.len() - *passed) {
             match changed[*passed].is_asleep() {
                 true => sleepers.push(changed.swap_remove(*passed)),

@@ -1,4 +1,4 @@
-//! Decodes the entries of one session, whether they are on this node's disk or in its copy of another node.
+//! Decodes the store entries of one session, from this node's disk or from a replica of another node.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -11,7 +11,7 @@ use crate::message::{Message, QueuedMessage};
 use crate::session::image::MessageImage;
 use crate::session::saved::SavedQueued;
 
-/// A value of the table `QUEUED`.
+/// A session's saved reference to one of its messages: a value of the table `QUEUED`.
 pub(super) struct StoredQueued {
     /// The key of the message in the table `MESSAGES`.
     pub message: u64,
@@ -34,14 +34,14 @@ impl StoredQueued {
         read_both(value).map(|((message, how), origin)| StoredQueued { message, how, origin })
     }
 
-    /// Returns the message as its session has it, under this number.
+    /// Combines the saved delivery options with `message` into the session's queue entry with this number.
     pub fn into_queued(self, number: u64, message: Arc<Message>) -> Option<QueuedMessage> {
         self.how.into_queued(number, message)
     }
 }
 
 impl StoredSession<'_> {
-    /// Returns the image, and whether the session may have used packet identifiers that its entries do not have.
+    /// Returns the decoded session, and whether it may have used packet identifiers that were not saved.
     pub fn decode(self) -> Option<(SessionImage, bool)> {
         let (head, notes) = read_both(self.head)?;
         let (progress, version, reserves_ids) = read_progress(self.progress)?;

@@ -1,8 +1,8 @@
-//! The wills of clients whose node crashes, while no other node knows that they were connected. This is about clients
-//! whose sessions end with their connections, and about all clients if sessions are not copied to another node.
+//! Saves wills apart from their sessions, so that they are published if their node crashes. This covers clients without
+//! a persistent session, and all clients if sessions are not replicated.
 //!
-//! Such a will is stored when the client connects, and removed when the connection ends. A node that finds one, in its
-//! own data directory or in the copy of a lost node, publishes it unless the client has connected since.
+//! Such a will is saved when the client connects, and removed when the connection ends. A node that finds one, in its
+//! own data directory or in the replica of a lost node, publishes it unless the client has connected since.
 
 use std::time::{Duration, Instant};
 
@@ -20,7 +20,7 @@ use crate::store::{Changes, StateFile, StoreError, Table};
 
 /// A [`SavedWill`] by the number of the session.
 pub(super) const WILLS: Table = Table("wills");
-/// How long clients have to connect again after a crash.
+/// The least time that a client has to reconnect after its node restarts from a crash, before its will is published.
 const GRACE: Duration = Duration::from_secs(10);
 
 /// A client's will without its session.
@@ -61,8 +61,8 @@ impl SavedWill {
 }
 
 impl Storage {
-    /// Restores the wills that an earlier start has left, and gives their clients time to connect again. Returns the
-    /// highest number of a will.
+    /// Restores the wills that an earlier incarnation has left, and gives their clients time to connect again. Returns
+    /// the highest number of a will.
     pub(super) fn restore_wills(&self, state: &StateFile, unreadable: &mut usize) -> Result<u64, StoreError> {
         let (now, mut last) = (clock::now(), 0);
         for_each(state, WILLS, unreadable, |number, saved: SavedWill| {
@@ -74,12 +74,12 @@ impl Storage {
         Ok(last)
     }
 
-    /// Returns whether a will from the disk still waits for its time.
+    /// Returns whether any will that was restored from the disk still waits to be published.
     pub(in crate::broker) fn has_orphaned_wills(&self) -> bool {
         !self.orphaned_wills.wills.lock().is_empty()
     }
 
-    /// Drops the restored wills without a session that `goes` accepts.
+    /// Drops each will that was restored without a session and for which `goes` returns `true`.
     fn drop_orphaned_wills(&self, mut goes: impl FnMut(&OrphanedWill) -> bool) {
         for will in self.orphaned_wills.wills.lock().extract_if(.., |will| goes(will)) {
             self.unsaved.sessions.note_will_over(will.on_disk);

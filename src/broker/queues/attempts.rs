@@ -1,7 +1,7 @@
-//! The failed deliveries of one job, and what follows from them. This module is pure.
+//! Counts the failed deliveries of one job, and decides whether to retry it. This module is pure.
 //!
-//! They are a user property of the job's message. So they are wherever the job is: on the disk, with the keeper, in a
-//! backup and on the worker's node. A publisher cannot set that property, and a worker does not see it.
+//! The counts are a user property of the job's message. So they go wherever the job goes: to the disk, the keeper, a
+//! backup and the worker's node. A publisher cannot set that property, and a worker does not see it.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -15,10 +15,11 @@ use crate::suspicion::{SHORT_PAUSES, Suspicion};
 const PROPERTY: &str = "rumormq-attempts";
 /// The user property of a redelivery, with the number of earlier deliveries.
 const DELIVERY_COUNT: &str = "x-delivery-count";
-/// A job is a suspect when so many connections have ended with it in flight. One is a plain restart.
+/// A job is suspected of crashing its workers when this many connections have ended with it in flight. A single one may
+/// be an ordinary restart.
 const SUSPICIOUS_BREAKS: u32 = 2;
-/// The time for which a suspect stays alone with a silent worker, at first and at most. A worker that acknowledges in batches
-/// needs further jobs before it answers.
+/// How long a silent worker gets no other job beside one that is suspected of crashing workers, at first and at most.
+/// The time is limited, because a worker that acknowledges in batches needs further jobs before it answers.
 const ISOLATION: Backoff = Backoff::from_millis(1_000, 600_000);
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -27,7 +28,8 @@ pub(super) struct Attempts {
     pub deliveries: u32,
     /// The connections that have ended with the job in flight.
     breaks: u32,
-    /// The failures that count against the job, and those that it has shared with other jobs.
+    /// The failures that are blamed on this job. `in_company` counts the connections lost with other jobs in flight,
+    /// too.
     alone: Suspicion,
     in_company: Suspicion,
     pub last: Option<JobFailure>,
@@ -38,29 +40,30 @@ pub(super) struct Attempts {
 /// The treatment of a job after a failure.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Ruling {
-    /// It returns to its place.
+    /// The job returns at once to its former position in the queue.
     Return,
-    /// It is tried again after this time.
+    /// The job is tried again after this time.
     Pause(Duration),
-    /// Like `Pause`, from the time when another job has passed. Until then, the workers may be at fault.
+    /// The job is tried again after this time, counted from when another job has succeeded. Until then, the workers may
+    /// be at fault.
     AwaitWitness(Duration),
     DeadLetter,
 }
 
 impl Attempts {
-    /// Returns the attempts of a job.
+    /// Reads a job's record of failed deliveries from a user property of its message.
     #[inline]
     pub fn of(message: &Message) -> Attempts {
         message.user_property(PROPERTY).and_then(|text| serde_json::from_str(text).ok()).unwrap_or_default()
     }
 
-    /// Returns the message of a job with these attempts.
+    /// Returns a clone of the job's message with this record of failed deliveries as a user property.
     pub fn write(&self, message: &Message) -> Message {
         message
             .with_user_property(PROPERTY, Some(&serde_json::to_string(self).expect("numbers can be encoded")))
     }
 
-    /// Returns a message without attempts.
+    /// Returns the message without the internal user property that records failed deliveries.
     #[inline]
     pub fn clear(message: Arc<Message>) -> Arc<Message> {
         match message.user_property(PROPERTY) {
@@ -69,7 +72,8 @@ impl Attempts {
         }
     }
 
-    /// Returns the message of a job with these attempts, as a worker gets it.
+    /// Returns the job's message as a worker gets it: a redelivery has `x-delivery-count` instead of the internal
+    /// record of failures.
     #[inline]
     pub fn for_worker(&self, message: Arc<Message>) -> Arc<Message> {
         match self.deliveries {
@@ -104,8 +108,9 @@ impl Attempts {
         }
     }
 
-    /// Returns how long a worker has to be silent before it has this job together with others. That is zero unless the job is a
-    /// suspect. It doubles whenever it was too short to find the culprit.
+    /// Returns how long a worker has to be silent before it may have this job and others in flight together. That is
+    /// zero unless the job is suspected of crashing workers. It doubles with each further connection that is lost with
+    /// several jobs in flight.
     pub fn isolation(&self) -> Duration {
         match self.breaks < SUSPICIOUS_BREAKS {
             true => Duration::ZERO,
@@ -113,7 +118,8 @@ impl Attempts {
         }
     }
 
-    /// Returns the worker that gets the job only if there is no other one.
+    /// Returns the identifier hash of the worker that has last failed the job, if a retry should prefer any other
+    /// worker.
     pub fn avoided(&self) -> Option<u32> {
         matches!(self.last?, JobFailure::Refused(0x80..) | JobFailure::TooLarge | JobFailure::Overdue)
             .then_some(self.worker)

@@ -1,4 +1,4 @@
-//! The workers' side: follows their connections, sends them jobs, and acts on their answers.
+//! Runs on the workers' node: tracks the workers' connections, sends them jobs, and acts on their acknowledgements.
 
 use std::collections::{BTreeMap, HashMap, HashSet};
 use std::sync::Arc;
@@ -72,7 +72,7 @@ impl Queues {
         queue.inbox.handle_crew(crew.collect());
     }
 
-    /// Sends the jobs of a queue's inbox to its workers.
+    /// Sends the jobs that origins have passed to this node to the queue's local workers.
     pub(super) fn hand_out(&self, table: &mut Table, id: QueueId, cluster: &Cluster, batch: &mut Batch) {
         let (Queue { share, group, inbox, filter, prefix, limits, .. }, now) =
             (&mut table.queues[usize::from(id)], batch.now);
@@ -102,7 +102,8 @@ impl Queues {
             sending
         };
         inbox.hand_out(&mut table.workers, limits.prefetch, named, send, now);
-        // An answer for any queue may make room for the others.
+        // While jobs wait, serve this queue in every pass: a worker's acknowledgement for any other queue may make room
+        // for them.
         table.due.extend(inbox.waiting_since().map(|_| id));
     }
 
@@ -115,7 +116,7 @@ impl Queues {
         token: &Arc<DeliveryToken>,
         batch: &mut Batch,
     ) -> Sending {
-        // A session that 0.1.1 has stored may have been granted QoS 2.
+        // Jobs use at most QoS 1, but a session saved by release 0.1.1 may have been granted QoS 2.
         let subscription = MatchOptions { qos: subscription.qos.min(QoS::AtLeastOnce), ..subscription };
         let mut state = to.client.lock();
         if state.epoch != to.epoch || !state.session.is_ready_for(subscription.qos) {
@@ -135,7 +136,8 @@ impl Queues {
         }
     }
 
-    /// Does the periodic work for all workers and inboxes.
+    /// Does the periodic work of the workers' node: adjusts windows, enforces `ack_wait`, and asks other nodes to take
+    /// jobs that wait too long.
     pub(super) fn review_workers(&self, table: &mut Table, cluster: &Cluster, now: Instant) {
         let in_crews: HashSet<WorkerId> = table.queues.iter().flat_map(|queue| queue.inbox.crew()).collect();
         let is_served = |queue: &Queue| queue.inbox.crew().any(|id| table.workers[id].is_answering(now));
@@ -183,7 +185,8 @@ impl Queues {
 }
 
 impl Table {
-    /// Handles the ends of deliveries to a worker. Its session returns a job when the connection has ended.
+    /// Handles the outcomes of deliveries to a worker. A job that comes back neither done nor failed means that the
+    /// worker's connection has ended.
     pub fn handle_answers(
         &mut self,
         id: WorkerId,
@@ -210,7 +213,7 @@ impl Table {
         }
     }
 
-    /// Handles the end of a connection whose client has missed its Keep Alive. Its deliveries end after this.
+    /// Handles a worker that has missed its Keep Alive. This is called before the worker's session gives its jobs back.
     pub fn handle_keep_alive_missed(&mut self, client: &Arc<Client>, epoch: u64, now: Instant) {
         let is_it = |it: &WorkerConnection| Arc::ptr_eq(&it.client, client) && it.epoch == epoch;
         let Some((id, worker)) = self.workers.iter().find(|(_, it)| is_it(&it.connection)) else { return };
@@ -232,7 +235,8 @@ impl Table {
         self.workers[id].handle_end(failure);
     }
 
-    /// Disconnects a worker that has had a job for longer than its queue's `ack_wait`. MQTT has no other way to take a PUBLISH back.
+    /// Disconnects a worker that has had a job for longer than its queue's `ack_wait`. MQTT has no other way to take a
+    /// PUBLISH back.
     fn end_if_overdue(&mut self, id: WorkerId, now: Instant) {
         let worker = &self.workers[id];
         let overdue = worker.queues().find_map(|queue| {

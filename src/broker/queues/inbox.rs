@@ -1,4 +1,5 @@
-//! The jobs of one queue that are lent to this node and not sent yet, and the choice of their workers. This module is pure.
+//! Holds the jobs of one queue that origins have passed to this node, and chooses a local worker for each. This module
+//! is pure.
 
 use std::collections::VecDeque;
 use std::sync::Arc;
@@ -12,21 +13,23 @@ use super::worker::{SentJob, WorkerId, Workers};
 use crate::cluster::wire::{MemberLoad, Rebalance};
 use crate::message::{JobFailure, LeaseId, Message, ShareOutcome, TokenOrigin};
 
-/// `handle_*` take input, and `poll_*` give output. Reports go straight to the origins.
+/// The jobs of one queue that wait on this node for a local worker. `handle_*` take input, and `poll_*` give output.
+/// Outcomes are reported directly to the jobs' origins.
 pub(super) struct Inbox {
     queue: QueueId,
     jobs: VecDeque<Offered>,
     /// The connected workers, each with its index among the members of the queue's group.
     crew: Vec<(WorkerId, usize)>,
     lenders: Vec<Lender>,
-    /// Whether it has left its jobs to another node. It takes none until a worker has room.
+    /// Whether this node has given its waiting jobs back for another node's workers. It takes no more until a local
+    /// worker has room.
     has_yielded: bool,
     asked_at: Option<Instant>,
     /// Rotates the choice among workers with the same load.
     turn: usize,
 }
 
-/// A job in an inbox.
+/// A job that its origin has passed to this node, and that no worker was sent yet.
 pub(super) struct Offered {
     origin: Arc<dyn TokenOrigin>,
     lease: LeaseId,
@@ -36,18 +39,18 @@ pub(super) struct Offered {
     pub key: u64,
     isolation: Duration,
     avoided: Option<u32>,
-    /// The workers that may not read it.
+    /// The workers that were found to lack read access to the job's topic.
     denied_to: Vec<WorkerId>,
     since: Instant,
 }
 
-/// An origin that has lent jobs to this node.
+/// An origin that has sent jobs for this node's workers.
 struct Lender {
     origin: Arc<dyn TokenOrigin>,
-    /// The last lease that was accepted.
+    /// The lease (delivery attempt) of the last job that this node has accepted from the origin.
     accepted: LeaseId,
     round: u8,
-    /// The room that it knows of.
+    /// The number of jobs that the origin was last told this node's workers can take.
     told: Option<u32>,
 }
 
@@ -122,8 +125,8 @@ impl Inbox {
         self.crew = crew;
     }
 
-    /// Returns all jobs to their origins, also those that are under way. The origins send none until they are told of room
-    /// again. So the jobs that are reported meanwhile are not overtaken.
+    /// Gives all unsent jobs back to their origins, including jobs still in transit to this node. The origins send no
+    /// more until they are told of room again, so that newer jobs do not overtake the ones that fail meanwhile.
     pub fn begin_round(&mut self) {
         for lender in &mut self.lenders {
             (lender.round, lender.told) = (lender.round % LeaseId::LAST_ROUND + 1, None);
@@ -132,7 +135,7 @@ impl Inbox {
         self.jobs.drain(..).for_each(|job| job.report(ShareOutcome::Returned));
     }
 
-    /// Leaves the jobs to another node, which has said that its workers are available.
+    /// Gives the waiting jobs back to their origins, because another node has said that it has free workers.
     pub fn handle_available(&mut self) {
         if !self.jobs.is_empty() {
             self.has_yielded = true;
@@ -159,8 +162,9 @@ impl Inbox {
         messages
     }
 
-    /// Sends jobs as far as workers take them, and tells the origins of the room. `named` returns the member that has to get a
-    /// job, if the strategy names one. `send` gets a connection, its member, the job and the number of the delivery.
+    /// Sends jobs as far as workers take them, and tells the origins how many jobs the workers can take. `named`
+    /// returns the group member that has to get a job, if the strategy fixes one. `send` gets a connection, its member
+    /// index, the job and the number of the delivery.
     pub fn hand_out<C>(
         &mut self,
         workers: &mut Workers<C>,
@@ -199,7 +203,8 @@ impl Inbox {
             let first = self.turn % open.len();
             let in_turn = (first..open.len()).chain(0..first).filter(fits);
             let Some(at) = least_loaded(in_turn, |at| workers[open[at].0].load()) else {
-                // Here it would take the room of jobs that the idle workers may read.
+                // Give a job that the idle workers may not read back to its origin, or it would crowd out jobs that
+                // they may read.
                 if !job.denied_to.is_empty() {
                     self.take(next).report(ShareOutcome::Failed { failure: JobFailure::DENIED, worker: 0 });
                     continue;
@@ -210,7 +215,7 @@ impl Inbox {
                     }
                     break;
                 }
-                // The job waits for a certain worker, and the others go on.
+                // This job has to wait for a particular worker. Skip it, so that later jobs are not held up.
                 next += 1;
                 continue;
             };
@@ -243,7 +248,8 @@ impl Inbox {
         self.jobs.remove(at).expect("the job is in the inbox")
     }
 
-    /// Returns the question for the other nodes with workers, if a job has waited here for too long.
+    /// If a job has waited here for too long, returns the local workers' load, with which to ask other nodes for free
+    /// workers.
     pub fn poll_question<C>(&mut self, workers: &Workers<C>, now: Instant) -> Option<MemberLoad> {
         let since = self.waiting_since()?;
         (now >= self.asked_at.map_or(since, |at| at.max(since)) + Rebalance::PATIENCE).then(|| {
@@ -274,7 +280,7 @@ impl Inbox {
         self.crew.iter().map(|(id, _)| *id)
     }
 
-    /// Returns whether it has neither jobs nor workers.
+    /// Returns whether the queue has neither waiting jobs in this inbox nor workers on this node.
     pub fn is_unused(&self) -> bool {
         self.jobs.is_empty() && self.crew.is_empty()
     }

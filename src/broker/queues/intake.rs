@@ -23,7 +23,8 @@ impl Queues {
         batch: &mut Batch,
     ) {
         let Some(cluster) = self.context.cluster() else { return };
-        // The packet identifier of a QoS 2 publish must not be stored without its job.
+        // Only a QoS 1 job may stay unsaved while its publisher waits for a worker. The packet identifier of a QoS 2
+        // publish must not be saved without its job.
         let is_awaited = batch.waiter == Some(WaiterKind::Publisher)
             && message.qos == QoS::AtLeastOnce
             && self.storage.gate.is_on();
@@ -54,7 +55,8 @@ impl Queues {
         if let Some(lease) = LeaseId::of_copy(copy) {
             return self.mailbox.post_offer(name, Offered::new(origin, lease, message, key, batch.now));
         }
-        // A forward that 0.1.1 has stored has no lease, and hands its job over.
+        // A job forwarded by release 0.1.1 has no lease: its origin gives it up. So this node stores the job in its own
+        // queue.
         let Ok(share) = SubscriptionFilter::of_queue(name) else { return };
         self.append(&self.group(&share), message, key, batch);
         self.storage.when_stored(Box::new(move || origin.report(copy, ShareOutcome::Consumed)));

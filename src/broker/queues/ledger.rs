@@ -1,5 +1,5 @@
-//! An origin's record of one queue: which node has which job, how many more it takes, and which jobs pause. Jobs are named by
-//! their places. This module is pure.
+//! An origin's record of one queue: which node has which job, how many more jobs each node takes, and which jobs wait
+//! for a retry. A job is identified by its *place*, its position in the backlog. This module is pure.
 
 use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
@@ -10,76 +10,82 @@ use super::table::QueueId;
 use crate::backoff::Backoff;
 use crate::message::{JobFailure, LeaseId, ShareOutcome};
 
-/// The most bytes that are lent for each worker.
+/// The most bytes of unfinished jobs that an origin sends to a node, for each worker on that node.
 const BYTES_A_WORKER: usize = 16 << 20;
-/// While the jobs that pause have more bytes than this, the backlog gives out no further job.
+/// While the failed jobs that wait for a retry have more bytes than this, no new job is given out.
 const PAUSED_BYTES_MAX: usize = 16 << 20;
-/// The pauses of a job that no worker may read. Each try may cross the network.
+/// The delays between retries of a job that no worker may read. Each retry may cross the network.
 const DENIED_PAUSES: Backoff = Backoff::from_millis(1000, 3_600_000);
-/// The time over which a node's rate is measured.
+/// The period over which the jobs that a node completes are counted, to estimate its rate.
 const RATE_PERIOD: Duration = Duration::from_secs(1);
-/// The round trips from a worker's answer until its next job arrives. On a long path, a report waits for the confirmation of the last.
+/// How many round trips pass between a worker's acknowledgement and the arrival of its next job. On a long path, a
+/// node's report first waits until its previous report is confirmed.
 const ROUND_TRIPS: u32 = 3;
-/// A node without room and without jobs is tried again after so many periods, because it may have forgotten this one.
+/// A node that has reported no room and has no jobs is tried again after this many `RATE_PERIOD`s, because it may have
+/// forgotten this origin.
 const CLOSED_PERIODS: u8 = 10;
 
-/// `handle_*` take input, and `poll_*` give output.
+/// An origin's record of which node has which job of a queue, and which jobs wait for a retry. `handle_*` take input,
+/// and `poll_*` give output.
 pub(super) struct Ledger {
     queue: QueueId,
     serial: u64,
-    /// The incarnation of this node to which the borrowers report.
+    /// The incarnation of this node to which the workers' nodes report the outcomes of jobs.
     lender: Option<ReplicaId>,
     borrowers: Vec<Borrower>,
-    /// By the end of the pause, and the place.
+    /// The failed jobs that wait for a retry, by the time of the retry and their position in the backlog.
     paused: BTreeMap<(Instant, u64), PausedJob>,
-    /// The jobs whose pauses begin when another job has passed.
+    /// Failed jobs with their retry delays. A delay begins only when another job has succeeded, which shows that the
+    /// workers work.
     held: Vec<(Duration, PausedJob)>,
     paused_bytes: usize,
-    /// How often each job was denied since the workers or their rights have changed, by its place.
+    /// By backlog position, how often a job has found no worker that may read it. Reset when the workers or the access
+    /// rules change.
     denials: BTreeMap<u64, u32>,
-    /// The generation of the access rules, and the number of workers on each node.
+    /// The generation of the access rules, and the number of workers on each node. When either changes, denied jobs are
+    /// retried.
     readers: (u64, Vec<usize>),
-    /// When a job has last passed, or there was none to do.
+    /// When a job last succeeded, or the queue was last empty.
     progress_at: Instant,
     period_began: Instant,
 }
 
-/// A node with workers.
+/// An origin's record of a node with workers: the jobs sent to that node, and how many it takes.
 #[derive(Default)]
 pub(super) struct Borrower {
-    /// `None` for this node.
+    /// The node that has the workers; `None` for this node.
     node: Option<ReplicaId>,
-    /// The place and the bytes of each job that it has.
+    /// The backlog position and the size of each unfinished job that was sent to the node.
     leases: BTreeMap<LeaseId, (u64, usize)>,
     bytes: usize,
-    /// The number of jobs that its workers take, once it has told that.
+    /// How many jobs the node's workers can have at a time. `None` until the node has reported that.
     room: Option<usize>,
     round: u8,
     closed_periods: u8,
-    /// The jobs that it has done in the last period, and in the present one.
+    /// How many jobs the node has completed in the previous `RATE_PERIOD`, and in the current one.
     done: (u32, u32),
 }
 
 pub(super) struct PausedJob {
     pub place: u64,
     pub bytes: usize,
-    /// The node on which it has failed; `None` for this one.
+    /// The node on which the job has failed; `None` for this node.
     pub node: Option<ReplicaId>,
-    /// Whether the workers of that node may not read it.
+    /// Whether the job has failed because the access rules do not let the workers read it.
     pub is_denied: bool,
 }
 
-/// The jobs whose leases have ended.
+/// The backlog positions of the jobs that a workers' node has reported as done, returned unsent, or failed.
 #[derive(Debug, Default, PartialEq, Eq)]
 pub(super) struct EndedLeases {
     pub done: Vec<u64>,
     pub unsent: Vec<u64>,
-    /// Each has its failure and its worker.
+    /// The backlog position of each failed job, its failure, and the hash of the worker's client identifier.
     pub failed: Vec<(u64, JobFailure, u32)>,
 }
 
 impl Ledger {
-    /// Creates a ledger whose leases follow the one with this serial number.
+    /// Creates an empty ledger. Its leases (delivery attempts) are numbered from `serial + 1`.
     pub fn new(queue: QueueId, serial: u64, now: Instant) -> Ledger {
         Ledger {
             queue,
@@ -96,7 +102,8 @@ impl Ledger {
         }
     }
 
-    /// Returns the index of a node among the borrowers. It holds until the next tick.
+    /// Returns the index of a workers' node in `borrowers`, and adds the node if it is new. The index is valid until
+    /// the next tick.
     pub fn index_of(&mut self, node: Option<&ReplicaId>) -> usize {
         self.borrowers.iter().position(|it| it.node.as_ref() == node).unwrap_or_else(|| {
             self.borrowers.push(Borrower { node: node.cloned(), ..Borrower::default() });
@@ -108,7 +115,8 @@ impl Ledger {
         &self.borrowers[index]
     }
 
-    /// Notes that the borrower with this index gets a job.
+    /// Records that the job at backlog position `place` is sent to the node with this index. Returns the identifier of
+    /// that attempt.
     pub fn handle_lent(&mut self, index: usize, place: u64, bytes: usize) -> LeaseId {
         self.serial += 1;
         let lease = LeaseId::new(self.queue, self.serial, self.borrowers[index].round);
@@ -116,7 +124,7 @@ impl Ledger {
         lease
     }
 
-    /// Handles the reports of a node. Those on leases that have ended are ignored.
+    /// Applies a node's reports on the jobs that it was sent. A report on an attempt that has already ended is ignored.
     pub fn handle_reports(
         &mut self,
         from: Option<&ReplicaId>,
@@ -140,7 +148,8 @@ impl Ledger {
             }
         }
         if !ended.done.is_empty() {
-            // A worker may read such jobs, and was only busy.
+            // A job that was denied before has succeeded, so a worker with read access exists and was only busy. Retry
+            // the other denied jobs soon.
             if !self.denials.is_empty() && ended.done.iter().any(|place| self.denials.contains_key(place)) {
                 self.retry_denied(now + DENIED_PAUSES.first);
             }
@@ -151,7 +160,8 @@ impl Ledger {
         ended
     }
 
-    /// Does the periodic work. Returns the leases of the nodes that will not report any more, which the caller has to end.
+    /// Does the periodic work. Returns the nodes that will not report any more, each with its open leases (delivery
+    /// attempts), which the caller has to end.
     pub fn handle_tick(
         &mut self,
         me: &ReplicaId,
@@ -159,6 +169,10 @@ impl Ledger {
         now: Instant,
     ) -> Vec<(ReplicaId, Vec<LeaseId>)> {
         if now >= self.period_began + RATE_PERIOD {
+            debug_assert!(
+                self.borrowers.iter().all(|it| it.bytes == 0 || !it.leases.is_empty()),
+                "bytes are counted for a node that has no job"
+            );
             self.period_began = now;
             self.borrowers.iter_mut().for_each(Borrower::handle_period);
         }
@@ -173,7 +187,8 @@ impl Ledger {
         lost
     }
 
-    /// Lets a job pause. With `awaits_witness`, the pause begins when another job has passed, or no other can be tried.
+    /// Schedules the retry of a failed job after `pause`. With `awaits_witness`, the pause begins only when another job
+    /// has succeeded, or no other job can be tried.
     pub fn handle_paused(&mut self, job: PausedJob, pause: Duration, awaits_witness: bool, now: Instant) {
         self.paused_bytes += job.bytes;
         match awaits_witness {
@@ -182,7 +197,8 @@ impl Ledger {
         }
     }
 
-    /// Returns the pause for a job that no worker may read, or `None` if such jobs would soon hold up the others.
+    /// Returns the retry delay for a job that no worker may read. Returns `None` if so many jobs wait for a retry that
+    /// they would soon block the queue.
     pub fn handle_denied(&mut self, place: u64) -> Option<Duration> {
         let count = self.denials.remove(&place).unwrap_or(0) + 1;
         (self.paused_bytes < PAUSED_BYTES_MAX / 2).then(|| {
@@ -197,7 +213,8 @@ impl Ledger {
         })
     }
 
-    /// Ends the pauses of the denied jobs if the access rules or the workers of the nodes have changed.
+    /// Retries the jobs that no worker was allowed to read, if the access rules or the number of workers on a node have
+    /// changed.
     pub fn handle_readers(
         &mut self,
         generation: u64,
@@ -216,7 +233,8 @@ impl Ledger {
         self.paused.extend(denied.into_iter().map(|(_, job)| ((at, job.place), job)));
     }
 
-    /// Notes whether jobs wait in the backlog.
+    /// Records whether jobs wait in the backlog. If no new job can be tried, failed jobs stop waiting for another job
+    /// to succeed.
     pub fn handle_backlog(&mut self, has_jobs: bool, now: Instant) {
         if !has_jobs || self.is_congested() {
             self.release_held(now);
@@ -230,7 +248,7 @@ impl Ledger {
         self.paused.extend(self.held.drain(..).map(|(pause, job)| ((now + pause, job.place), job)));
     }
 
-    /// Returns the job whose pause has ended first. It stays until [`Ledger::handle_retried`].
+    /// Returns the failed job whose retry is most overdue, if any. It stays listed until [`Ledger::handle_retried`].
     pub fn poll_retry(&self, now: Instant) -> Option<&PausedJob> {
         self.paused.first_key_value().filter(|((until, _), _)| *until <= now).map(|(_, job)| job)
     }
@@ -239,7 +257,7 @@ impl Ledger {
         self.paused_bytes -= self.paused.pop_first().map_or(0, |(_, job)| job.bytes);
     }
 
-    /// Keeps only the pauses of the jobs whose places `stays` accepts.
+    /// Cancels the retry of each job for whose backlog position `stays` returns `false`.
     pub fn retain_paused(&mut self, mut stays: impl FnMut(u64) -> bool) {
         self.paused.retain(|_, job| stays(job.place));
         self.held.retain(|(_, job)| stays(job.place));
@@ -250,22 +268,22 @@ impl Ledger {
         self.paused.values().chain(self.held.iter().map(|(_, job)| job))
     }
 
-    /// Returns whether so many jobs pause that no further one is tried.
+    /// Returns whether so many failed jobs wait for a retry that no new job is given out.
     pub fn is_congested(&self) -> bool {
         self.paused_bytes > PAUSED_BYTES_MAX
     }
 
-    /// Returns the number of leases.
+    /// Returns the number of jobs that were sent to workers' nodes and have no outcome yet.
     pub fn lent(&self) -> usize {
         self.borrowers.iter().map(Borrower::lent).sum()
     }
 
-    /// Returns whether no job is lent or pauses.
+    /// Returns whether no job is out with a workers' node or waits for a retry.
     pub fn is_idle(&self) -> bool {
         self.lent() == 0 && self.paused().next().is_none()
     }
 
-    /// Returns for how long there have been jobs, of which none has passed.
+    /// Returns for how long the queue has had jobs without any of them succeeding.
     pub fn without_progress(&self, now: Instant) -> Duration {
         now.saturating_duration_since(self.progress_at)
     }
@@ -276,8 +294,9 @@ impl Ledger {
 }
 
 impl Borrower {
-    /// Returns how many leases it may have. `untold` is its room until it has told that. It gets as many jobs beyond its room
-    /// as it does until a report takes effect, so that its workers do not wait for a long path.
+    /// Returns how many unfinished jobs the node may have; `untold` until it has reported its room. Beyond that room,
+    /// it gets as many jobs as it completes while a report takes effect, so that its workers do not idle on a long
+    /// path.
     pub fn limit(&self, untold: usize, round_trip: Duration) -> usize {
         let under_way = (round_trip * ROUND_TRIPS * self.done.0).div_duration_f32(RATE_PERIOD) as usize;
         self.room.map_or(untold, |room| if room > 0 { room + under_way } else { 0 })
@@ -300,7 +319,8 @@ impl Borrower {
         }
     }
 
-    /// Returns the places of the jobs that a new round makes void: those after the last one that the node has accepted.
+    /// Records that the node has room for `jobs`. A new `round` means that the node rejects the jobs sent after
+    /// `accepted`; returns their backlog positions.
     fn handle_room(&mut self, accepted: LeaseId, jobs: u32, round: u8) -> Vec<u64> {
         self.room = Some(jobs as usize);
         if std::mem::replace(&mut self.round, round) == round {

@@ -1,4 +1,5 @@
-//! The origin's side: lends jobs to the nodes whose workers have room, and acts on their reports.
+//! Runs on the jobs' origin: *lends* jobs to nodes whose workers have room, which means sending them but keeping them
+//! stored, and acts on the reports of those nodes.
 
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -20,28 +21,30 @@ use crate::cluster::{Cluster, Peer};
 use crate::message::{JobFailure, LeaseId, Message, ShareOutcome, TokenOrigin};
 use crate::router::{ShareGroup, ShareTarget, Strategy};
 
-/// The most jobs of one queue in a turn.
+/// The most jobs of one queue that are handled in one pass, before other work gets to run.
 pub(super) const TURN: usize = 1000;
 
-/// A node with connected workers that can be reached.
+/// A reachable node with connected workers, to which a job could be sent.
 struct Candidate {
     target: ShareTarget,
-    /// `None` for this node.
+    /// The node that has the workers; `None` for this node.
     peer: Option<(ReplicaId, Arc<Peer>)>,
-    /// Its index in the ledger.
+    /// The node's index in the ledger, which records the jobs that each node has.
     borrower: usize,
     workers: usize,
     limit: usize,
     is_near: bool,
 }
 
-/// A job that is to be sent to a candidate, with its key.
+/// A job about to be sent: the chosen node, the attempt's identifier, the message, and the key for choosing a worker by
+/// hash.
 struct Loan<'a>(&'a Candidate, LeaseId, Arc<Message>, u64);
 
 impl Queues {
-    /// Lends as many jobs as the nodes have room for.
+    /// Sends the nodes with workers as many of the queue's jobs as they have room for. The jobs stay stored here.
     pub(super) fn lend(&self, queue: &mut Queue, cluster: &Cluster, wanted: &mut WantedRuns, now: Instant) {
-        // The keeper may have taken the jobs over. A node that stops would not learn their outcome.
+        // Send no jobs while the keeper may have taken them over, or while this node stops and would not learn their
+        // outcome.
         if cluster.copies.awaits_notice(now) || cluster.copies.is_stopping() {
             return;
         }
@@ -59,7 +62,7 @@ impl Queues {
             } else {
                 Vec::new()
             };
-            // A queue that gives nothing out needs only its first job.
+            // If no job was given out, load only the first of the paged-out jobs, and do not read ahead.
             let window = if loans.is_empty() { 1 } else { self.context.blocks.budget().window_bytes() };
             let (run, first) = jobs.change(&queue.share, |it| (it.poll_load(0, window), it.first_number()));
             wanted.extend(run.map(|run| (queue.share.clone(), run)));
@@ -76,7 +79,8 @@ impl Queues {
         }
     }
 
-    /// Takes the jobs whose pauses have ended, and then the oldest of the backlog.
+    /// Chooses the jobs to send, and a node for each: first the failed jobs whose retry is due, then the oldest of the
+    /// backlog.
     fn choose_loans<'a>(
         &self,
         Queue { share, group, ledger, .. }: &mut Queue,
@@ -113,7 +117,8 @@ impl Queues {
                 true
             };
         while let Some(&PausedJob { place, ref node, is_denied, .. }) = ledger.poll_retry(now) {
-            // A node with several workers chooses another one itself.
+            // Avoid the node on which the job has failed only if it has one worker, or denied access. Otherwise that
+            // node picks another worker itself.
             let has_failed = |it: &&Candidate| {
                 (it.workers == 1 || is_denied) && it.peer.as_ref().map(|it| &it.0) == node.as_ref()
             };
@@ -152,7 +157,7 @@ impl Queues {
             (it.limit > 0 || choice.is_firm())
                 && (it.is_near || !cluster.context.site().is_local(job.message.topic()))
         };
-        // Another worker comes first, and then one of this site.
+        // Prefer a node on which the job has not just failed, and then a node of this site.
         let rank = |it: &Candidate| (Some(it.target) == avoided, !it.is_near);
         let best = candidates.iter().filter(|it| may_get(it)).map(rank).min()?;
         let find = |target| candidates.iter().find(|it| it.target == target);
@@ -186,7 +191,8 @@ impl Queues {
         }
     }
 
-    /// Ends the leases on which a node reports.
+    /// Applies the outcomes that a workers' node reports: deletes done jobs, and requeues, delays or dead-letters the
+    /// others.
     pub(super) fn apply_reports(
         &self,
         queue: &mut Queue,
@@ -222,7 +228,7 @@ impl Queues {
                     Ruling::AwaitWitness(pause) => queue.ledger.handle_paused(paused, pause, true, now),
                     Ruling::DeadLetter => {
                         note_dead_letter(queue, &message, attempts, now);
-                        // From now on, an operator decides whether it is still wanted.
+                        // A dead letter does not expire: an operator decides whether it is still wanted.
                         message.expires_at = None;
                         jobs.transfer(&queue.share, place, &queue.dead, message);
                         continue;
@@ -284,7 +290,8 @@ fn next_in_turn<'a>(
 }
 
 fn note_dead_letter(queue: &mut Queue, message: &Message, attempts: Attempts, now: Instant) {
-    // The job is not done, so a publisher that still waits for it has to wait for the batch.
+    // The job leaves the queue without being done. So waiting publishers must be acknowledged by the next save, not by
+    // the queue's progress.
     queue.turns.clear();
     if let Some(suppressed) = queue.warnings.admit(now) {
         tracing::warn!(

@@ -12,7 +12,8 @@ use crate::cluster::shared::NamedBacklogs;
 use crate::machine::clock::Clocks;
 
 impl Queues {
-    /// Drops the oldest jobs and dead letters beyond the limits. Returns `false` if that takes a further turn.
+    /// Drops the oldest jobs and dead letters beyond the queue's limits. Returns `false` if more are left to drop in
+    /// the next pass.
     pub(super) fn limit(&self, queue: &mut Queue, jobs: &mut NamedBacklogs, now: Instant) -> bool {
         let blocks = &self.context.blocks;
         let Retention { max_age, max_bytes } = blocks.former_limits.relax(
@@ -54,7 +55,8 @@ impl Queues {
 /// Returns the age of the oldest job, or zero if that has to be loaded first.
 fn age_of_first(backlog: &Backlog<GroupEntry>, now: Instant) -> Duration {
     let Some(first) = backlog.loaded_from(0).next() else { return Duration::ZERO };
-    // A job that was restored has lost its time. It is older than the next run.
+    // A job restored from disk has lost its arrival time. It is at least as old as the paged-out jobs behind it, so use
+    // their time.
     let next = backlog.runs().next().map(|run| Clocks::read().to_past_instant(run.times().oldest_ms));
     now.saturating_duration_since(first.message.taken_at.into_iter().chain(next).min().unwrap_or(now))
 }

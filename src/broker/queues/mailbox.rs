@@ -1,6 +1,6 @@
-//! The input of the task that serves the queues. Any lock may be held by a task that adds to it.
+//! The events for the task that serves the queues. A task may post an event while it holds any lock.
 //!
-//! Input of one kind in a row becomes one event. The windows of publishers and workers bound it.
+//! Consecutive events of one kind are merged. The in-flight limits of publishers and workers bound their number.
 
 use std::sync::Arc;
 
@@ -19,15 +19,15 @@ use crate::topic::SubscriptionFilter;
 pub(super) enum Event {
     /// The queue may have jobs to give out.
     Jobs(Arc<SubscriptionFilter>),
-    /// The queue has new jobs up to this place, whose publisher waits.
+    /// The queue has new jobs up to this backlog position, whose publisher waits until they are done or saved.
     Awaited(Arc<SubscriptionFilter>, u64, Arc<UnsavedTurn>),
     /// A worker has subscribed or connected.
     Worker(Arc<SubscriptionFilter>),
-    /// Other nodes lend these jobs.
+    /// Other nodes have sent these jobs for this node's workers.
     Offers(Arc<SubscriptionFilter>, Vec<Offered>),
     /// Deliveries to a worker have ended.
     Answers(WorkerId, Vec<(LeaseId, ShareOutcome)>),
-    /// Another node reports on its leases, or this node does.
+    /// A workers' node reports the outcomes of jobs that this node has sent it. `None` stands for this node.
     Reports(Option<ReplicaId>, Vec<(LeaseId, ShareOutcome)>),
     /// The connection with this epoch ends, because its client has missed its Keep Alive.
     KeepAliveMissed(Arc<Client>, u64),
@@ -41,7 +41,8 @@ pub(super) struct Mailbox {
     pub wake: Arc<Notify>,
 }
 
-/// Posts the outcomes of a worker's deliveries, or without a worker those of this node's leases to itself.
+/// Posts the outcomes of jobs to the mailbox: as the answers of `worker`, or, if that is `None`, as this node's reports
+/// on its own jobs.
 pub(super) struct Reporter {
     pub mailbox: Arc<Mailbox>,
     pub worker: Option<WorkerId>,
@@ -56,7 +57,7 @@ impl Mailbox {
         });
     }
 
-    /// Lets a turn wait for the job at this place.
+    /// Makes the publisher of `turn` wait until the job at backlog position `place` is done or saved.
     pub fn post_awaited(&self, share: &Arc<SubscriptionFilter>, place: u64, turn: &Arc<UnsavedTurn>) {
         self.merge(|last| match last {
             Some(Event::Awaited(of, last, same)) if of == share && Arc::ptr_eq(same, turn) => {
@@ -70,7 +71,7 @@ impl Mailbox {
         });
     }
 
-    /// Posts a job for the queue with this name. A name that no queue can have is a peer's nonsense, and its job is ignored.
+    /// Posts a job that another node has sent for the queue `name`. Ignores the job if that is not a valid queue name.
     pub fn post_offer(&self, name: &str, job: Offered) {
         self.merge(|last| match last {
             Some(Event::Offers(of, jobs)) if of.filter.as_str() == name => {

@@ -1,8 +1,12 @@
 //! Declared queues: each job goes to one worker, anywhere in the cluster.
 //!
-//! **A job stays with its origin, the node of its publisher, until a worker has acknowledged it.** The origin *lends* it to a
-//! node with workers, which may be the origin itself. That node stores nothing, and a worker's session has only what was
-//! sent to it. The folder does not know how jobs are stored, or how they travel between nodes.
+//! For example, a client of node A publishes to `orders/new`, which the queue `orders` collects. A stores the job, and
+//! sends it to node B, where the worker `packer-1` is connected. B reports the worker's PUBACK, and A deletes the job.
+//!
+//! **A job stays with its origin, the node of its publisher, until a worker has acknowledged it.** The origin *lends*
+//! it to a node with workers, which may be the origin itself; each such attempt is a *lease*. That node stores nothing,
+//! and a worker's session has only what was sent to it. The folder does not know how jobs are stored, or how they
+//! travel between nodes.
 //!
 //! | message | from | meaning |
 //! |---|---|---|
@@ -57,7 +61,7 @@ use mailbox::{Event, Mailbox};
 pub use orders::{QueueNumbers, ShownJob};
 use table::Table;
 
-/// The runs that have to be read, each with its backlog.
+/// The paged-out ranges of jobs (runs) that have to be loaded, each with the key of its backlog.
 pub type WantedRuns = Vec<(Arc<SubscriptionFilter>, Run)>;
 
 /// The queues of one node: the jobs that were published here, and the workers that are connected here.
@@ -94,7 +98,7 @@ impl Queues {
         }
     }
 
-    /// Lets these queues collect, and no others. Jobs that wait stay.
+    /// Replaces the declared queues: only these collect new jobs from now on. Waiting jobs of other queues are kept.
     pub fn declare(&self, queues: &[QueueConfig]) {
         self.permissions.tables.replace_queues(queues);
         let route = |queue: &QueueConfig| {
@@ -137,12 +141,12 @@ impl Queues {
         self.mailbox.wake();
     }
 
-    /// Handles what another node reports on its leases.
+    /// Handles another node's reports on the jobs that this node has sent to its workers.
     pub(crate) fn handle_reports(&self, from: &ReplicaId, reports: Vec<(LeaseId, ShareOutcome)>) {
         self.mailbox.post(Event::Reports(Some(from.clone()), reports));
     }
 
-    /// Handles a question or an answer of another node with workers.
+    /// Handles another node's question whether this node has free workers, or its answer to such a question.
     pub(crate) fn handle_rebalance(&self, from: &ReplicaId, rebalance: Rebalance) {
         self.mailbox.post(Event::Rebalance(from.clone(), rebalance));
     }
@@ -152,7 +156,7 @@ impl Queues {
         self.is_in_use.load(Ordering::Relaxed)
     }
 
-    /// Has the next turn do the periodic work.
+    /// Makes the next call of `serve` do the periodic work.
     pub(crate) fn handle_tick(&self) {
         if self.is_in_use() {
             self.mailbox.post(Event::Tick);
@@ -164,7 +168,8 @@ impl Queues {
         self.mailbox.changed().await;
     }
 
-    /// Handles the input, and gives out jobs. Pass each run to [`BrokerContext::handle_group_loaded`] when it is read.
+    /// Handles the pending events, and gives out jobs. Returns the paged-out ranges of jobs to load; pass each to
+    /// [`BrokerContext::handle_group_loaded`] when it is read.
     pub fn serve(&self, cluster: &Cluster, now: Instant) -> WantedRuns {
         let (mut table, mut batch, mut wanted) = (self.table.lock(), Batch::new(now), Vec::new());
         self.is_in_use.store(true, Ordering::Relaxed);
@@ -174,7 +179,7 @@ impl Queues {
             self.refresh(&mut table, *id, cluster, now);
             self.lend(&mut table.queues[usize::from(*id)], cluster, &mut wanted, now);
         }
-        // A worker of several queues gets the job that has waited longest for it.
+        // Serve the queue with the longest-waiting job first, so that a worker of several queues gets that job.
         due.sort_by_key(|id| table.queues[usize::from(*id)].inbox.waiting_since());
         due.into_iter().for_each(|id| self.hand_out(&mut table, id, cluster, &mut batch));
         drop(table);
@@ -183,7 +188,7 @@ impl Queues {
     }
 
     fn read_mailbox(&self, table: &mut Table, cluster: &Cluster, now: Instant) {
-        // The answers of workers to this node's own jobs cause reports, which the same turn handles.
+        // Two passes: a worker's answer to a job of this node posts a report, which the second pass handles.
         for _ in 0..2 {
             self.mailbox.take().into_iter().for_each(|event| self.handle_event(table, event, cluster, now));
         }

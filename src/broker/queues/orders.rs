@@ -1,4 +1,4 @@
-//! An operator's questions and orders for this node's part of a queue.
+//! Operator commands that inspect, purge or retry this node's part of a queue.
 
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -18,28 +18,29 @@ use crate::message::Message;
 use crate::thin::ThinSort;
 use crate::topic::SubscriptionFilter;
 
-/// A queue or a worker counts as stuck after this time, and the queue's `ack_wait` if it has one.
+/// A queue or a worker counts as stuck after this time without progress, plus the queue's `ack_wait` if it has one.
 const STUCK: Duration = Duration::from_secs(60);
 const DISCARDED: Exit = Exit::End(EndReason::Discarded);
 
-/// The numbers of a queue on one node.
+/// The statistics of a queue on one node.
 #[derive(Debug, Default)]
 pub struct QueueNumbers {
     /// The workers that are connected here.
     pub workers: usize,
-    /// This node's jobs that are not lent.
+    /// The jobs stored on this node that wait to be given out or retried.
     pub waiting: BacklogSize,
-    /// This node's jobs that are lent, to any node.
+    /// The number of jobs stored on this node that are out with the workers of any node.
     pub lent: usize,
-    /// The jobs of any node that are lent to this one, and that no worker was sent.
+    /// The number of jobs, from any origin, that were passed to this node and still wait for a local worker.
     pub unsent: usize,
     /// The waiting jobs that no worker may read.
     pub denied: usize,
     /// This node's dead letters.
     pub dead: usize,
-    /// For how long this node's jobs have made no progress, or a worker here has owed one answer, if that is too long.
+    /// If the queue is stuck: for how long none of this node's jobs has succeeded, or a local worker has left one job
+    /// unacknowledged.
     pub stuck_for: Option<Duration>,
-    /// The client identifier of that worker.
+    /// The client identifier of a local worker that has left a job unacknowledged for too long.
     pub stuck_worker: Option<String>,
     /// A worker that has lately missed its Keep Alive during a job.
     pub blocked_worker: Option<String>,
@@ -48,16 +49,16 @@ pub struct QueueNumbers {
 /// A job or a dead letter that an operator looks at.
 #[derive(Debug)]
 pub struct ShownJob {
-    /// Its message.
+    /// The job's message.
     pub message: Arc<Message>,
-    /// How often a worker has got it.
+    /// How often the job was delivered to a worker.
     pub deliveries: u32,
     /// The last failure.
     pub reason: Option<String>,
 }
 
 impl Queues {
-    /// Returns the numbers of a queue.
+    /// Returns the statistics of a queue on this node.
     pub fn numbers(&self, name: &str) -> QueueNumbers {
         self.with_queue(name, |queue, workers, cluster| {
             let clocks = Clocks::read();
@@ -97,7 +98,8 @@ impl Queues {
         })
     }
 
-    /// Returns so many of the oldest jobs that wait, or of the oldest dead letters. It blocks while it reads them.
+    /// Returns the `count` oldest waiting jobs, or with `of_dead` the oldest dead letters. Blocks the thread while it
+    /// reads the disk.
     pub fn oldest(&self, name: &str, of_dead: bool, count: usize) -> Vec<ShownJob> {
         let (mut messages, mut entries, runs) = self.with_queue(name, |queue, _, cluster| {
             let unsent: Vec<_> = queue.inbox.messages().filter(|_| !of_dead).take(count).cloned().collect();
@@ -131,7 +133,8 @@ impl Queues {
         messages.into_iter().take(count).map(shown).collect()
     }
 
-    /// Drops the jobs that no worker was sent, and returns their number. This node's jobs in flight will not return.
+    /// Drops the jobs that no worker was sent, and returns their number. This node's jobs in flight are not retried if
+    /// they fail.
     pub fn purge(&self, name: &str) -> usize {
         self.with_queue(name, |queue, _, cluster| {
             let unsent = &queue.inbox.purge();
@@ -170,7 +173,8 @@ impl Queues {
         })
     }
 
-    /// Appends the dead letters to the queue as new jobs, and returns their number. Many take further turns.
+    /// Appends the dead letters to the queue as new jobs, and returns their number. If there are many, the rest moves
+    /// in the background.
     pub fn retry(&self, name: &str) -> usize {
         self.with_queue(name, |queue, _, cluster| {
             cluster.shared.with_backlogs(|jobs| {
@@ -188,7 +192,7 @@ impl Queues {
         })
     }
 
-    /// Goes on with a [retry](Queues::retry).
+    /// Moves further dead letters back into the queue, if an operator's [retry](Queues::retry) is not complete.
     pub(super) fn move_retried_letters(
         &self,
         queue: &Queue,

@@ -17,8 +17,8 @@ use crate::router::ShareGroup;
 use crate::topic::SubscriptionFilter;
 use crate::topic::TopicFilter;
 
-/// The dead letters of a queue are the backlog of a queue whose name has this end. No queue can be declared with such a name,
-/// so no worker can read it.
+/// The suffix that turns a queue's name into the name of its dead-letter backlog. No queue can be declared with such a
+/// name, so no worker can read that backlog.
 const DEAD: &str = "/dead";
 
 /// The index of a queue in the [`Table`].
@@ -29,30 +29,32 @@ pub(super) struct Table {
     pub queues: Vec<Queue>,
     ids: BTreeMap<String, QueueId>,
     pub workers: Workers<WorkerConnection>,
-    /// The queues that the next turn serves.
+    /// The queues that the next call of `serve` has to work on.
     pub due: BTreeSet<QueueId>,
 }
 
 pub(super) struct Queue {
     pub id: QueueId,
-    /// The keys of its jobs and of its dead letters.
+    /// The key of the backlog with the queue's jobs. `dead` is the key of its dead letters.
     pub share: Arc<SubscriptionFilter>,
     pub dead: Arc<SubscriptionFilter>,
-    /// `$jobs/NAME/`.
+    /// `$jobs/NAME/`, which precedes the topics of jobs for the workers that have subscribed with that prefix.
     pub prefix: String,
     /// The last worker that has missed its Keep Alive during a job, and when.
     pub blocked_worker: Option<(String, Instant)>,
-    /// Its filter, its limits and its members, as of the last turn. A forgotten queue has no filter.
+    /// The queue's filter, cached like `limits` and `group` when it was last served. `None` if the cluster has
+    /// forgotten the queue.
     pub filter: Option<TopicFilter>,
     pub limits: QueueLimits,
     pub group: Arc<ShareGroup<Subscriber>>,
-    /// Whether a member may have another connection than the inbox knows.
+    /// Whether the inbox's list of workers has to be rebuilt, because a worker has connected or disconnected.
     pub is_crew_stale: bool,
     pub ledger: Ledger,
     pub inbox: Inbox,
-    /// The turns of publishers that wait until their jobs are done or stored, each with the place of its last job.
+    /// The bursts of publishes whose publishers wait until the jobs are done or saved, each with the backlog position
+    /// of its last job.
     pub turns: VecDeque<(u64, Arc<UnsavedTurn>)>,
-    /// The dead letters before this place go back into the queue.
+    /// The dead letters before this backlog position go back into the queue, because an operator has asked for a retry.
     pub retries_before: u64,
     pub warnings: LogThrottle<10>,
 }
@@ -64,7 +66,7 @@ impl Queue {
 }
 
 impl Queues {
-    /// Returns the queue that has this backlog, and has the next turn serve it.
+    /// Finds or adds the queue whose jobs or dead letters have the key `share`, and marks it to be served.
     pub(super) fn open<'a>(
         &self,
         table: &'a mut Table,
@@ -74,11 +76,12 @@ impl Queues {
         let name = share.filter.as_str();
         let name = name.strip_suffix(DEAD).filter(|name| !name.is_empty()).unwrap_or(name);
         let id = table.ids.get(name).copied().unwrap_or_else(|| self.add(table, name, share, now));
+        debug_assert!(table.queues[usize::from(id)].id == id, "a queue is not at its own index");
         table.due.insert(id);
         &mut table.queues[usize::from(id)]
     }
 
-    /// Adds a queue, in the place of a forgotten one if there is any.
+    /// Adds a queue to the table. Reuses the slot of an idle queue that the cluster has forgotten, if there is one.
     fn add(&self, table: &mut Table, name: &str, share: &SubscriptionFilter, now: Instant) -> QueueId {
         let is_forgotten = |queue: &Queue| {
             queue.ledger.is_idle()
@@ -88,7 +91,7 @@ impl Queues {
         };
         let at = table.queues.iter().position(is_forgotten).unwrap_or(table.queues.len());
         let id = QueueId::try_from(at).expect("the cluster remembers fewer queues");
-        // Only a peer's nonsense is no valid name.
+        // The name can be invalid only if a faulty peer has sent it. Then `share` serves as the key.
         let key = |name: &str| Arc::new(SubscriptionFilter::of_queue(name).unwrap_or_else(|_| share.clone()));
         let queue = Queue {
             id,

@@ -1,8 +1,9 @@
-//! One connection that takes jobs, from any number of queues: which it has, and whether it takes another. This module is pure.
+//! A worker: one connection that takes jobs from any number of queues. Tracks its jobs in flight, and its *window*, the
+//! number of jobs that it may have. This module is pure.
 //!
-//! Without a `prefetch`, a worker's *window* starts small, so that a slow worker leaves the jobs to others. It grows to twice
-//! the jobs that the worker is seen to handle at a time. A worker that acknowledges in batches shows nothing until its
-//! batch is full, so the window also doubles while a worker is silent.
+//! Without a `prefetch`, a worker's *window* starts small, so that a slow worker leaves the jobs to others. It grows to
+//! twice the jobs that the worker is seen to handle at a time. A worker that acknowledges in batches shows nothing
+//! until its batch is full, so the window also doubles while a worker is silent.
 
 use std::collections::VecDeque;
 use std::ops::{Index, IndexMut};
@@ -15,10 +16,11 @@ use super::table::QueueId;
 use crate::message::{JobFailure, LeaseId, ShareOutcome, TokenOrigin};
 
 const FIRST_WINDOW: usize = 4;
-/// Answers within this time count as given at a time.
+/// A worker's acknowledgements within this time count as one burst, whose size shows how many jobs it handles at once.
 const BURST: Duration = Duration::from_millis(50);
-/// The silence after which the first window of a worker doubles, if neither it nor another answers. It grows with the window,
-/// because the worker may also be busy with one long job. If any worker answers, this one has to stall first.
+/// How long a new worker may be silent before its window (limit of jobs in flight) doubles, while no worker
+/// acknowledges anything. The time grows with the window, because the worker may be busy with one long job. Once any
+/// worker acknowledges, the longer stall time applies instead.
 const FIRST_PATIENCE: Duration = Duration::from_secs(1);
 /// A worker has stalled when it is silent for this long, and four times as long as ever before.
 const STALL: Duration = Duration::from_secs(10);
@@ -35,25 +37,28 @@ pub(super) struct Workers<C> {
 
 pub(super) struct Worker<C> {
     pub connection: C,
-    /// The hash of its client identifier.
+    /// The hash of the worker's client identifier.
     pub name: u32,
-    /// The queue whose suspect waits until this worker has no job.
+    /// The queue that waits for this worker to become idle, in order to send it alone a job that is suspected of
+    /// crashing workers.
     pub drains_for: Option<QueueId>,
-    /// It is 0 when the connection has ended.
+    /// The connection's Receive Maximum, or 0 once the connection has ended.
     receive_maximum: usize,
     in_flight: VecDeque<SentJob>,
-    /// The number of those by queue.
+    /// The number of the worker's jobs in flight, by queue.
     counts: SmallVec<[(QueueId, usize); 1]>,
     window: usize,
     grown_at: Instant,
-    /// The beginning of the last burst, and its answers.
+    /// When the worker's latest burst of acknowledgements began, and how many it has had.
     burst: (Instant, usize),
-    /// Since when an answer is due, and since when the oldest job has been the oldest.
+    /// Since when the worker has had jobs without acknowledging any. `oldest_since` is when its oldest job became the
+    /// oldest.
     silent_since: Instant,
     oldest_since: Instant,
-    /// `None` until its first answer.
+    /// The longest time that the worker has taken to send its next acknowledgement. `None` until its first one.
     longest_silence: Option<Duration>,
-    /// The isolation of the suspect that it has alone.
+    /// If the worker has a job that is suspected of crashing workers: how long it has to be silent before it gets
+    /// another. Otherwise zero.
     isolation: Duration,
 }
 
@@ -86,6 +91,7 @@ impl<C> Worker<C> {
 
     pub fn handle_sent(&mut self, job: SentJob, isolation: Duration, now: Instant) {
         if self.in_flight.is_empty() {
+            debug_assert!(self.queues().next().is_none(), "jobs are counted for an idle worker");
             (self.silent_since, self.oldest_since, self.isolation) = (now, now, isolation);
         }
         match self.counts.iter_mut().find(|(queue, _)| *queue == job.delivery.queue()) {
@@ -116,7 +122,8 @@ impl<C> Worker<C> {
         self.window = self.window.max(2 * self.burst.1.max(at + 1));
     }
 
-    /// Handles the end of the connection, and tells the origins of all its jobs. `failure` returns the failure of a delivery.
+    /// Handles the end of the connection, and tells the origins of all its jobs. `failure` returns the failure of a
+    /// delivery.
     pub fn handle_end(&mut self, failure: impl Fn(LeaseId) -> JobFailure) {
         for job in self.in_flight.drain(..) {
             job.origin.report(
@@ -127,9 +134,10 @@ impl<C> Worker<C> {
         (self.receive_maximum, self.counts) = (0, SmallVec::new());
     }
 
-    /// Adjusts the window. `has_relief` says that other workers do the jobs which this one does not get.
+    /// Adjusts how many jobs the worker may have in flight. `has_relief` says that each of its queues has a worker that
+    /// is acknowledging jobs.
     pub fn handle_tick(&mut self, has_relief: bool, now: Instant) {
-        // Its next jobs may be of another kind.
+        // Reset what was learned about a worker that has long been idle, because its next jobs may be of another kind.
         if self.in_flight.is_empty() && now >= self.silent_since + STALL {
             (self.window, self.longest_silence) = (FIRST_WINDOW, None);
         }
@@ -142,12 +150,12 @@ impl<C> Worker<C> {
         }
     }
 
-    /// Returns the failure of its jobs if its connection is lost now.
+    /// Returns the failure to record for the worker's jobs if its connection is lost now.
     pub fn failure_by_loss(&self) -> JobFailure {
         if self.in_flight.len() == 1 { JobFailure::LostAlone } else { JobFailure::LostInCompany }
     }
 
-    /// Returns how many jobs of a queue with this `prefetch` it may have.
+    /// Returns how many jobs of a queue with this `prefetch` the worker may have in flight.
     pub fn limit(&self, prefetch: Option<u16>) -> usize {
         prefetch.map_or(self.window, usize::from).min(self.receive_maximum)
     }
@@ -156,7 +164,8 @@ impl<C> Worker<C> {
         self.count(queue) < self.limit(prefetch) && self.in_flight.len() < self.receive_maximum
     }
 
-    /// Returns whether the search for a culprit lets it have a job of this queue, with this isolation.
+    /// Returns whether the worker may get a job of `queue` now, given that jobs suspected of crashing workers run
+    /// alone. `isolation` is how long the job has to run alone; zero for an ordinary job.
     pub fn admits(&self, queue: QueueId, isolation: Duration, now: Instant) -> bool {
         let silence = isolation.max(self.isolation);
         (!isolation.is_zero() || self.drains_for.is_none_or(|other| other == queue))
@@ -167,7 +176,7 @@ impl<C> Worker<C> {
         !self.in_flight.is_empty() && now >= self.silent_since + self.stall_time()
     }
 
-    /// Returns whether it has answered lately.
+    /// Returns whether the worker has acknowledged a job, and has not stalled since.
     pub fn is_answering(&self, now: Instant) -> bool {
         self.longest_silence.is_some() && !self.has_stalled(now)
     }
@@ -176,7 +185,7 @@ impl<C> Worker<C> {
         STALL.max(4 * self.longest_silence.unwrap_or_default())
     }
 
-    /// Returns its oldest job if that is of this queue, and for how long it has been the oldest.
+    /// Returns the worker's oldest job in flight if it belongs to `queue`, and for how long it has been the oldest.
     pub fn oldest(&self, queue: QueueId, now: Instant) -> Option<(LeaseId, Duration)> {
         let job = self.in_flight.front().filter(|job| job.delivery.queue() == queue)?;
         Some((job.delivery, now.saturating_duration_since(self.oldest_since)))
@@ -190,7 +199,7 @@ impl<C> Worker<C> {
         self.receive_maximum == 0
     }
 
-    /// Returns the number of its jobs.
+    /// Returns the number of the worker's jobs in flight.
     pub fn load(&self) -> usize {
         self.in_flight.len()
     }
@@ -199,7 +208,7 @@ impl<C> Worker<C> {
         self.counts.iter().find(|(of, _)| *of == queue).map_or(0, |(_, count)| *count)
     }
 
-    /// Returns the queues of which it has jobs.
+    /// Returns the queues from which the worker has jobs in flight.
     pub fn queues(&self) -> impl Iterator<Item = QueueId> {
         self.counts.iter().filter(|(_, count)| *count > 0).map(|(queue, _)| *queue)
     }
@@ -232,7 +241,8 @@ impl<C> Workers<C> {
         self.slots.iter().enumerate().filter_map(|(id, slot)| Some((id, slot.as_ref()?)))
     }
 
-    /// Returns the number for a delivery. No two workers get the same, so a late answer for a former one finds no job.
+    /// Returns a new delivery number. It is unique across workers, so a late outcome for a removed worker matches no
+    /// job of its successor.
     pub fn next_delivery(&mut self, queue: QueueId) -> LeaseId {
         self.deliveries += 1;
         LeaseId::new(queue, self.deliveries, 0)

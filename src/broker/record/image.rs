@@ -1,4 +1,4 @@
-//! The image of a session: the one form in which it is stored, copied, moved and backed up.
+//! The image of a session: the one serializable form in which it is saved, replicated, moved and backed up.
 //!
 //! | where | how the image is written | its version |
 //! |---|---|---|
@@ -20,15 +20,15 @@ use crate::session::image::{MessageImage, PortableQueued};
 use crate::session::version::Rank;
 use crate::topic::TopicFilter;
 
-/// The version of an image that moves.  It follows a zero byte.
+/// The format version of a session that is encoded for a move to another node. It follows a zero byte.
 const VERSION: u8 = 1;
 
-/// A session without a connection.
+/// A serializable snapshot of a session and its messages, without any state of a connection.
 #[derive(Debug, PartialEq, Serialize, Deserialize)]
 pub struct SessionImage<M = QueuedMessage> {
     pub head: SessionHead,
     pub body: MessageImage<M>,
-    /// It is empty in a backup, and in an image of release a0e3e2a.
+    /// The data for merging this session with another version of it. Empty in a backup, and in data of release a0e3e2a.
     pub ancestry: Ancestry,
 }
 
@@ -36,11 +36,11 @@ pub struct SessionImage<M = QueuedMessage> {
 #[derive(Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct SessionHead {
     pub client: String,
-    /// The stamp of the claim with which the node has the session.
+    /// The timestamp of the claim by which the node owns the session.
     pub claim: u64,
     /// The client's sessions with older claims than this stamp have ended.
     pub discard_below: u64,
-    /// A [`PortableRecord`].
+    /// The subscriptions, user and expiry interval, as an encoded [`PortableRecord`].
     #[serde(with = "serde_bytes")]
     pub record: Vec<u8>,
     /// The exclusive subscriptions of the client.
@@ -63,12 +63,12 @@ pub struct PortableWill {
 }
 
 impl SessionImage<PortableQueued> {
-    /// Returns the image as bytes.
+    /// Encodes the session for a move to another node.
     pub fn write(self) -> Option<Vec<u8>> {
         postcard::to_stdvec(&(0u8, VERSION, self)).ok()
     }
 
-    /// Reads an image that another node has sent.
+    /// Decodes a session that another node has sent.
     pub fn read(bytes: &[u8]) -> Result<Self, MalformedSession> {
         let image = match bytes {
             [0, VERSION, image @ ..] => postcard::from_bytes(image).ok(),
@@ -79,7 +79,7 @@ impl SessionImage<PortableQueued> {
 }
 
 impl<M> SessionImage<M> {
-    /// Returns the rank, also of an image without a version.
+    /// Returns how recent this snapshot is among the versions of its session. If it has no version, its claim decides.
     pub fn rank(&self) -> Rank {
         match self.ancestry.version.is_known() {
             true => self.ancestry.version.rank,
@@ -89,7 +89,7 @@ impl<M> SessionImage<M> {
 }
 
 impl PortableWill {
-    /// Returns the topic.
+    /// Returns the topic to which the will is published.
     pub fn topic(&self) -> &str {
         self.message.topic()
     }
@@ -99,7 +99,7 @@ impl PortableWill {
         Duration::from_millis(self.delay_ms)
     }
 
-    /// Returns the will of another node. `None` if it is malformed.
+    /// Converts a saved or transferred will into one that this node can publish. Returns `None` if it is malformed.
     pub fn into_pending(self, now: Instant) -> Option<PendingWill> {
         let message = self.message.into_message(now)?;
         // With a delay of zero, the will would be published when the client connects, and not be cancelled.
@@ -117,7 +117,7 @@ impl PortableWill {
     }
 }
 
-/// Reads a session that another node has sent, as its record or as its image.
+/// Decodes arbitrary bytes as a session from another node, for fuzzing.
 #[cfg(any(test, fuzzing))]
 pub(crate) fn fuzz(data: &[u8]) {
     use super::portable_record::PortableRecord;

@@ -1,4 +1,5 @@
-//! Relates a session to its other holdings: on nodes that could not be reached, on disks and in copies.
+//! Tracks how a session relates to its other *holdings*, so that they can be merged. A holding is one instance of a
+//! session: on a node, on a disk or in a replica. Holdings diverge, for example, during a partition.
 
 use std::collections::{BTreeMap, HashMap};
 use std::time::Instant;
@@ -12,68 +13,76 @@ use crate::sparse::{Empty, Sparse};
 use crate::thin::ThinSort;
 use crate::topic::SubscriptionFilter;
 
-/// Most changes of subscriptions that are noted.
+/// The most subscription changes that a session records for a later merge.
 const CHANGED_MAX: usize = 1000;
-/// Most ended subscriptions that a merged session remembers when its notes have ended.
+/// The most unsubscribed filters that a merged session still remembers when it no longer expects another merge.
 const ENDED_MAX: usize = 16;
 
-/// The relation of a session to its other holdings.
+/// How a session relates to other instances of it on other nodes, on disks and in replicas.
 #[derive(Clone, Debug, Default)]
 pub struct Lineage {
     /// The stamp of the claim with which the client was last told that it has no session. `None` if it is not known.
     pub began: Option<u64>,
     /// Whether the client may not know that this session is new: it has not subscribed since.
     pub unconfirmed: bool,
-    /// A session that ends with its connection needs none.
+    /// The data for merging the session with another instance of it. A session that ends with its connection needs
+    /// none.
     pub ancestry: Sparse<Ancestry>,
 }
 
-/// The facts by which two holdings are merged.
+/// The data for merging two instances of one session that have diverged, for example during a partition.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Ancestry {
     pub version: Version,
     pub notes: ForkNotes,
-    /// Set for a holding that comes from a disk or a copy, and has met neither its client nor a holding from
-    /// another node.
+    /// Set if the session was recovered from a disk or a replica, until its client connects or it is merged with an
+    /// instance from another node.
     pub fresh: Option<Fresh>,
-    /// Whether the client has connected to this holding. Only then does its rank grow.
+    /// Whether the client has connected to this instance of the session. Only then do saved changes make it rank higher
+    /// in a merge.
     #[serde(skip)]
     pub is_served: bool,
-    /// Whether the holding has its claim from a disk or a copy. A twin with the same claim may have further messages.
+    /// Whether the session's claim was recovered from a disk or a replica. Another instance with the same claim may
+    /// have further messages.
     #[serde(skip)]
     pub shares_claim: bool,
-    /// The number of its last message when it was first sent to another node, if it was.
+    /// The number of the session's last message when the session was first sent to another node; 0 if it never was.
     #[serde(skip)]
     pub first_shipped: u64,
 }
 
-/// The notes of a holding that may have a twin.
+/// The changes that a session records while another instance of it may exist, so that the two can be merged.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct ForkNotes {
-    /// The rank from which on changes of subscriptions are noted.
+    /// The session's rank (its logical time) when it began to record subscription changes. `None` while it does not
+    /// record them.
     pub since: Option<Rank>,
-    /// The filters that the client has subscribed to or unsubscribed from since then, each with the rank of the change.
+    /// The filters that the client has subscribed to or unsubscribed from while changes were recorded, each with the
+    /// rank (logical time) of the change.
     ///
-    /// A merged session also has the last filters that the client has unsubscribed from before. An old disk may bring the
-    /// other session back at any time, and only these tell an ended subscription from one that the session never had.
+    /// A merged session also keeps the last filters that the client has unsubscribed from earlier. An old disk may
+    /// bring the other instance back at any time, and only these filters tell an ended subscription from one that the
+    /// session never had.
     pub changed: BTreeMap<SubscriptionFilter, Rank>,
     /// The claim of the last connection whose will is published.
     pub will_of: u64,
-    /// For each origin, the number below which the copy that the holding comes from had all publishes.
+    /// For a session recovered from a replica: by origin, the publish number below which that replica had all
+    /// publishes.
     pub had_below: BTreeMap<u64, u64>,
 }
 
-/// The state of a holding when it came from a disk or a copy. The origins of its later messages send those to the
-/// session's owner, too.
+/// The point at which a session was recovered from a disk or a replica. Messages that it gets later also go from their
+/// origins to the session's owner.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Fresh {
-    /// The number of its last message at that time.
+    /// The number of the session's last message when it was recovered from a disk or a replica.
     pub last: u64,
-    /// This node as an origin, if the holding comes from its disk. The node may not know the owner's routes yet.
+    /// This node's origin number, if the session was restored from this node's disk. The node may not know the routes
+    /// of the session's owner yet.
     pub restored_on: Option<u64>,
     #[serde(skip)]
     pub since: Option<Instant>,
-    /// Whether a copy was merged into the holding.
+    /// Whether an instance from a replica was merged into the recovered session.
     #[serde(skip)]
     pub is_merged: bool,
 }
@@ -115,22 +124,26 @@ impl Lineage {
         (ancestry.fresh, ancestry.is_served, ancestry.shares_claim) = (None, true, false);
     }
 
-    /// Numbers the session's messages, and adds them to its version. Returns whether they begin a line.
+    /// Numbers the session's new messages, and adds them to its version. Returns whether they begin a new branch of the
+    /// version's history.
     pub fn advance(&mut self, session: &mut Session) -> bool {
-        // A session without messages has a line, too. Otherwise any other one would seem to descend from it.
+        // Give even an empty session a branch in its version. Otherwise every other instance would seem to descend from
+        // it.
         session.skip_numbers(1);
         let name = || getrandom::u64().unwrap_or_default();
         self.ancestry.allocate().version.advance(session.number_messages(), name)
     }
 
-    /// Begins the notes by which the session can be merged with a twin.
+    /// Starts to record received publishes and subscription changes, so that the session can be merged with another
+    /// instance of it.
     pub fn begin_notes(&mut self, session: &mut Session) {
         session.note_publishes();
         let Ancestry { version, notes, .. } = self.ancestry.allocate();
         notes.since.get_or_insert(version.rank);
     }
 
-    /// Ends the notes, because the session has no twin. Returns whether any have ended that are stored.
+    /// Stops recording changes for a merge, because no other instance of the session exists. Returns whether
+    /// subscription changes were recorded, so that the session has to be saved again.
     pub fn end_notes(
         &mut self,
         session: &mut Session,
@@ -156,42 +169,47 @@ impl ForkNotes {
 }
 
 impl Ancestry {
-    /// Returns the rank up to which the holding knows all changes of subscriptions, noted or not.
+    /// Returns the rank (logical time) up to which this instance of the session reflects all subscription changes,
+    /// recorded or not.
     fn since(&self) -> Rank {
         self.notes.since.unwrap_or(self.version.rank)
     }
 
-    /// Returns whether the holding comes from this node's disk, and has met neither its client nor another holding.
+    /// Returns whether the session was restored from this node's disk, and has had neither a connection nor a merge
+    /// since.
     pub fn is_as_restored(&self) -> bool {
         self.fresh.is_some_and(|fresh| fresh.restored_on.is_some() && !fresh.is_merged)
     }
 
-    /// Returns how recent the holding's knowledge of a filter is.
+    /// Returns the rank (logical time) as of which this instance of the session knows whether `filter` is subscribed.
     pub fn rank_of(&self, filter: &SubscriptionFilter) -> Rank {
         self.notes.changed.get(filter).map_or(self.since(), |changed| self.since().max(*changed))
     }
 
-    /// Returns whether this holding has had all messages that `other` had before it was fresh.
+    /// Returns whether this instance of the session has had all messages of `other`. If `other` was just recovered from
+    /// a disk or a replica, only its messages up to the recovery count.
     pub fn includes(&self, other: &Ancestry) -> bool {
         let last = other.fresh.map_or(other.version.last(), |fresh| fresh.last);
         other.version.is_known() && self.version.includes(&other.version, last)
     }
 
-    /// Notes that another holding may go on from an image of this one.
+    /// Records that a snapshot of the session was exported, from which another node may continue it independently.
     pub fn note_exported(&mut self) {
         self.version.fork();
-        // The image may reach nobody. Only a later message lets the next receiver tell whether it has had this one.
+        // The snapshot may never arrive. Only a message from after the recovery lets the next receiver tell whether it
+        // has had this snapshot, so without such a message the session stops counting as freshly recovered.
         self.fresh.take_if(|fresh| fresh.last >= self.version.last());
     }
 
-    /// Ends this holding's freshness if `owner` has had an image of it since then. That owner includes this holding, but may
-    /// have begun too late for origins to send it the same messages.
+    /// Stops treating this session as freshly recovered if `owner` has had a snapshot of it from after the recovery.
+    /// That owner includes this instance, but may have begun too late for the origins to send it the same messages.
     pub fn spoil_if_known_to(&mut self, owner: &Ancestry) {
         let first_later = self.fresh.and_then(|fresh| self.version.dot(fresh.last.saturating_add(1)));
         self.fresh.take_if(|_| first_later.is_some_and(|dot| owner.version.has_had(dot)));
     }
 
-    /// Notes that the subscriptions of `other` are merged into this holding.
+    /// Merges the recorded subscription changes of `other`, another instance of the session. For each filter, the later
+    /// change wins.
     pub fn merge_notes(&mut self, other: &Ancestry) {
         self.notes.since = Some(self.since().max(other.since()));
         for (filter, rank) in &other.notes.changed {

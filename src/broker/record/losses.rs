@@ -6,16 +6,16 @@ use super::session_record::SessionRecord;
 use crate::session::{Delivered, DropReason};
 
 impl SessionRecord {
-    /// Notes that the client does not get a message. Returns whether the log is to say so, which it does now and then.
+    /// Records that a message for the client is dropped. Returns whether to log that, which is allowed once a minute.
     pub fn begins_loss(&mut self, now: Instant) -> bool {
         self.loss_log.get_or_insert_default().admit(now).is_some()
     }
 
-    /// Notes what has become of a message for the client. Returns the reason for its loss if that is to be
-    /// [reported](report).
+    /// Records the outcome of a delivery to the client. If the message was dropped and that has to be logged, returns
+    /// the reason for `report_loss`.
     pub fn note_outcome(&mut self, delivered: Delivered, now: Instant) -> Option<DropReason> {
         match delivered {
-            Delivered::Dropped(DropReason::Offline) => None, // That QoS 0 needs a connection is known.
+            Delivered::Dropped(DropReason::Offline) => None, // Expected for QoS 0, so not logged.
             Delivered::Dropped(reason) => self.begins_loss(now).then_some(reason),
             _ => None,
         }

@@ -1,5 +1,8 @@
 //! The broker's data of one session beside the protocol state, and the forms in which it is packed, stored and moved.
 //!
+//! For example, client `pump-7` subscribes to `cmd/7` on node A, which adds the filter to its `SessionRecord`. When the
+//! client reconnects to node B, the record moves there inside a `SessionImage`.
+//!
 //! The folder has no locks, and knows no other sessions.
 
 mod image;

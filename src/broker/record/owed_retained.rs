@@ -15,22 +15,24 @@ use crate::topic::TopicFilter;
 /// sent, they are sent once.
 #[derive(Debug, Default)]
 pub struct OwedRetained {
-    /// There are never more filters than the client has subscriptions.
+    /// The filters whose retained messages are still to be sent. There are never more than the client has
+    /// subscriptions.
     pub waiting: BTreeSet<TopicFilter>,
     /// The filter whose messages are being sent.
     pub current: Option<Box<(TopicFilter, RetainedSearch)>>,
-    /// The corrections that wait until the client has room.
+    /// Changes of retained messages that the client may have missed. They are sent when the client can take more.
     pub corrections: Sparse<OwedCorrections>,
 }
 
-/// The last correction of each topic.
+/// By topic, the latest change of its retained message that a client may have missed and has still to get.
 pub type OwedCorrections = BTreeMap<Arc<[u8]>, Arc<Correction>>;
 
 impl Empty for OwedCorrections {
     const EMPTY: &'static OwedCorrections = &BTreeMap::new();
 }
 
-/// A retained message, or its removal, for subscribers that may have got another message last.
+/// A topic's current retained message, or its removal, to send to subscribers whose last message may be another one,
+/// for example after a partition.
 #[derive(Debug)]
 pub struct Correction {
     pub topic: Arc<[u8]>,
@@ -38,9 +40,11 @@ pub struct Correction {
     pub stamp: Stamp,
     /// The QoS of the message; `None` for a removal.
     pub qos: Option<QoS>,
-    /// The values of [`corrected_after`](crate::router::MatchOptions::corrected_after) for which it is meant.
+    /// Selects the subscriptions that get this correction: those whose
+    /// [`corrected_after`](crate::router::MatchOptions::corrected_after) is in this range.
     pub subscribed: Range<u64>,
-    /// Whether the publish itself has not come to this node, and will not.
+    /// Whether the original publish never reaches this node, so that subscribers get the message only through this
+    /// correction.
     pub is_only_copy: bool,
 }
 
@@ -53,23 +57,24 @@ impl OwedRetained {
         }
     }
 
-    /// Returns all filters.
+    /// Returns the filters whose retained messages are not all sent yet.
     pub fn filters(&self) -> Vec<TopicFilter> {
         let current = self.current.as_ref().map(|current| current.0.clone());
         self.waiting.iter().cloned().chain(current).collect()
     }
 
-    /// Returns whether the client has got all of them.
+    /// Returns whether no retained message is left to send to the client.
     pub fn is_empty(&self) -> bool {
         self.waiting.is_empty() && self.current.is_none() && self.corrections.is_empty()
     }
 }
 
-/// A running search for the messages that a filter matches. It holds only their places, so that it does not keep the
-/// messages in memory.
+/// A running search for the retained messages that a filter matches. It holds only their slots in the trie, so that it
+/// does not keep the messages in memory.
 #[derive(Debug)]
 pub struct RetainedSearch {
-    /// Number of live changes before the search began. The subscriber of this search got later ones as live messages.
+    /// The count of retained publishes when the search began. Later ones are skipped, because the subscriber got them
+    /// live.
     pub(crate) live: u64,
     /// Messages that were found and not sent yet. Their number is limited.
     pub(crate) found: VecDeque<RetainedSlot>,

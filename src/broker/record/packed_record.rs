@@ -1,4 +1,4 @@
-//! The record of a sleeping session, in a form that is encoded in few bytes. It never leaves the process.
+//! A compact encoding of an offline session's record, which saves memory. It never leaves the process.
 
 use std::net::SocketAddr;
 use std::time::{Duration, Instant};
@@ -13,11 +13,11 @@ use crate::codec::packet::ProtocolVersion;
 use crate::router::MatchOptions;
 use crate::topic::TopicFilter;
 
-/// The most subscriptions of a packed record. Unpacking takes time for each.
+/// A session with more subscriptions than this is not packed while offline, because unpacking takes time for each.
 const SUBSCRIPTIONS_MAX: usize = 64;
 
-/// A [`SessionRecord`] without its identity. The fields that other nodes do not get stand beside their structs.
-/// [`PackedRecord::peek`] relies on the order of the first three.
+/// A [`SessionRecord`] without its identity, for compact encoding. Nested fields that serde skips are repeated as
+/// separate fields. [`PackedRecord::peek`] relies on the order of the first three fields.
 #[derive(Serialize, Deserialize)]
 pub struct PackedRecord {
     subscriptions: PackedSubscriptions,
@@ -37,7 +37,7 @@ type PackedSubscriptions = Vec<(TopicFilter, MatchOptions, bool, u64)>;
 type PackedConnection =
     (Option<SocketAddr>, Option<std::sync::Arc<str>>, Option<u16>, u8, bool, u16, [u64; 3]);
 
-/// An instant by its distance from another one.
+/// An `Instant` in serializable form: its distance from a reference instant.
 #[derive(Clone, Copy, Serialize, Deserialize)]
 enum Offset {
     After(Duration),
@@ -113,7 +113,7 @@ impl PackedRecord {
         (subscriptions.into_iter().map(|(filter, ..)| filter), peer.flatten())
     }
 
-    /// Returns the record that was packed with this `zero`.
+    /// Rebuilds the session's record. `zero` must be the reference instant that was used to pack its times.
     pub fn unpack(self, identity: Identity, zero: Instant) -> SessionRecord {
         let (mut ancestry, instant) = (self.ancestry, |offset: Offset| offset.instant(zero));
         (ancestry.is_served, ancestry.shares_claim, ancestry.first_shipped) = self.holding;

@@ -1,4 +1,4 @@
-//! The record of a session as bytes: what a new owner needs before the messages.
+//! Encodes a session's subscriptions, user and expiry interval, which a new owner needs before the session's messages.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -24,12 +24,15 @@ pub struct PortableRecord {
     pub username: Option<String>,
     /// Whether the client is a part of its node, such as a bridge.
     pub is_node: bool,
-    /// The first two fields of the [`Lineage`], and the filters that the client is noted to have unsubscribed from.
+    /// `began` and `unconfirmed` of the [`Lineage`], and the filters that the client has unsubscribed from. A merge of
+    /// two sessions needs them.
     pub lineage: (Option<u64>, bool, Vec<String>),
-    /// The client's listener. If there is any, it follows at the end, after a list of further subscriptions.
+    /// The client's listener and mountpoint. If set, it is encoded after the other fields and a list of further
+    /// subscriptions.
     #[serde(skip)]
     pub scope: Option<ListenerScope>,
-    /// If there are any, they follow after the listener, which may then be one without a name.
+    /// The progress of subscriptions to histories. If there is any, it is encoded after `scope`, for which an empty
+    /// name then stands for `None`.
     #[serde(skip)]
     pub readings: Readings,
 }
@@ -55,7 +58,8 @@ impl PortableRecord {
 
     /// Returns the record as bytes. Writing to memory does not fail.
     pub fn write(&self) -> Vec<u8> {
-        // The places of the subscriptions with Retain Handling 2, and of those to `$jobs`, come last. Earlier releases do not read that far.
+        // The indexes of the subscriptions with Retain Handling 2, and of those to `$jobs`, are encoded last, where
+        // earlier releases ignore them.
         let places = |is_meant: fn(&MatchOptions) -> bool| {
             Vec::from_iter((0..self.subscriptions.len()).filter(|at| is_meant(&self.subscriptions[*at].1)))
         };
@@ -94,7 +98,8 @@ impl PortableRecord {
         Ok(record)
     }
 
-    /// Reads a list of places, unless `bytes` is empty, and changes the subscriptions at them. Returns the bytes after the list.
+    /// Decodes a list of indexes, unless `bytes` is empty, and applies `change` to the subscriptions at these indexes.
+    /// Returns the remaining bytes.
     fn mark<'a>(
         &mut self,
         bytes: &'a [u8],
@@ -111,7 +116,7 @@ impl PortableRecord {
         Ok(rest)
     }
 
-    /// Returns the record of a session without a connection. It is not owed retained messages.
+    /// Converts this into the record of an offline session. The filters in `owed_retained` are not carried over.
     pub fn into_record(self) -> Result<SessionRecord, MalformedSession> {
         let parse = |text: &str| SubscriptionFilter::parse(text).map_err(|_| MalformedSession);
         let identity = match self.username {

@@ -11,22 +11,22 @@ use crate::history::{Position, Request, Start};
 use crate::sparse::Empty;
 use crate::topic::{SubscriptionFilter, Topic, TopicFilter};
 
-/// The readings of a session, by the texts of their subscriptions.
+/// The progress of each of a session's subscriptions to histories, by the filter that the client has subscribed to.
 pub type Readings = BTreeMap<TopicFilter, Reading>;
 
-/// The progress of one subscription to a history. A record counts as read when the session has it, and the two are stored
-/// and moved together.
+/// The progress of one subscription to a history. A record counts as read once it is queued in the session, because the
+/// progress is saved and moved with the session.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct Reading {
-    /// The start that the client has asked for.
+    /// The point in the history from which the client has asked to replay.
     pub start: Start,
-    /// The time of the subscription, as a stamp. Records that had ended by then are not missed.
+    /// The timestamp of the subscription. Records that the history had dropped by then do not count as missed.
     pub began: u64,
-    /// The records that the session has had.
+    /// Which records of the history the session has already got.
     pub position: Position,
-    /// Whether it has still to get the newest record of each topic.
+    /// Whether the subscriber has still to get the newest record of each topic.
     pub awaits_last: bool,
-    /// The epoch of the connection for which a task reads, and the means to wake that task.
+    /// The task that reads the history, if any: the number (epoch) of the connection that it serves, and its waker.
     #[serde(skip)]
     pub task: Option<(u64, Arc<Notify>)>,
 }
@@ -36,7 +36,7 @@ impl Empty for Readings {
 }
 
 impl Reading {
-    /// Returns the reading of a subscription that is made at `now`.
+    /// Creates the progress of a subscription to a history that is made at `now`.
     pub fn new(start: Start, now: u64) -> Reading {
         let position = Position::above(start.floor(now));
         Reading { start, began: now, position, awaits_last: start == Start::Last, task: None }
@@ -52,7 +52,8 @@ impl SessionRecord {
             && filter().is_some_and(|filter| filter.matches(topic) || self.recorded_topic(topic).is_some())
     }
 
-    /// Returns the topic under which a message was recorded, if the session has it under the prefix of one of its replays.
+    /// If `topic` has the prefix of one of the session's history subscriptions, returns the original topic without that
+    /// prefix.
     pub fn recorded_topic(&self, topic: Topic<'_>) -> Option<String> {
         let mountpoint = self.identity.mountpoint();
         let seen = topic.as_str().strip_prefix(mountpoint).filter(|it| it.starts_with('$'))?;
@@ -62,7 +63,7 @@ impl SessionRecord {
             .find_map(|it| Some(format!("{mountpoint}{}", seen.strip_prefix(it)?)))
     }
 
-    /// Takes over the readings of another holding of the session, for the subscriptions that this one has.
+    /// Merges in the history progress of another instance of the session, for the subscriptions that this instance has.
     pub fn merge_readings(&mut self, others: Readings) {
         for (filter, other) in others {
             if self.subscriptions.contains_key(&filter.clone().into()) {

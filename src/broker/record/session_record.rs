@@ -26,19 +26,19 @@ use crate::topic::{SubscriptionFilter, TopicFilter};
 pub struct SessionRecord {
     /// The identity of the client that opened the current connection, or the last one.
     pub identity: Identity,
-    /// By topic filter, with the share name if the subscription is shared.
+    /// The options of each subscription, by topic filter and, if it is shared, share name.
     pub subscriptions: HashMap<SubscriptionFilter, MatchOptions>,
     /// Retained messages still to be sent to new subscriptions.
     pub owed_retained: OwedRetained,
     /// The progress of those subscriptions that read a history.
     pub readings: Sparse<Readings>,
-    /// The log lines about messages that the client does not get. Most sessions have none.
+    /// Limits how often dropped messages of this client are logged. `None` until the first drop.
     pub(crate) loss_log: Option<Box<LogThrottle<60>>>,
     /// The will, which is published if the connection is lost.
     pub will: Option<Box<PendingWill>>,
     /// When the CONNECT arrived that opened the current connection, or the last one.
     pub asked_at: Option<Instant>,
-    /// The current connection for operators, or the last one.
+    /// The details that operators see of the current connection, or of the last one.
     pub connection: Option<Box<ConnectionRecord>>,
     /// Connections that were taken over and have not ended yet.
     pub former_connections: Sparse<Vec<ConnectionRecord>>,
@@ -55,7 +55,7 @@ pub struct SessionRecord {
     pub was_shipped: bool,
     /// Whether the session has ended. Tasks that still have a reference must not use it.
     pub ended: bool,
-    /// The relation to other sessions of the client.
+    /// How the session relates to other sessions of this client, such as one across a partition, for merging them.
     pub lineage: Lineage,
 }
 
@@ -68,7 +68,8 @@ pub struct SessionTimers {
     pub token: Option<TimerKey>,
     /// The timer that publishes the will.
     pub will: Option<TimerKey>,
-    /// When to publish the will if it stays here. Another node may have it by now, with the session.
+    /// When to publish the will if the session stays on this node. Another node may have got the session and its will
+    /// by now.
     pub will_due: Option<Instant>,
 }
 
@@ -94,16 +95,17 @@ pub struct ConnectionRecord {
     pub keep_alive_secs: u16,
     /// When the connection opened, or if it has ended, when it ended, in milliseconds since 1970.
     pub since_ms: u64,
-    /// The stamp of its claim on the session. A later connection of the client has a higher one, on any node.
+    /// The timestamp of the connection's claim on the session. A later connection of the client has a higher one, on
+    /// any node.
     pub number: u64,
-    /// The epoch of the client's state in which it was opened.
+    /// The value of the session's connection counter (`ClientState::epoch`) that identifies this connection.
     pub epoch: u64,
 }
 
 /// A will that may be published later.
 #[derive(Debug)]
 pub struct PendingWill {
-    /// The message.
+    /// The will message, whose expiry time is not set yet.
     pub message: Message,
     /// The Message Expiry Interval, which begins when the will is published.
     pub expiry_secs: Option<u32>,
@@ -144,8 +146,9 @@ impl SessionRecord {
         !self.ended && !self.shipped
     }
 
-    /// Returns the exit of messages that the session drops. Another node may have them too while the session moves, and
-    /// until this node, which is in this `phase`, has learned where its sessions have gone on.
+    /// Classifies messages that the session drops as lost, or only possibly lost. Another node may have them too while
+    /// the session moves, and until this starting node (see `phase`) has learned which of its sessions were continued
+    /// elsewhere.
     pub fn loss(&self, reason: LossReason, phase: Phase) -> Exit {
         match self.departs || self.was_shipped || phase < Phase::Serving {
             true => Exit::PossibleLoss(reason),
@@ -153,8 +156,8 @@ impl SessionRecord {
         }
     }
 
-    /// Returns whether the client can be told again that it has no session. If it did not get the first CONNACK, it
-    /// loses nothing by that.
+    /// Returns whether the next CONNACK may again say that no session is present. The client may have missed the first
+    /// such CONNACK, and loses nothing by a second one.
     pub fn is_unconfirmed(&self) -> bool {
         self.lineage.unconfirmed
     }
@@ -171,7 +174,8 @@ impl SessionRecord {
         self.connection.as_deref_mut().into_iter().chain(former).find(|it| it.epoch == epoch)
     }
 
-    /// Returns the record of a connection that ends. That of a former one is removed.
+    /// Returns the record of the ending connection with this epoch. If that connection was taken over, also removes its
+    /// record.
     pub fn end_of(&mut self, epoch: u64) -> Option<ConnectionRecord> {
         let record = self.connection_of(epoch).cloned();
         self.former_connections.if_allocated().into_iter().for_each(|all| all.retain(|it| it.epoch != epoch));
@@ -185,7 +189,7 @@ impl SessionRecord {
         self.expiry = expiry;
     }
 
-    /// Returns how long the current connection has been open. Earlier waits are not the client's fault.
+    /// Returns how long the current connection has been open. Only this time counts when a client is judged as slow.
     pub(crate) fn connected_for(&self) -> Duration {
         let since_ms = self.connection.as_ref().map_or(0, |connection| connection.since_ms);
         Duration::from_millis(clock::cluster_ms().saturating_sub(since_ms))

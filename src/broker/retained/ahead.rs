@@ -1,8 +1,8 @@
-//! Retained messages that a forward has brought before the replicated set did.
+//! Retained messages that another node has forwarded before the replicated set has them.
 //!
-//! A forward may arrive before the change of the set, because such changes are collected for a moment. A client that
-//! subscribes in between does not get the forward, and would get the message that it replaces. Therefore the message of
-//! a forward is shown at once.
+//! A forwarded publish may arrive before the change of the set, because such changes are batched for a moment. A client
+//! that subscribes in between would miss the publish, and get the outdated retained message. So a forwarded retained
+//! message is made visible at once.
 
 use std::time::{Duration, Instant};
 
@@ -10,14 +10,16 @@ use rumormq_gossip::{Entry, Stamp};
 
 use crate::expiring_map::{ExpiringMap, WhenFull};
 
-/// The stamps of messages that are shown and not in the set yet, by topic.
+/// By topic, the timestamps of forwarded retained messages that subscribers can find although the replicated set lacks
+/// them.
 #[derive(Debug)]
 pub struct Ahead(ExpiringMap<Box<[u8]>, Stamp>);
 
-/// Longest time that a message may be ahead of the set. If its entry has not arrived by then, its publisher is gone,
-/// and the entry with it.
+/// How long a forwarded retained message stays visible without an entry in the replicated set. After that, the entry is
+/// taken to be lost with its origin.
 const PATIENCE: Duration = Duration::from_secs(5);
-/// Most messages that may be ahead of the set. Others are shown when the set has them.
+/// The most forwarded retained messages that are visible before the replicated set has them. Further ones wait for the
+/// set.
 const MAX: usize = 100_000;
 
 impl Default for Ahead {
@@ -27,15 +29,15 @@ impl Default for Ahead {
 }
 
 impl Ahead {
-    /// Notes that the message of a forward is shown. Returns `false` if there are too many, or a message at least as
-    /// new is noted.
+    /// Records that a forwarded retained message is visible before the replicated set has it. Returns `false` if there
+    /// are too many, or the topic has one at least as new.
     pub fn insert(&mut self, entry: &Entry, now: Instant) -> bool {
         self.stamp(entry.key()).is_none_or(|ahead| ahead < entry.stamp())
             && self.0.insert(entry.key().into(), entry.stamp(), now + PATIENCE, now)
     }
 
-    /// Handles that the set has an entry with this stamp for the topic, or none. Returns `false` if it is older than
-    /// the shown message.
+    /// Handles a topic's new entry in the replicated set, or with `None` its absence. Returns `false` if a newer
+    /// forwarded message is visible, and has to stay.
     pub fn supersede(&mut self, key: &[u8], stamp: Option<Stamp>) -> bool {
         let superseded = self.stamp(key).zip(stamp).is_none_or(|(ahead, stamp)| stamp >= ahead);
         if superseded {
@@ -44,7 +46,7 @@ impl Ahead {
         superseded
     }
 
-    /// Returns the stamp of the message that is ahead of the set for a topic.
+    /// Returns the timestamp of the topic's forwarded retained message, if the replicated set does not have it yet.
     pub fn stamp(&self, key: &[u8]) -> Option<Stamp> {
         self.0.peek(key).copied()
     }
@@ -54,7 +56,7 @@ impl Ahead {
         self.0.has_expired(now)
     }
 
-    /// Takes the topics whose entries have not arrived for too long.
+    /// Takes the topics whose forwarded retained messages the replicated set has not got within `PATIENCE`.
     pub fn take_overdue(&mut self, now: Instant) -> Vec<Box<[u8]>> {
         std::iter::from_fn(|| self.0.pop_expired(now)).collect()
     }

@@ -1,7 +1,8 @@
-//! The topics whose subscribers on this node may not have got the retained message last. This module is pure.
+//! Tracks the topics whose subscribers on this node may have missed the current retained message. This module is pure.
 //!
-//! For example, another node retains `OFF` with QoS 0 during a partition. Afterwards the replicated set brings the value, but no
-//! forward does. That is a *lapse*. It ends when the forward comes after all, or when subscribers get a correction.
+//! For example, another node retains `OFF` with QoS 0 during a partition. Afterwards the replicated set brings the
+//! value, but no forward does. That is a *lapse*. It ends when the forward comes after all, or when subscribers get a
+//! correction.
 
 use std::collections::{HashMap, VecDeque};
 use std::sync::Arc;
@@ -11,47 +12,51 @@ use rumormq_gossip::{Entry, Stamp};
 
 use super::value;
 
-/// In a healthy cluster, a forward follows the change of the set within this time. Only later is its origin asked for it.
+/// In a healthy cluster, a retained publish is forwarded within this time after its change of the replicated set
+/// arrives. Only after that is its origin asked about it.
 pub const FORWARD_WITHIN: Duration = Duration::from_millis(500);
 
-/// The lapses. A topic has at most one.
+/// The topics whose local subscribers may have missed the current retained message. Each has one record, a *lapse*.
 #[derive(Default)]
 pub struct Lapses {
     open: HashMap<Arc<[u8]>, Lapse>,
-    /// The lapses that were not polled yet, each with its beginning. Some have ended.
+    /// The lapses (missed retained messages) that `poll_overdue` has not returned yet, each with its start time. Some
+    /// may have ended.
     new: VecDeque<(Instant, LapseId)>,
-    /// The number of the last change of any lapse.
+    /// A counter that numbers each creation or update of a lapse, the record of a missed retained message.
     changes: u64,
 }
 
-/// The topic of a lapse, and the number of its first change.
+/// Identifies a lapse, the record of a missed retained message: its topic, and the change number at which it began.
 pub type LapseId = (Arc<[u8]>, u64);
 
 /// The difference between a topic's retained message and the last one that subscribers have got.
 #[derive(Clone)]
 pub struct Lapse {
     id: u64,
-    /// The last message of the subscriptions from before the change `given_at`.
+    /// The message that subscribers got last, if they subscribed before change number `given_at`.
     pub given: Option<Entry>,
     pub given_at: u64,
     /// The stamp of the retained message, or of its removal.
     pub stamp: Stamp,
-    /// The number and the time of the last change.
+    /// The sequence number of this record's last update. `changed` is the time of that update.
     pub change: u64,
     pub changed: Instant,
-    /// Whether no forward has brought the retained message.
+    /// Whether the retained message has come only through the replicated set, and was never forwarded to this node as a
+    /// publish.
     pub is_unsent: bool,
 }
 
 impl Lapse {
-    /// Returns whether subscribers have got a newer message than the set has.
+    /// Returns whether subscribers have got a newer message than the replicated set retains for the topic.
     pub fn is_ahead(&self) -> bool {
         self.given.as_ref().is_some_and(|given| given.stamp() > self.stamp)
     }
 }
 
 impl Lapses {
-    /// Handles a change of the set from the message `former` to `present`, which has this stamp.
+    /// Records that replication has changed a topic's retained message from `former` to `present`, at `stamp`, without
+    /// a publish to subscribers.
     pub fn handle_learned(
         &mut self,
         key: &[u8],
@@ -60,7 +65,8 @@ impl Lapses {
         stamp: Stamp,
         now: Instant,
     ) {
-        // The tombstone of a message that has expired, or has found no room, has the stamp of that message.
+        // Subscribers need not learn of a message that has expired or found no room. Its tombstone has the message's
+        // own timestamp.
         let has_ended = present.is_none() && former.is_some_and(|former| former.stamp() == stamp);
         if has_ended || value::payload(former) == value::payload(present) && !self.open.contains_key(key) {
             return;
@@ -70,13 +76,14 @@ impl Lapses {
         (lapse.is_unsent, lapse.stamp) = (is_new || lapse.is_unsent && stamp == lapse.stamp, stamp);
     }
 
-    /// Handles a message that subscribers get, although the topic's retained message is another one, with this stamp.
+    /// Records that subscribers were sent `given`, although the topic retains another message, whose timestamp is
+    /// `stamp`.
     pub fn handle_other(&mut self, given: &Entry, stamp: Stamp, now: Instant) {
         let lapse = self.change(given.key(), None, now);
         (lapse.given, lapse.given_at, lapse.stamp) = (Some(given.clone()), lapse.change, stamp);
     }
 
-    /// Ends the lapse of a topic whose subscribers get its retained message.
+    /// Forgets that a topic's subscribers have missed its retained message, because they are getting it now.
     #[inline]
     pub fn end(&mut self, key: &[u8]) {
         if !self.open.is_empty() {
@@ -84,17 +91,18 @@ impl Lapses {
         }
     }
 
-    /// Returns the lapse of a topic.
+    /// Returns the record that the subscribers of the topic `key` may have missed its retained message, if there is
+    /// one.
     pub fn of(&self, key: &[u8]) -> Option<&Lapse> {
         self.open.get(key)
     }
 
-    /// Returns a lapse, unless it has ended.
+    /// Returns the record of a missed retained message with this identifier, unless it has ended.
     pub fn get(&self, (key, id): &LapseId) -> Option<&Lapse> {
         self.of(key).filter(|lapse| lapse.id == *id)
     }
 
-    /// Returns the next lapse for which no forward has come in time.
+    /// Returns the next topic whose subscribers still lack its retained message after `FORWARD_WITHIN`.
     pub fn poll_overdue(&mut self, now: Instant) -> Option<LapseId> {
         while let Some((_, id)) = self.new.pop_front_if(|(began, _)| *began + FORWARD_WITHIN <= now) {
             if self.get(&id).is_some() {
@@ -112,7 +120,7 @@ impl Lapses {
         self.new.front().is_some_and(|(began, _)| *began + FORWARD_WITHIN <= now)
     }
 
-    /// Returns the number of the last change.
+    /// Returns the sequence number of the last update to any record of a missed retained message.
     pub fn last_change(&self) -> u64 {
         self.changes
     }

@@ -1,7 +1,11 @@
 //! Retained messages: how publishes change them, and how filters find them.
 //!
-//! In a cluster, the messages here are the values of a replicated set, and share its bytes. The set decides which message
-//! wins. This folder finds messages by filter, and hides them when they have expired, for which no other node is needed.
+//! For example, a client of node A retains `ON` on `lamp/1`. The value is replicated to node B, where the client
+//! `panel` gets it when it subscribes to `lamp/+`.
+//!
+//! In a cluster, the messages here are the values of a replicated set, and share its bytes. The set decides which
+//! message wins. This folder finds messages by filter, and hides them when they have expired, for which no other node
+//! is needed.
 
 mod ahead;
 mod lapses;
@@ -37,7 +41,7 @@ pub struct RetainedMessages {
     context: Arc<BrokerContext>,
     /// A single lock is enough: retained messages are set and read far less often than other messages are delivered.
     kept: RwLock<RetainedStore>,
-    /// Whether there were more messages than a node may take at the last check.
+    /// Whether the retained messages exceeded this node's limits at the last check.
     outgrown: AtomicBool,
     /// The number of retained publishes of this node, and of other nodes.
     publishes: [AtomicU64; 2],
@@ -48,7 +52,7 @@ struct RetainedStore {
     topics: RetainedTrie<Box<StoredMessage>>,
     /// When to check the messages that expire.
     due: BTreeSet<(Instant, RetainedSlot)>,
-    /// Number of changes that subscribers got as live messages.
+    /// Counts the retained publishes that were also delivered live to this node's subscribers.
     live: u64,
     /// Number of messages that have not expired, and the memory that they take.
     visible: usize,
@@ -59,12 +63,12 @@ struct RetainedStore {
 
 struct StoredMessage {
     entry: Entry,
-    /// The number of the change, if subscribers got it as a live message.
+    /// The value of the counter `live` when the topic's last retained publish was delivered live; 0 if none was.
     number: u64,
     /// When the message expires. After that, when to check it again.
     due: Option<Instant>,
-    /// Whether the message has expired. It stays until the set has removed it, because until then some node has to do
-    /// that.
+    /// Whether the message has expired. It stays, hidden, until the replicated set drops it, because some node has
+    /// still to remove it there.
     expired: bool,
 }
 
@@ -83,7 +87,7 @@ const PIECE: usize = 1024;
 const STEPS: usize = 4096;
 /// Most expired messages that are handled at once.
 const SWEEP: usize = 1000;
-/// If the set has not removed an expired message, it is checked again after this time.
+/// If the replicated set still has an expired message, the message is checked again after this time.
 const LOOK_AGAIN: Duration = Duration::from_secs(5);
 /// Memory for a level of a topic, if no other topic shares it.
 const LEVEL_BYTES: usize = 100;
@@ -100,7 +104,7 @@ impl RetainedMessages {
         }
     }
 
-    /// Returns whether there is room for a message with this value. It replaces the topic's present message.
+    /// Returns whether the limits allow a retained message of `value_len` bytes in place of the topic's present one.
     fn has_room(&self, topic: Topic<'_>, value_len: usize, limits: &Limits) -> bool {
         if topic.levels().count() > limits.max_filter_levels {
             return false;
@@ -142,7 +146,8 @@ impl RetainedMessages {
         held.max(kept.ahead.stamp(topic.as_str().as_bytes())).unwrap_or_default()
     }
 
-    /// Sets the current state of the entry's topic: a message, or none.
+    /// Makes `entry` the retained message that subscribers find for its topic. An entry without a value clears the
+    /// topic.
     pub fn show(&self, entry: &Entry, source: RetainedSource, time: HybridTime) {
         let Some(topic) = value::topic(entry) else { return };
         let mut kept = self.kept.write();
@@ -157,8 +162,9 @@ impl RetainedMessages {
         }
     }
 
-    /// Shows a message that a forward has brought, possibly before the set has its entry, because new subscribers must
-    /// not get an older message. If the shown message is newer, subscribers need that one again.
+    /// Makes a retained publish that another node has forwarded visible, possibly before the replicated set has it,
+    /// because new subscribers must not get an older message. If the topic has a newer message, records that
+    /// subscribers need that one again.
     fn show_ahead(&self, entry: &Entry, time: HybridTime) {
         let Some(topic) = value::topic(entry) else { return };
         let mut kept = self.kept.write();
@@ -166,7 +172,7 @@ impl RetainedMessages {
         let stamp = shown.map(Entry::stamp).or_else(|| {
             kept.ahead.stamp(entry.key()).max(kept.lapses.of(entry.key()).map(|lapse| lapse.stamp))
         });
-        // Two nodes may choose the same stamp.
+        // Compare the payloads too, because two nodes may give different messages the same timestamp.
         if stamp == Some(entry.stamp())
             && (shown.is_none() || value::payload(shown) == value::payload(Some(entry)))
         {
@@ -183,17 +189,19 @@ impl RetainedMessages {
         self.context.cluster().is_some_and(|cluster| cluster.context.phase() >= Phase::Serving)
     }
 
-    /// Locks the lapses for reading.
+    /// Read-locks the lapses: the topics whose subscribers may have missed the current retained message.
     pub fn lapses(&self) -> impl std::ops::Deref<Target = Lapses> + '_ {
         parking_lot::RwLockReadGuard::map(self.kept.read(), |kept| &kept.lapses)
     }
 
-    /// See [`Lapses::poll_overdue`].
+    /// Returns the next topic whose subscribers have not got its changed retained message in time. See
+    /// [`Lapses::poll_overdue`].
     pub fn poll_lapse(&self, now: Instant) -> Option<LapseId> {
         self.kept.write().lapses.poll_overdue(now)
     }
 
-    /// Ends a lapse, unless it has changed after `change`. Returns whether it has ended.
+    /// Removes a lapse (the record that subscribers may have missed a retained message), unless it has changed after
+    /// change number `change`. Returns whether it was removed.
     pub fn end_lapse(&self, id: &LapseId, change: u64) -> bool {
         let lapses = &mut self.kept.write().lapses;
         let is_same = lapses.get(id).is_some_and(|lapse| lapse.change == change);
@@ -203,8 +211,8 @@ impl RetainedMessages {
         is_same
     }
 
-    /// Returns the topics of messages that arrived ahead of the set some time ago, and are still not in it. For these
-    /// topics, the set decides again.
+    /// Takes the topics whose forwarded retained messages the replicated set has not got in time. These topics go back
+    /// to the set's value.
     fn take_overdue(&self, now: Instant) -> Vec<Box<[u8]>> {
         let is_overdue = self.kept.read().ahead.is_overdue(now);
         if is_overdue && self.context.cluster().is_none_or(|cluster| cluster.sets.has_converged()) {
@@ -236,7 +244,7 @@ impl RetainedMessages {
         }
     }
 
-    /// Hides messages that have expired. Returns some of those that are still in the set.
+    /// Hides retained messages that have expired. Returns up to `SWEEP` of them, for removal from the replicated set.
     fn sweep(&self, now: Instant) -> Vec<Entry> {
         let is_due = |kept: &RetainedStore| kept.due.first().is_some_and(|(at, _)| *at <= now);
         if is_due(&self.kept.read()) { self.kept.write().sweep(now) } else { Vec::new() }
@@ -285,12 +293,13 @@ impl RetainedMessages {
         });
     }
 
-    /// Returns the number of the last change that subscribers have got as a live message.
+    /// Returns the sequence number of the last retained publish that was delivered live to subscribers.
     pub fn last_change(&self) -> u64 {
         self.kept.read().live
     }
 
-    /// Like [`RetainedMessages::for_each`], with the message, and the number of the change if it was live.
+    /// Like [`RetainedMessages::for_each`], but passes the whole message, and the sequence number of its topic's last
+    /// live delivery, or 0.
     pub fn for_each_application(
         &self,
         filter: &TopicFilter,
@@ -344,7 +353,7 @@ impl RetainedMessages {
 }
 
 impl RetainedStore {
-    /// Returns the message that is replaced, unless it has expired.
+    /// Sets or clears the retained message of `topic`. Returns the previous message, unless that has expired.
     fn show(
         &mut self,
         topic: Topic<'_>,
@@ -363,7 +372,7 @@ impl RetainedStore {
                 former.and_then(|place| self.topics.at(place)).map_or(0, |held| held.number)
             }
         };
-        // An entry that is not a valid message shows nothing. This is the same on all nodes.
+        // An entry that is not a valid message clears the topic. Every node decides alike.
         let Some(summary) = value::summary(entry) else {
             return self.remove(former?);
         };
@@ -409,6 +418,7 @@ impl RetainedStore {
                 self.bytes -= footprint(&held.entry);
                 self.visible -= 1;
             }
+            debug_assert!(held.due == Some(at), "the expiry index disagrees with a retained message");
             held.due = Some(now + LOOK_AGAIN);
             expired.push(held.entry.clone());
             self.due.insert((now + LOOK_AGAIN, place));

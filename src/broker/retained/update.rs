@@ -13,8 +13,9 @@ use crate::message::ApplicationMessage;
 use crate::topic::Topic;
 
 impl RetainedMessages {
-    /// Stores the message as the retained one of its topic, or clears that one if the payload is empty [MQTT-3.3.1-5,
-    /// MQTT-3.3.1-6]. `from` is the client that published it, and `at` its place among the topic's messages.
+    /// Stores the message as the retained one of its topic, or clears the topic if the payload is empty
+    /// [MQTT-3.3.1-5, MQTT-3.3.1-6]. `from` is the publisher, and `at` chooses the timestamp that orders the message
+    /// among the topic's others.
     #[cold]
     pub(crate) fn retain(
         &self,
@@ -28,13 +29,13 @@ impl RetainedMessages {
         let fits = value.as_ref().is_none_or(|value| {
             let has_room = || self.has_room(topic, value.len(), &self.context.limits());
             has_room() || {
-                // Expired messages make room.
+                // Remove expired messages, which may make room.
                 self.tidy(now);
                 has_room()
             }
         });
         if !fits {
-            // Subscribers get the message in any case.
+            // Only retaining fails: current subscribers still get the message.
             self.context.metrics.messages_dropped.with_label_values(&["retained_full"]).inc();
             tracing::warn!(
                 client = from.map(Client::id),
@@ -57,7 +58,7 @@ impl RetainedMessages {
             );
             return None;
         };
-        // The lifetime of a message begins with its stamp.
+        // A message that expires needs the current time as its timestamp, because its lifetime counts from that.
         let at = match at {
             _ if application.expires_at.is_some() => RetainAt::Now,
             RetainAt::Now => cluster.context.stale_input_since(now).map_or(at, RetainAt::Next),
@@ -68,7 +69,8 @@ impl RetainedMessages {
         retained
     }
 
-    /// Shows a message that a forward has brought. It was retained on another node with this stamp.
+    /// Makes a forwarded message visible as retained, without waiting for the replicated set. Its origin has retained
+    /// it at `stamp`.
     #[cold]
     pub(crate) fn retain_ahead(&self, application: &ApplicationMessage<'_>, stamp: Stamp, now: Instant) {
         self.show_ahead(&entry_of(application, stamp, now), HybridTime::with_stamp(stamp, now));
@@ -81,7 +83,8 @@ impl RetainedMessages {
         [own.load(Ordering::Acquire), others.load(Ordering::Acquire)]
     }
 
-    /// Handles a message that subscribers have got while another task delivered retained messages, too. A newer one may have been first.
+    /// Checks a retained publish that was delivered concurrently with others. If the topic has a newer message,
+    /// subscribers may have got that first, and are marked to get it again.
     #[cold]
     pub(crate) fn handle_race(&self, application: &ApplicationMessage<'_>, stamp: Stamp, now: Instant) {
         let present = self.stamp(application.topic);

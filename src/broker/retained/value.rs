@@ -13,7 +13,7 @@ use crate::codec::packet::QoS;
 use crate::message::{ApplicationMessage, CarriedProperties, SHARED_PAYLOAD_MIN, remaining_expiry_secs};
 use crate::topic::Topic;
 
-/// The fields before the payload, which is the rest of the value.
+/// The start of an encoded retained message. The payload follows it.
 #[derive(Debug, Serialize, Deserialize)]
 struct Head<'a> {
     qos: u8,
@@ -86,7 +86,8 @@ pub fn with_application<R>(
         properties: &properties,
         expires_at,
     };
-    // The first release accepted such topics. The message stays in the set, which all nodes share, and can be cleared.
+    // Do not deliver a topic with discouraged characters, which the first release accepted. The message stays in the
+    // replicated set, and can be cleared.
     application.discouraged_character().is_none().then(|| deliver(&application))
 }
 

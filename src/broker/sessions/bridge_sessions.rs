@@ -1,4 +1,4 @@
-//! The work for a bridge's session on this node that MQTT has no packet for.
+//! Operations that a bridge needs on its local session, and for which MQTT has no packet.
 
 use std::collections::BTreeSet;
 
@@ -14,7 +14,8 @@ impl Sessions {
         self.bridge_sessions_here().into_iter().chain(claimed.into_iter().flatten()).collect_set()
     }
 
-    /// Returns those that have a session on this node. Such a session never sleeps.
+    /// Returns the client identifiers of the bridges with a session on this node. Packed sessions are skipped, because
+    /// a bridge's is never packed.
     pub fn bridge_sessions_here(&self) -> BTreeSet<String> {
         let here = self.registry.awake().filter(|client| client.id().starts_with(BRIDGE_CLIENTS));
         here.map(|client| client.id().to_owned()).collect_set()

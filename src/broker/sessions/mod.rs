@@ -1,5 +1,8 @@
 //! The sessions of this node: the table of clients, and their timers.
 //!
+//! For example, `pump-7` subscribes to `cmd/7` on node A, and disconnects with a Session Expiry Interval of an hour.
+//! Its session stays in A's table, and a timer ends it after that hour unless the client returns.
+//!
 //! A client identifier has at most one session here, and a session without a connection has a timer for its end. The
 //! folder does not know where sessions are stored or where they move.
 
@@ -24,7 +27,7 @@ pub struct Sessions {
     /// The timers of sessions without a connection. This lock is taken under a client's lock, never the other way
     /// round.
     timers: Mutex<Timers<Weak<Client>>>,
-    /// The sessions that have come without their clients: from copies, or before the last start.
+    /// The sessions that this node, or its previous incarnation, has taken over without their clients connecting here.
     adopted: Mutex<Vec<Weak<Client>>>,
 }
 
@@ -33,12 +36,12 @@ impl Sessions {
         Sessions { context, registry: Arc::default(), timers: Mutex::default(), adopted: Mutex::default() }
     }
 
-    /// Notes that a session is here although its client has not chosen this node.
+    /// Records that this node has taken a session over, for example from a replica, without its client connecting here.
     pub(super) fn note_adopted(&self, client: &Arc<Client>) {
         self.adopted.lock().push(Arc::downgrade(client));
     }
 
-    /// Returns the sessions that have come without their clients since the last call.
+    /// Returns the sessions that this node has taken over since the last call without their clients connecting here.
     pub fn take_adopted(&self) -> Vec<Weak<Client>> {
         std::mem::take(&mut self.adopted.lock())
     }
@@ -72,7 +75,7 @@ impl Sessions {
         self.registry.clients()
     }
 
-    /// Returns the clients whose sessions do not sleep, in no order.
+    /// Returns the clients, in no order, without the offline ones whose sessions are packed.
     pub fn awake(&self) -> impl Iterator<Item = Arc<Client>> {
         self.registry.awake()
     }
@@ -82,8 +85,8 @@ impl Sessions {
         self.registry.find(id)
     }
 
-    /// Returns the clients with a session on this node, connected or not, in no order. Clients that are part of the
-    /// node itself are left out, because they stay.
+    /// Returns the clients with a session on this node, connected or not, in no order. The node's internal clients,
+    /// such as bridges, are left out, because they are not moved.
     pub fn residents(&self) -> Vec<Arc<Client>> {
         let clients = self.registry.clients();
         clients.filter(|client| client.is_asleep() || !client.lock().record.identity.is_node()).collect()
@@ -106,10 +109,12 @@ impl Sessions {
         signal.finish_received()
     }
 
-    /// Lets all stored sessions note what they get, because their copy may be continued without them.
+    /// Makes all persistent sessions record their changes for a later merge, because the keeper may continue them from
+    /// its replica meanwhile.
     pub fn expect_stale_sessions(&self) {
         let Some(cluster) = self.context.cluster() else { return };
-        // A sleeping session begins its notes when it wakes.
+        // Packed offline sessions are not visited here. They check this mark, and start recording, when they are
+        // unpacked.
         cluster.handovers.note_possible_stale_sessions(clock::now());
         for client in self.registry.awake() {
             let mut state = client.lock();
@@ -120,7 +125,8 @@ impl Sessions {
         }
     }
 
-    /// Lets the session forget which messages it has had, because no stale session will be merged.
+    /// Stops a session from recording its publishes and subscription changes, because no older instance of it will be
+    /// merged.
     pub(crate) fn expects_no_stale_session(&self, id: &str) {
         if let Some(client) = self.registry.find(id) {
             let mut state = client.lock();

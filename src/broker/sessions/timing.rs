@@ -73,7 +73,7 @@ impl Sessions {
     pub(crate) fn set_token_timer(&self, client: &Arc<Client>, state: &mut ClientState) {
         let Some(ends_at) = state.record.identity.ends_at() else { return };
         let left = ends_at.duration_since(clock::wall()).unwrap_or_default();
-        // A token that outlives the clock does not expire.
+        // If the expiry is too far away for an `Instant`, the token gets no timer.
         let Some(due) = clock::now().checked_add(left) else { return };
         let timer = self.set_timer(due, Due::TokenExpiry, client);
         self.cancel_timer(state.record.timers.allocate().token.replace(timer));

@@ -37,7 +37,7 @@ impl TryFrom<Fields> for AutoSubscription {
         let refused = |why: &str| format!("topic {:?} {why}", fields.topic);
         let topic =
             Template::parse(&fields.topic, 0).map_err(|_| refused("names a group of no expression"))?;
-        // Names that fill a level exactly do not change whether the result is a valid filter.
+        // Validate with sample names: any name that fills exactly one level gives an equally valid filter.
         let names = Names { client_id: "c", user_name: Some("u") };
         let example = topic.fill(names, None).and_then(|text| SubscriptionFilter::parse(&text).ok());
         example.ok_or_else(|| refused("is not a topic filter"))?;

@@ -1,4 +1,7 @@
-//! The settings of the broker. Programs that embed a node know them from `config`.
+//! The settings of the broker. Programs that embed a node import them from `config`.
+//!
+//! For example, if node A has `retain_available` off, it disconnects the client `pump-7` when that publishes a retained
+//! message to `status/7`.
 
 mod auto_subscribe;
 mod capabilities;

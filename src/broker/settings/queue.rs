@@ -30,9 +30,10 @@ pub struct QueueTerms {
 #[serde(default)]
 pub(crate) struct QueueLimits {
     pub max_age_secs: u64,
-    /// `None` for half of a node's budget.
+    /// The most bytes of waiting jobs on one node. `None` stands for half of the node's backlog budget.
     pub max_bytes: Option<usize>,
-    /// `None` for as many jobs as a worker is seen to need.
+    /// The most jobs in flight to one worker. With `None`, the limit adapts to how many jobs the worker handles at
+    /// once.
     pub prefetch: Option<u16>,
     pub max_deliveries: u32,
     pub ack_wait_ms: Option<u64>,
@@ -56,7 +57,7 @@ impl QueueConfig {
     pub(crate) const MAX: usize = 1000;
 }
 
-/// Nodes compare this text, also with the previous release, so its form must not change.
+/// Nodes compare this `Debug` output, also with nodes of the previous release, so its form must not change.
 impl fmt::Debug for QueueTerms {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let (QueueLimits { max_age_secs, max_bytes, .. }, mut text) =

@@ -1,4 +1,4 @@
-//! The copied state of one node.
+//! The replica of one node, as its keeper holds it.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -29,42 +29,43 @@ use crate::session::version::Version;
 use crate::store::{Key, PackedMap, Table};
 use crate::topic::SubscriptionFilter;
 
-/// The copied state of one node.
+/// The replica of another node: that node's store entries, with an index of its sessions.
 #[derive(Debug)]
 pub struct CopiedState {
     pub head: CopyHead,
     /// The values by the index of their table, followed by their key.
     values: PackedMap,
-    /// The keys that have got a value, and those that the disk has to remove, since the last batch for it. Most messages
-    /// come and go between two of these batches, and are never written. `None` without a disk.
+    /// The keys to write and the keys to remove at the next write to the keeper's disk. Most messages come and go
+    /// between two such writes, and are never written. `None` without a disk.
     unwritten: Option<(Vec<Key>, Vec<Key>)>,
-    /// The blocks of the runs among the values.
+    /// References to the blocks that hold the bodies of the replica's paged-out messages.
     pub runs: CopiedRuns,
     /// The number of the session and its claim, by client identifier.
     clients: PackedMap,
-    /// The number of the last batch, and of the last one that has changed each session.
+    /// The number of the last batch of changes that the replica has got. `changed` has the last batch that changed each
+    /// session.
     pub batch: Option<u64>,
     changed: PackedMap,
-    /// The number of the last batch that has changed each bundle.
+    /// For each bundle (an entry with new messages of several sessions), the number of the last batch that changed it.
     changed_bundles: BTreeMap<u64, u64>,
-    /// No session has left the copy after this batch.
+    /// The number of a batch after which no session was removed from the replica.
     last_removal: u64,
 }
 
-/// The flags of a value: the disk has its key, and it has this value.
+/// Flags of an entry. `ON_DISK`: the keeper's disk has the key. `WRITTEN`: the disk also has the current value.
 pub const ON_DISK: u8 = 1;
 const WRITTEN: u8 = 2;
 
-/// The indexes of the tables with runs.
+/// The indexes of the tables whose values are runs: paged-out ranges of a backlog's messages.
 const RUN_TABLES: [u8; 4] =
     [place_of(RUNS), place_of(BUFFERED_RUNS), place_of(INHERITED_RUNS), place_of(SHARED_RUNS)];
 
-/// Returns the key under which a copy has a key of a table.
+/// Returns the key of a table's entry within a replica: the table's index, followed by `key`.
 pub fn key_in(table: Table, key: &[u8]) -> Key {
     Key::joined(&[place_of(table)], key)
 }
 
-/// Returns whether the run with this key has records of a history.
+/// Returns whether this key of a replica names a run (a paged-out range of messages) that belongs to a history.
 pub fn is_of_history(key: &[u8]) -> bool {
     let backlog = key.strip_prefix(&[const { place_of(SHARED_RUNS) }]);
     backlog
@@ -87,7 +88,8 @@ impl CopiedState {
         }
     }
 
-    /// Gives a key a value, or removes it. With `is_new`, the change belongs to the last batch.
+    /// Sets or removes an entry of the replica. `is_new` is `false` if the entry was read from this node's disk, and so
+    /// need not be written.
     pub fn set(&mut self, key: Key, value: Option<&[u8]>, is_new: bool) {
         let Some((&place, within)) = key.split_first() else { return };
         if RUN_TABLES.contains(&place) {
@@ -96,7 +98,7 @@ impl CopiedState {
         let session = within.first_chunk().map(|number| u64::from_be_bytes(*number));
         if place == const { place_of(BATCHES) } && *within == write(&self.head.of) {
             let batch = value.and_then(|value| postcard::from_bytes(value).ok());
-            // Earlier batches are not known here.
+            // This is the first batch seen here, so assume that any batch up to it has removed a session.
             if self.batch.is_none() {
                 self.last_removal = batch.unwrap_or(u64::MAX);
             }
@@ -145,26 +147,28 @@ impl CopiedState {
         }
     }
 
-    /// Ends the copy. Returns its keys, of which the disk has those with [`ON_DISK`].
+    /// Consumes the replica, and returns its keys. The keys flagged [`ON_DISK`] have still to be deleted from the disk.
     pub fn into_keys(mut self) -> PackedMap {
         let removed = self.unwritten.into_iter().flat_map(|(_, removed)| removed);
         removed.for_each(|key| self.values.insert(&key, &[], |_| ON_DISK));
         self.values
     }
 
-    /// Returns the keys and the runs of a table whose keys begin with `prefix`. See [`CopiedRuns::link`].
+    /// Returns a table's runs (paged-out ranges of messages) whose keys begin with `prefix`, each with its key. See
+    /// [`CopiedRuns::link`].
     pub fn runs(&self, table: Table, prefix: &[u8]) -> impl Iterator<Item = (&[u8], Run)> + use<'_> {
         self.values(table, prefix).filter_map(|(key, run)| Some((key, self.runs.link(run)?)))
     }
 
-    /// Returns the [costs](CopiedRuns::cost) of the accepted runs that have records.
+    /// Returns the [bytes](CopiedRuns::cost) that the replica's paged-out history records take on this node.
     pub fn cost_of_records(&self) -> usize {
         let table = place_of(SHARED_RUNS);
         let runs = self.values.from(&[table]).take_while(|run| run.key[0] == table);
         runs.filter(|run| is_of_history(run.key)).filter_map(|run| self.runs.cost(run.key, run.value)).sum()
     }
 
-    /// Returns the keys of the accepted runs in order, each with its [cost](CopiedRuns::cost).
+    /// Returns the key of each run (paged-out range of messages) whose bodies this node keeps, in order, with the
+    /// [bytes](CopiedRuns::cost) that they take.
     pub fn costs_of_runs(&self) -> impl Iterator<Item = (Key, usize)> {
         let of_table = |table: u8| self.values.from(&[table]).take_while(move |run| run.key[0] == table);
         RUN_TABLES
@@ -173,7 +177,7 @@ impl CopiedState {
             .filter_map(|run| Some((run.key.into(), self.runs.cost(run.key, run.value)?)))
     }
 
-    /// Declines the blocks of a run.
+    /// Stops keeping the message bodies of the run (paged-out range of messages) with this key, to free space.
     pub fn decline(&mut self, key: &[u8]) {
         self.values.get(key).inspect(|run| self.runs.decline(key, run));
     }
@@ -183,7 +187,8 @@ impl CopiedState {
         self.clients.get(client.as_bytes()).map(read_client)
     }
 
-    /// Returns the client, the group or the sink whose backlog has this name in the keys of runs.
+    /// Returns the name of the client, group or sink that a backlog is for. `backlog` is the key prefix of its
+    /// paged-out messages.
     pub fn receiver_of(&self, backlog: &[u8]) -> Option<String> {
         match backlog.split_first()? {
             (&place, session) if place == place_of(RUNS) => {
@@ -238,12 +243,12 @@ impl CopiedState {
         self.values(table, &[]).next().is_some()
     }
 
-    /// Returns the clients whose sessions it has.
+    /// Returns the client identifiers of the replica's sessions.
     pub fn clients(&self) -> impl Iterator<Item = &str> {
         self.clients.from(&[]).map(|entry| std::str::from_utf8(entry.key).expect("it was a text"))
     }
 
-    /// Returns the number of its sessions.
+    /// Returns the number of sessions in the replica.
     pub fn sessions(&self) -> usize {
         self.clients.len()
     }
@@ -256,7 +261,8 @@ impl CopiedState {
         Some((claim, version.map_or(claim, |version| Stamp(version.rank.connected))))
     }
 
-    /// Leaves out the sessions that have not changed after this batch, unless any has left since. Returns whether it did.
+    /// Hides the sessions that have not changed after `batch` from the replica's index of clients. Does nothing and
+    /// returns `false` if a session may have been removed after that batch.
     pub fn skip_unchanged(&mut self, batch: u64) -> bool {
         let skips = self.last_removal <= batch;
         if skips {
@@ -273,7 +279,8 @@ impl CopiedState {
         skips
     }
 
-    /// See [`CopyHost::outdates`](crate::cluster::host::CopyHost::outdates).
+    /// Returns which part of a node's disk state this replica supersedes. `last` is the last batch on that disk. See
+    /// [`CopyHost::outdates`](crate::cluster::host::CopyHost::outdates).
     pub fn outdates(&self, last: Option<&(ReplicaId, u64)>) -> Outdated {
         let descends = last.is_none_or(|(start, batch)| self.read(BATCHES, &write(start)) >= Some(*batch));
         match () {
@@ -298,7 +305,7 @@ impl CopiedState {
         self.values(POSITIONS, &[]).filter_map(read).collect()
     }
 
-    /// Returns the starts from which the state descends.
+    /// Returns the incarnations of the replicated node whose saved state this replica continues.
     pub fn starts(&self) -> impl Iterator<Item = ReplicaId> {
         self.values(BATCHES, &[]).filter_map(|(start, _)| postcard::from_bytes(start).ok())
     }
@@ -308,8 +315,8 @@ impl CopiedState {
         self.read::<SavedMessage>(MESSAGES, &number.to_be_bytes())?.into_message(clocks)
     }
 
-    /// Returns the image of a session. Messages for shared subscriptions are left out if their origin is in `live`: it
-    /// gives them to other members.
+    /// Decodes a client's session with its messages. Messages of shared subscriptions are left out if their origin is
+    /// in `live`, because that origin gives them to other members.
     pub fn image(
         &self,
         client: &str,
@@ -336,7 +343,7 @@ impl CopiedState {
         });
         let progress = bundled.iter().rev().find_map(|it| it.progress).or(self.value(PROGRESS, &key))?;
         let runs: Vec<Run> = self.runs(RUNS, &key).map(|(_, run)| run).collect();
-        // The session has had the messages that are left out.
+        // Count the messages that were left out, too: the session's version has to say that it has had them.
         let last = queued.keys().next_back().copied().unwrap_or(0).max(runs.last().map_or(0, Run::last));
         let head = self.value(SESSIONS, &key)?;
         let (mut image, _) = StoredSession { head, progress, messages: messages.collect(), runs }.decode()?;

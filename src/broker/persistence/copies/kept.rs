@@ -1,7 +1,7 @@
-//! All copies on this node, and their changes for its disk and for its own keeper.
+//! All replicas on this node, and their changes for this node's disk and for its own keeper.
 //!
-//! A copy that is passed on is a part of this node's state. So it is a part of the copy of this node, and becomes a
-//! copy of its own on the keeper, with that one as its parent.
+//! A keeper may *pass on* a replica: if node A is unreachable, its keeper B sends A's replica to B's keeper C, as a
+//! part of B's state. On C it becomes a separate replica, whose *parent* is the replica of B.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -23,14 +23,15 @@ use crate::custody::{CopyHead, CopyId, CopyStage, KeptCopy};
 use crate::store::{Changes, Key, PackedMap, StateFile, StoreError, Table};
 use crate::thin::ThinSort;
 
-/// The bytes of copies that are passed on with one batch.
+/// How many bytes of other nodes' replicas this node passes on to its own keeper with one batch.
 const PASS_BYTES: usize = 1 << 20;
-/// The keys of dropped copies that one batch removes from the disk.
+/// How many keys of dropped replicas one batch removes from the disk.
 const REMOVALS_MAX: usize = 2000;
-/// The most keepers through which a copy has come. Each of them was away when the next one passed it on.
+/// The longest chain of keepers through which a replica is passed on. Each of them was unreachable when the next one
+/// passed it on.
 const DEPTH_MAX: usize = 8;
 
-/// The copies on this node. No other lock is taken while this one is held.
+/// The replicas on this node. No other lock is taken while this one is held.
 #[derive(Debug)]
 pub(in crate::broker) struct CopiedStates(Mutex<Kept>);
 
@@ -38,15 +39,18 @@ pub(in crate::broker) struct CopiedStates(Mutex<Kept>);
 pub struct Kept {
     blocks: Arc<Blocks>,
     copies: BTreeMap<CopyId, CopiedState>,
-    /// The copies that are passed on, each with the last key that was sent if there are more.
+    /// The replicas that this node passes on to its own keeper. While a transfer is incomplete, the value is the last
+    /// key sent.
     passed: BTreeMap<CopyId, Option<Box<[u8]>>>,
-    /// The changes for the disk, if there is one, without those that each copy notes itself.
+    /// Pending disk writes for replicas' metadata and for dropped replicas; each replica tracks its own entries. `None`
+    /// without a disk.
     for_disk: Option<Changes>,
-    /// The keys that the disk still has of copies whose heads are removed.
+    /// The keys of dropped replicas that have still to be deleted from the disk.
     dropped: BTreeMap<CopyId, PackedMap>,
-    /// The copies that their nodes have sent to this process.
+    /// The replicas that this process has been receiving directly from their nodes, and has not merely restored from
+    /// disk.
     following: BTreeSet<CopyId>,
-    /// The changes for the keeper, encoded.
+    /// The encoded changes of passed-on replicas that this node has still to send to its own keeper.
     for_keeper: Vec<u8>,
 }
 
@@ -59,7 +63,7 @@ impl CopiedStates {
         self.0.lock()
     }
 
-    /// Restores the copies of an earlier start, and notes changes for the disk from then on.
+    /// Restores the replicas of an earlier incarnation, and notes changes for the disk from then on.
     pub(in crate::broker) fn restore(
         &self,
         state: &StateFile,
@@ -84,7 +88,7 @@ impl CopiedStates {
         Ok(())
     }
 
-    /// Notes that a new keeper has none of the copies that are passed on.
+    /// Restarts the transfer of all replicas that this node passes on, because its new keeper has none of them.
     pub(in crate::broker) fn begin_resend(&self) {
         let mut kept = self.lock();
         let passed = std::mem::take(&mut kept.passed);
@@ -95,8 +99,9 @@ impl CopiedStates {
             .for_each(|copy| kept.pass_on(copy.id, true));
     }
 
-    /// Takes the changes for the disk and those for the keeper. With `with_full_sync`, these have the next part of the copies
-    /// that the keeper has still to get. Also returns whether there was such a part.
+    /// Takes the replicas' changes for the disk, and the encoded changes for this node's keeper. With `with_full_sync`,
+    /// the latter include the next part of the replicas that are being passed on. Also returns whether such a transfer
+    /// was incomplete.
     pub(in crate::broker) fn take_unsaved(&self, with_full_sync: bool) -> (Changes, Vec<u8>, bool) {
         let mut kept = self.lock();
         let is_filling = kept.passed.values().any(Option::is_some);
@@ -125,13 +130,13 @@ impl Kept {
         self.copies.values_mut()
     }
 
-    /// Returns the node of a copy, and then the keepers that have passed it on.
+    /// Returns the node of a replica, and then the keepers that have passed it on.
     fn nodes(&self, copy: &CopiedState) -> Vec<ReplicaId> {
         let chain = std::iter::successors(Some(copy), |copy| self.copies.get(&copy.head.parent?));
         chain.take(DEPTH_MAX + 1).map(|copy| copy.head.of.clone()).collect()
     }
 
-    /// Returns the copies, each after its parent.
+    /// Describes all replicas. A replica that was passed on inside another one comes after that one.
     pub fn list(&self) -> Vec<KeptCopy> {
         let describe = |(id, copy): (&CopyId, &CopiedState)| KeptCopy {
             id: *id,
@@ -150,7 +155,7 @@ impl Kept {
         list
     }
 
-    /// Returns the copies that have a session of this client.
+    /// Returns the replicas that have a session of this client.
     pub fn copied(&self, client: &str) -> Vec<Copied> {
         let copied =
             self.copies.iter().filter(|(_, copy)| !copy.head.is_arriving).filter_map(|(id, copy)| {
@@ -166,7 +171,8 @@ impl Kept {
         copied.collect()
     }
 
-    /// Applies a batch of a node. Returns `false` if its copy is not intact.
+    /// Applies a batch of changes from the node `of` to its replica. Returns `false` if the replica is missing or no
+    /// longer intact, for example after a takeover.
     pub fn apply(
         &mut self,
         of: &ReplicaId,
@@ -195,7 +201,7 @@ impl Kept {
             return Ok(false);
         }
         self.following.insert(id);
-        // The batch is read first, so that the copy has all of it or nothing.
+        // The batch is read first, so that the replica has all of it or nothing.
         let mut changes = Vec::new();
         while !bytes.is_empty() {
             let (change, rest): (Change<'_>, _) =
@@ -204,7 +210,7 @@ impl Kept {
             bytes = rest;
         }
 
-        // The new blocks come first, so that their runs do not ask for them.
+        // Insert the new blocks of message bodies first, so that the entries that refer to them do not fetch them.
         let new = changes.extract_if(.., |change| change.0 == const { place_of(BLOCKS) });
         let new = new.filter_map(|Change(_, name, bytes)| {
             Some(self.blocks.insert(read_number(name)?, Bytes::copy_from_slice(bytes?)))
@@ -219,7 +225,8 @@ impl Kept {
         Ok(true)
     }
 
-    /// Applies a change of a copy that the node of the copy `container` passes on.
+    /// Applies a change of a nested replica: one that the node replicated in `container` holds, and passes on to this
+    /// node.
     fn apply_passed(&mut self, container: CopyId, key: &[u8], value: Option<&[u8]>) {
         let Some((id, key)) = key.split_first_chunk() else { return };
         let id = combine(container, u64::from_be_bytes(*id));
@@ -236,7 +243,7 @@ impl Kept {
         }
     }
 
-    /// Gives a key of a copy a value, or removes it.
+    /// Gives a key of a replica a value, or removes it.
     pub fn set(&mut self, id: CopyId, key: Key, value: Option<&[u8]>) {
         if let Some(copy) = self.copies.get_mut(&id) {
             if self.passed.contains_key(&id) {
@@ -246,7 +253,7 @@ impl Kept {
         }
     }
 
-    /// Removes about `max` keys of a dropped copy from the disk.
+    /// Removes about `max` keys of a dropped replica from the disk.
     fn remove_dropped(&mut self, id: CopyId, mut max: usize) {
         let Some((keys, changes)) = self.dropped.get_mut(&id).zip(self.for_disk.as_mut()) else { return };
         while max > 0 && !keys.is_empty() {
@@ -262,7 +269,8 @@ impl Kept {
     }
 
     fn set_head(&mut self, id: CopyId, head: CopyHead) {
-        // A start would take the keys of an earlier copy with this number for those of this one.
+        // Finish deleting any dropped replica with this number. After a restart, its keys would seem to belong to the
+        // new one.
         self.remove_dropped(id, usize::MAX);
         self.for_disk.iter_mut().for_each(|changes| changes.put(KEPT, &id.to_be_bytes(), write(&head)));
         let copy = self
@@ -289,19 +297,20 @@ impl Kept {
         }
     }
 
-    /// Notes that a copy has reached a stage.
+    /// Raises the takeover stage of a replica to `stage`. The stage never goes back.
     pub fn advance(&mut self, id: CopyId, stage: CopyStage) {
         self.change_head(id, |head| head.stage = head.stage.max(stage));
     }
 
-    /// Notes whether the node of a copy is silent. The next start of this node still knows it.
+    /// Records in a replica whether this keeper has seen the replicated node fall silent. The mark survives a restart.
     pub fn note_silent(&mut self, id: CopyId, is_silent: bool) {
         if self.following.contains(&id) && self.is_marked(id) != is_silent {
             self.set(id, key_in(BATCHES, FOLLOWED), is_silent.then_some(&[]));
         }
     }
 
-    /// Notes that the node of a copy may have gone on while this process stood still. Its next piece ends that doubt.
+    /// Marks a replica as possibly outdated, because its node may have kept running while this process was suspended.
+    /// The next batch from that node clears the mark.
     pub fn note_unfollowed(&mut self, id: CopyId) {
         self.note_silent(id, false);
         self.following.remove(&id);
@@ -311,7 +320,7 @@ impl Kept {
         self.copies.get(&id).is_some_and(|copy| copy.values(BATCHES, FOLLOWED).next().is_some())
     }
 
-    /// Sets whether a copy is passed on.
+    /// Starts or stops passing another node's replica on to this node's own keeper.
     pub fn pass_on(&mut self, id: CopyId, is_passed: bool) {
         if is_passed && self.copies.contains_key(&id) && !self.passed.contains_key(&id) {
             self.passed.insert(id, Some(Box::default()));
@@ -321,12 +330,12 @@ impl Kept {
         }
     }
 
-    /// Returns whether there are changes for the keeper.
+    /// Returns whether any data of passed-on replicas has still to be sent to this node's keeper.
     pub fn has_news(&self) -> bool {
         !self.for_keeper.is_empty() || self.passed.values().any(Option::is_some)
     }
 
-    /// Adds the next part of the copies that are passed on to the changes for the keeper.
+    /// Queues about `PASS_BYTES` more of the replicas that this node is passing on to its keeper.
     fn fill(&mut self) {
         let limit = self.for_keeper.len() + PASS_BYTES;
         let open: Vec<_> = self.passed.iter().filter_map(|(id, last)| Some((*id, last.clone()?))).collect();
@@ -341,7 +350,7 @@ impl Kept {
         }
     }
 
-    /// Removes a client's session from a copy.
+    /// Removes a client's session from a replica.
     pub fn remove_session(&mut self, id: CopyId, client: &str) {
         for key in self.copies.get(&id).map(|copy| copy.keys_of(client)).unwrap_or_default() {
             self.set(id, key, None);
@@ -349,14 +358,15 @@ impl Kept {
         self.advance(id, CopyStage::Used);
     }
 
-    /// Leaves out the sessions of a copy that have not changed after this batch.
+    /// Hides a replica's sessions that have not changed after `batch`, if possible, and then marks the replica as
+    /// partial.
     pub fn skip_unchanged(&mut self, id: CopyId, batch: u64) {
         if self.copies.get_mut(&id).is_some_and(|copy| copy.skip_unchanged(batch)) {
             self.change_head(id, |head| head.is_partial = true);
         }
     }
 
-    /// Removes all of a copy but these tables.
+    /// Removes all entries of a replica, except those of the tables in `but`.
     pub fn clear(&mut self, id: CopyId, but: &[Table]) {
         self.copies.get(&id).inspect(|copy| self.blocks.lend(copy.runs.blocks().map(BlockRef::name)));
         let stays = |key: &[u8]| but.iter().any(|table| key.starts_with(&key_in(*table, &[])));
@@ -365,7 +375,8 @@ impl Kept {
         keys.into_iter().for_each(|key| self.set(id, key, None));
     }
 
-    /// Returns whether a block of a node's copy with this number, or of one that has come with it, has still to come.
+    /// Returns whether message bodies have still to arrive for replica number `series` of the node `of`, or for a
+    /// replica that was passed on inside it.
     pub fn lacks_blocks(&mut self, of: &ReplicaId, series: u64) -> bool {
         let mut ids = vec![combine(origin_of(of), series)];
         for _ in 0..=DEPTH_MAX {
@@ -377,12 +388,12 @@ impl Kept {
         false
     }
 
-    /// Returns the copies that have come with this one.
+    /// Returns the replicas of further nodes that were passed on inside the replica `id`.
     pub fn children(&self, id: CopyId) -> Vec<CopyId> {
         self.copies.iter().filter(|(_, copy)| copy.head.parent == Some(id)).map(|(child, _)| *child).collect()
     }
 
-    /// Drops a copy, and those that have come with it.
+    /// Drops a replica, and the replicas that were passed on inside it.
     pub fn forget(&mut self, id: CopyId) {
         self.pass_on(id, false);
         self.following.remove(&id);
@@ -402,7 +413,7 @@ fn take_unwritten(id: CopyId, copy: &mut CopiedState, changes: &mut Changes) {
     });
 }
 
-/// Returns a number that stands for two others.
+/// Hashes two numbers into the identifier of a replica.
 fn combine(one: u64, other: u64) -> CopyId {
     (one.rotate_left(23) ^ other).wrapping_mul(0x9e37_79b9_7f4a_7c15)
 }

@@ -1,8 +1,12 @@
-//! Copies of other nodes' states, for the case that such a node is lost.
+//! The replicas that this node holds as the keeper of other nodes.
 //!
-//! A node sends its keeper what it would write to a disk. The keeper has it unchanged in memory (`copy`) and on its own
-//! disk (`kept`), the blocks of its runs only on the disk, and does not use it while the node can be reached. `takeover` continues what it has.
-//! Without `room` for all blocks, it declines those of some `runs`.
+//! For example, node A queues a message on `cmd/7` for the offline client `pump-7`, and sends that change to its keeper
+//! B. If A is lost, B continues the session from its replica of A.
+//!
+//! A node sends its keeper what it would write to a disk. The keeper holds these entries unchanged in memory (`copy`)
+//! and on its own disk (`kept`), and does not use them while the node is reachable. Blocks of paged-out message bodies
+//! are only on the disk. `takeover` continues a lost node's work. A keeper that lacks `room` declines the blocks of
+//! some `runs`.
 
 mod copy;
 mod kept;
@@ -28,20 +32,22 @@ use crate::store::{Changes, Table};
 pub(in crate::broker) use kept::CopiedStates;
 pub use kept::Kept;
 
-/// The copies on this node. The key is the number of the copy, which alone has its head as the value, followed by the
-/// index of a table in [`TABLES`] and a key in that.
+/// The table of the replicas on this node. A key is the replica's number, the index of a table in [`TABLES`], and a key
+/// in that table. The replica's number alone is the key of its metadata.
 const KEPT: Table = Table("kept");
-/// Only in copies: the wills that the keeper has published, each with its client and its claim, by number.
+/// A table that only replicas have: the client and the claim of each will that the keeper has published, by session
+/// number.
 const PUBLISHED: Table = Table("published");
-/// Only on the way to the keeper: the bytes of new blocks, by their names.
+/// A table that exists only in batches sent to the keeper: new blocks of message bodies, by name.
 const BLOCKS: Table = Table("blocks");
-/// The key in [`BATCHES`] that marks a copy with [`CopyScope::Wills`].
+/// The key in [`BATCHES`] that marks a replica that has only wills ([`CopyScope::Wills`]).
 const ONLY_WILLS: &[u8] = &[];
-/// The key in [`BATCHES`] that marks a copy whose keeper has seen its node fall silent.
+/// The key in [`BATCHES`] that marks a replica whose keeper was receiving its changes until the replicated node fell
+/// silent.
 const FOLLOWED: &[u8] = &[0];
 
-/// The tables that are copied to another node. A change names its table by the index here, and link protocol 4 knows
-/// the first seven. Retained messages are not copied, because every node has them.
+/// The tables that are replicated to the keeper. A change names its table by the index here, and link protocol 4 knows
+/// the first seven. Retained messages are left out, because every node has them.
 const TABLES: [Table; 19] = [
     SESSIONS,
     PROGRESS,
@@ -73,12 +79,12 @@ struct Change<'a>(
     #[serde(with = "serde_bytes", borrow)] Option<&'a [u8]>,
 );
 
-/// Returns whether another node gets any of these changes.
+/// Returns whether any of these changes is in a table that is replicated to the keeper.
 pub(super) fn are_copied(changes: &Changes) -> bool {
     TABLES.iter().any(|table| changes.has(*table))
 }
 
-/// Returns the part of `changes` that another node gets, encoded. The copies that are passed on are not in it.
+/// Encodes the changes within `scope` for the keeper. Changes of the replicas that this node holds are left out.
 pub fn write_changes(changes: &Changes, scope: CopyScope) -> Vec<u8> {
     let mut bytes = Vec::new();
     for (table, key, value) in changes.iter().filter(|(table, ..)| *table != KEPT) {
@@ -89,7 +95,8 @@ pub fn write_changes(changes: &Changes, scope: CopyScope) -> Vec<u8> {
                 append(&mut bytes, table, key, value);
                 append(&mut bytes, table, ONLY_WILLS, Some(&[]));
             }
-            // Sessions and wills have their numbers in common.
+            // The keeper gets only the session's will. The key stays, because sessions and wills share one range of
+            // numbers.
             CopyScope::Wills if table == SESSIONS => {
                 append(&mut bytes, WILLS, key, value.and_then(will_of).as_deref())
             }
@@ -99,7 +106,7 @@ pub fn write_changes(changes: &Changes, scope: CopyScope) -> Vec<u8> {
     bytes
 }
 
-/// Appends new blocks to the encoded changes that have their runs.
+/// Appends new blocks of message bodies to an encoded batch for the keeper.
 pub fn write_blocks(bytes: &mut Vec<u8>, blocks: &[(u64, Bytes)]) {
     blocks.iter().for_each(|(name, block)| append(bytes, BLOCKS, &name.to_be_bytes(), Some(block)));
 }

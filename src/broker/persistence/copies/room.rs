@@ -1,7 +1,7 @@
-//! The room that the blocks of copies take on their keeper.
+//! Limits the space that replicas take on their keeper.
 //!
-//! A keeper declines blocks, and never the rest of a copy. The largest backlog loses its blocks first, so it costs no other
-//! one its copy.
+//! A keeper that lacks space *declines* (does not store) blocks of paged-out message bodies, but never the rest of a
+//! replica. The largest backlog loses its blocks first, so that smaller backlogs stay fully replicated.
 
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BinaryHeap, VecDeque};
@@ -14,33 +14,33 @@ use crate::broker::persistence::Storage;
 use crate::store::Key;
 use crate::thin::ThinSort;
 
-/// Copies keep this part of the budget, however large the keeper's own backlogs are.
+/// Replicas may always use the backlog budget divided by this number, however large the keeper's own backlogs are.
 const RESERVED_PART: usize = 8;
 
 /// The messages of another node's backlog for which this node, its keeper, has no room.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct DeclinedBacklog {
-    /// The node that has them.
+    /// The node that owns the backlog.
     pub node: NodeName,
-    /// The client, the group or the sink. `None` stands for another node.
+    /// The client, group or sink that the messages wait for. `None` if they wait for another node.
     pub receiver: Option<String>,
-    /// Their number.
+    /// The number of messages whose bodies are not replicated.
     pub messages: u64,
 }
 
-/// The bytes of the records in one copy.
+/// The size of the history records in one replica.
 pub struct CopiedRecords {
-    /// The node that has made the copy.
+    /// The node whose state the replica holds.
     pub of: ReplicaId,
-    /// The bytes that this node has.
+    /// The bytes of history records that this keeper stores.
     pub here: usize,
-    /// The bytes with those that it has declined.
+    /// The bytes of all history records in the replica, including those for which this keeper has no room.
     pub all: usize,
 }
 
 impl Storage {
-    /// Frees about this many bytes: declines the oldest blocks of the largest backlogs in copies. Only blocks of a node that
-    /// `answers` are declined, because others may be nowhere else. Returns the bytes that this frees.
+    /// Frees about `bytes` by dropping the oldest message bodies of the largest backlogs in replicas. Only replicas
+    /// from a node that `answers` are affected, because other bodies may exist nowhere else. Returns the bytes freed.
     pub(in crate::broker) fn decline_blocks(
         &self,
         bytes: usize,
@@ -50,7 +50,8 @@ impl Storage {
         self.decline(bytes, blocks.budget().of_blocks(blocks.usage()).0 / RESERVED_PART, answers, |_| true)
     }
 
-    /// Like [`Storage::decline_blocks`], for the records of histories, all of which may go.
+    /// Like [`Storage::decline_blocks`], but frees space only from replicated history records, and may drop all of
+    /// them.
     pub(in crate::broker) fn decline_records(
         &self,
         bytes: usize,
@@ -59,7 +60,7 @@ impl Storage {
         if bytes == 0 { 0 } else { self.decline(bytes, 0, answers, is_of_history) }
     }
 
-    /// Returns the bytes that the records of histories take in each copy.
+    /// Returns the bytes that the records of histories take in each replica.
     pub(in crate::broker) fn copied_records(&self) -> Vec<CopiedRecords> {
         let of_copy = |copy: &mut CopiedState| {
             let here = copy.cost_of_records();
@@ -74,7 +75,8 @@ impl Storage {
         self.copies.lock().all_mut().map(of_copy).collect()
     }
 
-    /// Declines runs whose keys `may_go` accepts, as long as these have more than `reserve` bytes.
+    /// Frees about `bytes` by dropping replicated message bodies whose keys `may_go` accepts, but leaves about
+    /// `reserve` bytes of them. Returns the bytes freed.
     fn decline(
         &self,
         bytes: usize,
@@ -110,16 +112,17 @@ impl Storage {
         freed
     }
 
-    /// Fetches declined blocks, as far as they fit into `room` bytes.
+    /// Fetches message bodies that replicas have left out for lack of space, as far as they fit into `room` bytes.
     pub(in crate::broker) fn accept_blocks(&self, room: usize) {
         let mut kept = self.copies.lock();
-        // Blocks count for the budget only when they have arrived.
+        // Wait until earlier fetches have ended, because blocks count against the budget only when they have arrived.
         if !kept.all_mut().any(|copy| copy.runs.lacks_blocks()) {
             kept.all_mut().fold(room, |room, copy| copy.runs.accept_within(room));
         }
     }
 
-    /// Returns the backlogs with declined blocks, those with the most such messages first.
+    /// Returns the backlogs of other nodes that this keeper has no room to replicate in full, sorted by missing
+    /// messages, most first.
     pub fn declined_backlogs(&self) -> Vec<DeclinedBacklog> {
         let mut all = Vec::new();
         for copy in self.copies.lock().all_mut() {

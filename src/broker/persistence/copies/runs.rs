@@ -1,7 +1,7 @@
-//! The blocks of a copy's runs.
+//! Tracks the blocks (message bodies) that a replica's runs (paged-out ranges of messages) refer to.
 //!
-//! A keeper has all runs of a copy, but may decline their blocks. A declined run refers to no block, so its blocks are
-//! neither fetched nor kept. Its messages are then only on the copy's node.
+//! A keeper has all runs of a replica, but may *decline* their blocks for lack of space. The blocks of a declined run
+//! are neither fetched nor kept, so its messages are only on the replicated node.
 
 use std::collections::BTreeMap;
 use std::collections::btree_map::Entry;
@@ -10,19 +10,19 @@ use std::sync::Arc;
 use crate::backlog::{BlockRef, Blocks, Run};
 use crate::store::Key;
 
-/// The blocks of one copy, which has the runs themselves, encoded. The key of a run is the name of a backlog, followed by the
-/// number of the run's first message.
+/// The blocks of message bodies that one replica refers to. The replica itself holds the encoded runs (paged-out ranges
+/// of messages). The key of a run is the name of a backlog, followed by the number of the run's first message.
 #[derive(Debug)]
 pub struct CopiedRuns {
     blocks: Arc<Blocks>,
-    /// The blocks of the accepted runs by name, each with the number of these runs.
+    /// The blocks of message bodies that this keeper keeps, by name, each with the number of runs that refer to it.
     accepted: BTreeMap<u64, (BlockRef, usize)>,
     declined: BTreeMap<Key, Run>,
-    /// The blocks of accepted runs that were missing at some time.
+    /// The names of the blocks that had to be fetched. Some may have arrived since.
     missing: Vec<u64>,
 }
 
-/// Returns the name of the backlog in the key of a run.
+/// Returns the backlog's name from the key of a paged-out range of its messages, by cutting off the message number.
 pub fn backlog_of(key: &[u8]) -> &[u8] {
     &key[..key.len().saturating_sub(size_of::<u64>())]
 }
@@ -32,7 +32,8 @@ impl CopiedRuns {
         CopiedRuns { blocks, accepted: BTreeMap::new(), declined: BTreeMap::new(), missing: Vec::new() }
     }
 
-    /// Notes that a key has another run than `former`, which is accepted, or none.
+    /// Updates the block references when the encoded run under `key` changes from `former` to `new`. The blocks of a
+    /// new run are always kept at first.
     pub fn replace(&mut self, key: &[u8], former: Option<&[u8]>, new: Option<&[u8]>) {
         new.and_then(|new| self.link(new)).inspect(|run| self.accept(run));
         if self.declined.remove(key).is_none() {
@@ -40,7 +41,8 @@ impl CopiedRuns {
         }
     }
 
-    /// Decodes a run. If it is declined, its blocks are fetched while the caller has it.
+    /// Decodes a run (a paged-out range of messages), and links it to its blocks. Blocks that this keeper has left out
+    /// are fetched while the caller holds the run.
     pub fn link(&self, run: &[u8]) -> Option<Run> {
         postcard::from_bytes::<Run>(run).ok()?.link(&self.blocks)
     }
@@ -57,6 +59,7 @@ impl CopiedRuns {
             let Entry::Occupied(mut counted) = self.accepted.entry(block.name()) else {
                 panic!("the block of an accepted run is not counted")
             };
+            debug_assert!(counted.get().1 > 0, "a block is kept although no run refers to it");
             counted.get_mut().1 -= 1;
             if counted.get().1 == 0 {
                 counted.remove();
@@ -64,7 +67,8 @@ impl CopiedRuns {
         }
     }
 
-    /// Declines the blocks of the run that a key has.
+    /// Stops keeping the message bodies of the encoded `run`, and remembers it under `key` so that they can be fetched
+    /// later.
     pub fn decline(&mut self, key: &[u8], run: &[u8]) {
         if let Some(run) = self.if_accepted(key, run) {
             self.release(&run);
@@ -76,7 +80,8 @@ impl CopiedRuns {
         if self.declined.contains_key(key) { None } else { self.link(run) }
     }
 
-    /// Accepts declined runs as long as their blocks fit into `room` bytes. Returns the room that is left.
+    /// Takes back runs whose message bodies were left out, as long as the bodies fit into `room` bytes. Returns the
+    /// room that is left.
     pub fn accept_within(&mut self, mut room: usize) -> usize {
         while let Some(next) = self.declined.last_entry().filter(|next| next.get().block_bytes() <= room) {
             let run = next.remove();
@@ -86,25 +91,26 @@ impl CopiedRuns {
         room
     }
 
-    /// Returns whether a block of an accepted run has still to come.
+    /// Returns whether a block of message bodies that this keeper wants has not arrived yet.
     pub fn lacks_blocks(&mut self) -> bool {
         while self.missing.pop_if(|name| !self.blocks.is_missing(*name)).is_some() {}
         !self.missing.is_empty()
     }
 
-    /// Returns the blocks of the accepted runs.
+    /// Returns the blocks of message bodies that this keeper keeps for the replica.
     pub fn blocks(&self) -> impl Iterator<Item = &BlockRef> {
         self.accepted.values().map(|(block, _)| block)
     }
 
-    /// Returns about the bytes that are here only for the run that a key has, unless it is declined.
+    /// Estimates the bytes that the message bodies of the encoded `run` take on this node; a shared block counts in
+    /// part. Returns `None` if the bodies are left out.
     pub fn cost(&self, key: &[u8], run: &[u8]) -> Option<usize> {
         let names: Vec<u64> = self.if_accepted(key, run)?.blocks().iter().map(BlockRef::name).collect();
         let here = names.iter().filter(|name| self.blocks.has(**name)).map(|name| &self.accepted[name]);
         Some(here.map(|(block, runs)| block.share() / runs).sum())
     }
 
-    /// Returns the declined runs in order.
+    /// Returns the runs (paged-out ranges of messages) whose bodies this keeper has no room for, sorted by key.
     pub fn declined(&self) -> impl Iterator<Item = (&Key, &Run)> {
         self.declined.iter()
     }

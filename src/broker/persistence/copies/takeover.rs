@@ -1,4 +1,4 @@
-//! Continues what the copy of a lost node has.
+//! Takes over the waiting messages and the wills of a lost node from its replica.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -31,7 +31,8 @@ use crate::message::PortableMessage;
 use crate::session::image::Accept;
 
 impl Storage {
-    /// See [`CopyHost::inherit_streams`](crate::cluster::host::CopyHost::inherit_streams).
+    /// Takes over the messages that a replica's node had still to forward to other nodes. See
+    /// [`CopyHost::inherit_streams`](crate::cluster::host::CopyHost::inherit_streams).
     pub(crate) fn inherit_streams(&self, id: CopyId) {
         let (Some(cluster), clocks) = (self.context.cluster(), Clocks::read()) else { return };
         let kept = self.copies.lock();
@@ -63,7 +64,8 @@ impl Storage {
         }
     }
 
-    /// See [`CopyHost::take_rest`](crate::cluster::host::CopyHost::take_rest).
+    /// Completes a takeover: adopts a replica's forwards, delayed messages and group backlogs. See
+    /// [`CopyHost::take_rest`](crate::cluster::host::CopyHost::take_rest).
     pub(crate) fn take_rest(&self, id: CopyId) {
         self.inherit_streams(id);
         let clocks = Clocks::read();
@@ -104,7 +106,8 @@ impl Storage {
         });
     }
 
-    /// Publishes the wills of a copy whose delay is over `after` this time. Returns the shortest delay of the others.
+    /// Publishes the wills in a replica whose delay is at most `after`. Returns the shortest delay of the remaining
+    /// wills.
     pub(crate) fn publish_copied_wills(
         &self,
         copy: CopyId,
@@ -127,31 +130,33 @@ impl Storage {
         waiting.iter().map(|(_, it)| it.will.delay()).min()
     }
 
-    /// Locks the copies of other nodes' states.
+    /// Locks the replicas of other nodes' states.
     pub(crate) fn copies(&self) -> MutexGuard<'_, Kept> {
         self.copies.lock()
     }
 
-    /// Returns the last batch of each earlier start that the disk had.
+    /// Returns the number of the last batch that each earlier incarnation of this node has saved on the disk.
     pub(crate) fn restored_batches(&self) -> Vec<(ReplicaId, u64)> {
         self.unsaved.batches.restored()
     }
 }
 
 impl Kept {
-    /// Returns up to `max` wills of a copy that this node has published, and has not told its node of.
+    /// Returns up to `max` wills that this keeper has published from a replica, and has not yet reported to the
+    /// replicated node.
     pub fn published_wills(&self, copy: CopyId, max: usize) -> Vec<PublishedWill> {
         let wills = self.get(copy).into_iter().flat_map(|copy| copy.numbered(PUBLISHED));
         wills.take(max).map(|(number, (client, claim))| (number, client, Stamp(claim))).collect()
     }
 
-    /// Notes that a copy's node knows that these wills are published.
+    /// Notes that a replica's node knows that these wills are published.
     pub fn forget_published(&mut self, copy: CopyId, numbers: &[u64]) {
         let keys = numbers.iter().map(|number| key_in(PUBLISHED, &number.to_be_bytes()));
         keys.for_each(|key| self.set(copy, key, None));
     }
 
-    /// Removes a copy, except for the parts of which its node has still to be told.
+    /// Drops a replica. If its node has still to learn of a takeover or of published wills, keeps only the entries for
+    /// that report.
     pub fn retire(&mut self, copy: CopyId) {
         if self.get(copy).is_some_and(|copy| !copy.has(PUBLISHED) && !copy.head.has_to_report) {
             return self.forget(copy);
