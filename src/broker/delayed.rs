@@ -13,7 +13,7 @@ use crate::message::{Message, PortableMessage};
 use crate::topic::{Topic, TopicError};
 
 /// Longest delay, in seconds.
-pub const MAX_DELAY_SECS: u64 = 4_294_967;
+const MAX_DELAY_SECS: u64 = 4_294_967;
 
 const PREFIX: &str = "$delayed/";
 

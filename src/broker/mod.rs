@@ -52,7 +52,7 @@ pub mod handover;
 mod histories;
 mod host;
 mod naming;
-pub mod persistence;
+mod persistence;
 pub mod publish;
 mod queues;
 pub(crate) mod record;

@@ -63,7 +63,7 @@ impl Heirs {
     }
 
     /// Sends a batch of an inherited stream, or its acknowledgement, to the node `to`, which may be this node.
-    pub(in crate::cluster) fn tell_heir(self: &Arc<Self>, to: &ReplicaId, message: HeirMessage) {
+    fn tell_heir(self: &Arc<Self>, to: &ReplicaId, message: HeirMessage) {
         if to.name != *self.context.name_of_node() {
             return self.context.tell(to, &CustodyMessage::Heir(message));
         }

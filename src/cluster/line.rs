@@ -64,7 +64,7 @@ pub struct LineCounters {
     /// The frames for which there was no room, or which had QoS 0 and waited too long.
     pub dropped: AtomicU64,
     /// The smoothed round trip of the current WAN link in microseconds, or 0.
-    pub round_trip_micros: AtomicU64,
+    round_trip_micros: AtomicU64,
 }
 
 impl Line {

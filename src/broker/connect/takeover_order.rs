@@ -18,7 +18,7 @@ use crate::broker::client::{Handled, Signal};
 /// Longest time that a connect, on this node or another, waits for the client's former connection. A connection that is
 /// stuck within a packet is not awaited at all. Only one that goes on receiving, or whose publishes wait for other
 /// nodes, takes that long.
-pub const PREDECESSOR_TIMEOUT: Duration = Duration::from_millis(500);
+const PREDECESSOR_TIMEOUT: Duration = Duration::from_millis(500);
 
 /// The last connect of each client whose connects wait for former connections. Their number is limited by that of the
 /// connections that are not accepted yet.

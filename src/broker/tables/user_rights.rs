@@ -235,7 +235,7 @@ impl RightsRegister {
         !self.changed.lock().is_empty()
     }
 
-    pub fn take_changed(&self) -> HashSet<Arc<str>> {
+    fn take_changed(&self) -> HashSet<Arc<str>> {
         std::mem::take(&mut self.changed.lock())
     }
 }

@@ -98,7 +98,7 @@ impl Copies {
     }
 
     /// Returns whether the node belongs to a cluster, and has reached no member of it since its start.
-    pub fn awaits_first_peer(&self) -> bool {
+    fn awaits_first_peer(&self) -> bool {
         self.settlement() == Settlement::Alone
             && !self.context.has_links()
             && !self.transport.is_cluster_of_one()

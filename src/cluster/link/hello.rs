@@ -20,7 +20,7 @@ use crate::cluster::time::{ClockReading, ClockState};
 pub const MAX_LEN: usize = 1024 * 1024;
 
 /// Most streams in a HELLO. Each incarnation of a member that is live, or has forwards in a buffer, has one.
-pub const MAX_STREAMS: usize = 4096;
+const MAX_STREAMS: usize = 4096;
 
 /// Longest `HOST:PORT`, in bytes.
 const MAX_ADDRESS_LEN: usize = 261;

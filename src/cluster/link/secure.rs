@@ -21,7 +21,7 @@ use super::preamble::Preamble;
 pub const HANDSHAKE_LEN: usize = 32 + TAG_LEN;
 
 /// Most plaintext bytes in a record.
-pub const MAX_RECORD_PLAIN_LEN: usize = u16::MAX as usize - TAG_LEN;
+const MAX_RECORD_PLAIN_LEN: usize = u16::MAX as usize - TAG_LEN;
 
 const PATTERN: &str = "Noise_NNpsk0_25519_AESGCM_SHA256";
 const TAG_LEN: usize = 16;

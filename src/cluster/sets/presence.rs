@@ -114,7 +114,7 @@ impl Sets {
     }
 
     /// Returns the origins for which some node is known to send their undelivered messages in their place.
-    pub(crate) fn origins_with_heirs(&self) -> BTreeSet<u64> {
+    fn origins_with_heirs(&self) -> BTreeSet<u64> {
         self.ended.lock().heirs.iter().map(|(origin, _)| origin_of(origin)).collect_set()
     }
 

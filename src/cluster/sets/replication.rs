@@ -83,7 +83,7 @@ const HOLD_MAX: Duration = Duration::from_secs(120);
 
 /// Work to do after the lock is released.
 #[derive(Default)]
-pub struct Effects {
+struct Effects {
     routed: Vec<(WhenSettled, usize)>,
     confirmed: Vec<Receipt>,
     gone: Vec<ReplicaId>,
@@ -235,7 +235,7 @@ impl Replication {
     }
 
     /// Returns whether work is due before the planned time.
-    pub fn is_due_earlier(&mut self) -> bool {
+    fn is_due_earlier(&mut self) -> bool {
         let earlier = match (self.planned, self.node.poll_needed_timeout()) {
             (Some(planned), Some(timeout)) => timeout < planned,
             _ => false,

@@ -112,7 +112,7 @@ impl Link {
     }
 
     /// Returns the time that frames spend in queues: the latest round trip of a ping minus the shortest.
-    pub fn queueing_delay(&self) -> Duration {
+    fn queueing_delay(&self) -> Duration {
         let LinkProof { answered, asked } = *self.proof.lock();
         answered.saturating_duration_since(asked).saturating_sub(self.round_trip())
     }
