@@ -78,7 +78,7 @@ fn packet(data: &[u8]) {
 /// Reads the frames of a link, and each body as every message that it could be.
 fn link(mut data: &[u8]) {
     let name = rumormq_gossip::NodeName::parse("a@h").expect("a name");
-    let sender = rumormq_gossip::ReplicaId { name, incarnation: rumormq_gossip::Incarnation(1) };
+    let sender = rumormq_gossip::IncarnationId { name, incarnation: rumormq_gossip::Incarnation(1) };
     let mut letters = crate::cluster::wire::LettersIn::default();
     while let Ok(Some((frame, length))) = Frame::parse(data) {
         let body = frame.body;

@@ -5,7 +5,7 @@ use serde::{Deserialize, Serialize};
 use crate::dots::{DotBitmap, DotList};
 use crate::element::Element;
 use crate::hash::SetHash;
-use crate::replica::ReplicaId;
+use crate::incarnation_id::IncarnationId;
 
 /// Identifies one of the replicated sets by its index in the list that the application gave at construction. The list
 /// must be the same on all nodes.
@@ -120,7 +120,7 @@ pub struct Delta {
     /// The set.
     pub set: SetId,
     /// The owner of the lane.
-    pub replica: ReplicaId,
+    pub replica: IncarnationId,
     /// The changes in the lane.
     pub interval: Interval,
 }

@@ -11,7 +11,7 @@
 use std::fmt;
 
 use crate::element::Element;
-use crate::replica::{Incarnation, NodeName, ReplicaId};
+use crate::incarnation_id::{Incarnation, IncarnationId, NodeName};
 use crate::stamp::Stamp;
 
 const TOMBSTONE: u8 = 1;
@@ -40,7 +40,7 @@ impl Entry {
         key: &[u8],
         value: Option<&[u8]>,
         stamp: Stamp,
-        writer: Option<&ReplicaId>,
+        writer: Option<&IncarnationId>,
     ) -> Element {
         let flags = if value.is_none() { TOMBSTONE } else { 0 };
         Entry::write_parts(key, flags, value.unwrap_or_default(), stamp, writer)
@@ -51,18 +51,24 @@ impl Entry {
         key: &[u8],
         remark: &[u8],
         stamp: Stamp,
-        writer: Option<&ReplicaId>,
+        writer: Option<&IncarnationId>,
     ) -> Element {
         Entry::write_parts(key, TOMBSTONE, remark, stamp, writer)
     }
 
     /// Encodes this entry for the lane of an incarnation other than its writer.
-    pub(crate) fn adopted(&self, writer: &ReplicaId) -> Element {
+    pub(crate) fn adopted(&self, writer: &IncarnationId) -> Element {
         let flags = if self.is_tombstone { TOMBSTONE } else { 0 };
         Entry::write_parts(self.key(), flags, self.body(), self.stamp, Some(writer))
     }
 
-    fn write_parts(key: &[u8], flags: u8, body: &[u8], stamp: Stamp, writer: Option<&ReplicaId>) -> Element {
+    fn write_parts(
+        key: &[u8],
+        flags: u8,
+        body: &[u8],
+        stamp: Stamp,
+        writer: Option<&IncarnationId>,
+    ) -> Element {
         let mut head = Vec::with_capacity(9);
         head.extend(stamp.0.to_be_bytes());
         head.push(flags | if writer.is_some() { WRITER } else { 0 });
@@ -150,9 +156,9 @@ impl<'a> Header<'a> {
 
     /// Returns the writer of an entry in the lane of `owner`. If the stated name is invalid, which only a faulty peer
     /// causes, the owner counts as the writer.
-    pub fn writer(&self, owner: &ReplicaId) -> ReplicaId {
+    pub fn writer(&self, owner: &IncarnationId) -> IncarnationId {
         let stated = self.writer.and_then(|(name, incarnation)| {
-            Some(ReplicaId { name: NodeName::parse(name).ok()?, incarnation })
+            Some(IncarnationId { name: NodeName::parse(name).ok()?, incarnation })
         });
         stated.unwrap_or_else(|| owner.clone())
     }

@@ -3,10 +3,10 @@
 use std::time::Duration;
 
 use crate::delta::SetId;
+use crate::incarnation_id::{Incarnation, IncarnationId};
 use crate::lane::Change;
 use crate::membership::MemberState;
 use crate::registers::Winner;
-use crate::replica::{Incarnation, ReplicaId};
 
 /// An event that the application may have to act on.
 #[derive(Clone, Debug, PartialEq)]
@@ -17,7 +17,7 @@ pub enum Event {
         /// The set.
         set: SetId,
         /// The owner of the lane.
-        replica: ReplicaId,
+        replica: IncarnationId,
         /// Elements that were added and removed.
         change: Change,
     },
@@ -51,7 +51,7 @@ pub enum Event {
         /// Sequence number in this node's lane.
         seq: u64,
         /// Live members whose time to acknowledge was over.
-        missed: Vec<ReplicaId>,
+        missed: Vec<IncarnationId>,
     },
     /// The last linked peer has acknowledged a local change. This is a sample: not every change of a burst is measured.
     Propagated {
@@ -65,7 +65,7 @@ pub enum Event {
     /// member, `from` is `None` as well.
     Member {
         /// The member.
-        replica: ReplicaId,
+        replica: IncarnationId,
         /// The previous state.
         from: Option<MemberState>,
         /// The new state.
@@ -77,15 +77,15 @@ pub enum Event {
         /// The set.
         set: SetId,
         /// The owner of the lane.
-        replica: ReplicaId,
+        replica: IncarnationId,
     },
     /// Two incarnations of one node are running at the same time: two nodes were given the same name. Both are kept;
     /// alert the operator.
     Conflict {
         /// The lower incarnation.
-        older: ReplicaId,
+        older: IncarnationId,
         /// The higher incarnation.
-        newer: ReplicaId,
+        newer: IncarnationId,
     },
     /// The application must call [`Node::restart_lane`](crate::Node::restart_lane): other nodes no longer accept this
     /// lane.

@@ -10,22 +10,22 @@ use std::hash::Hasher;
 use siphasher::sip128::{Hasher128, SipHasher13};
 
 use crate::element::Element;
-use crate::replica::ReplicaId;
+use crate::incarnation_id::IncarnationId;
 
 /// The hash key of one lane.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct LaneKey(u64, u64);
 
 impl LaneKey {
-    /// Returns the key of `replica`'s lane in the set called `set`.
-    pub fn new(replica: &ReplicaId, set: &str) -> LaneKey {
+    /// Returns the key of `incarnation_id`'s lane in the set called `set`.
+    pub fn new(incarnation_id: &IncarnationId, set: &str) -> LaneKey {
         let mut hasher = SipHasher13::new();
         // The lengths go first, so that no two (name, set) pairs give the same bytes.
-        for text in [replica.name.as_str(), set] {
+        for text in [incarnation_id.name.as_str(), set] {
             hasher.write(&(text.len() as u64).to_le_bytes());
             hasher.write(text.as_bytes());
         }
-        hasher.write(&replica.incarnation.0.to_le_bytes());
+        hasher.write(&incarnation_id.incarnation.0.to_le_bytes());
         let (high, low) = hasher.finish128().as_u64();
         LaneKey(high, low)
     }
@@ -73,30 +73,30 @@ impl std::fmt::Display for SetHash {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::replica::{Incarnation, NodeName};
+    use crate::incarnation_id::{Incarnation, NodeName};
 
-    fn replica(name: &str, incarnation: u64) -> ReplicaId {
-        ReplicaId { name: NodeName::parse(name).unwrap(), incarnation: Incarnation(incarnation) }
+    fn incarnation_id(name: &str, incarnation: u64) -> IncarnationId {
+        IncarnationId { name: NodeName::parse(name).unwrap(), incarnation: Incarnation(incarnation) }
     }
 
     /// A changed value here means that nodes of two versions would report divergence of equal sets.
     #[test]
     fn hash_is_the_same_on_every_machine_and_version() {
-        let key = LaneKey::new(&replica("a@host", 7), "routes");
+        let key = LaneKey::new(&incarnation_id("a@host", 7), "routes");
         let hash = key.element_hash(42, &Element::new(b"sensors/+", b"1"));
         assert_eq!(format!("{hash:032x}"), "4ab9531789d45b4d720f7f603461ba60");
     }
 
     #[test]
     fn hash_differs_by_replica_set_dot_key_and_value() {
-        let hash = |replica: &ReplicaId, set, dot, key: &[u8], value: &[u8]| {
-            LaneKey::new(replica, set).element_hash(dot, &Element::new(key, value))
+        let hash = |incarnation_id: &IncarnationId, set, dot, key: &[u8], value: &[u8]| {
+            LaneKey::new(incarnation_id, set).element_hash(dot, &Element::new(key, value))
         };
-        let a = replica("a@host", 7);
+        let a = incarnation_id("a@host", 7);
         let all = [
             hash(&a, "routes", 1, b"kv", b"w"),
-            hash(&replica("a@host", 8), "routes", 1, b"kv", b"w"),
-            hash(&replica("b@host", 7), "routes", 1, b"kv", b"w"),
+            hash(&incarnation_id("a@host", 8), "routes", 1, b"kv", b"w"),
+            hash(&incarnation_id("b@host", 7), "routes", 1, b"kv", b"w"),
             hash(&a, "sessions", 1, b"kv", b"w"),
             hash(&a, "routes", 2, b"kv", b"w"),
             hash(&a, "routes", 1, b"k", b"vw"),

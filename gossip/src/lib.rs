@@ -118,7 +118,7 @@
 //!
 //! | | |
 //! |---|---|
-//! | `replica`, `element`, `dots`, `hash`, `head` | the vocabulary: writers, what they write, sets of numbers, the summary of a state |
+//! | `incarnation_id`, `element`, `dots`, `hash`, `head` | the vocabulary: writers, what they write, sets of numbers, the summary of a state |
 //! | `stamp`, `entry` | when an element was written, and how elements of stamped sets encode it |
 //! | `delta` | [`Interval`]: the changes that travel, and the rule by which they apply from anywhere inside |
 //! | `history` | which removes are remembered, and from which numbers on other nodes can be served |
@@ -150,6 +150,7 @@ pub mod fuzz;
 mod hash;
 mod head;
 mod history;
+mod incarnation_id;
 mod lane;
 mod link_graph;
 mod membership;
@@ -159,7 +160,6 @@ mod node;
 #[doc(hidden)]
 pub mod probe;
 mod registers;
-mod replica;
 pub mod seal;
 mod set;
 mod stamp;
@@ -174,12 +174,15 @@ pub use entry::Entry;
 pub use event::{Event, RestartReason};
 pub use hash::{LaneKey, SetHash};
 pub use head::{Head, InvalidHead};
+pub use incarnation_id::{Incarnation, IncarnationId, InvalidNodeName, NodeName};
 pub use lane::{Change, Lane, LaneLimits, Outcome};
 pub use link_graph::LinkGraph;
 pub use membership::{MemberState, Observation, Status};
 pub use message::{Ack, Ask, Beat, Digest, Hello, LinkReport, Message, MessageError, Pull, ReportHash};
 pub use node::{FarMessage, LaneStatus, LineSets, LinkState, MemberStatus, Node, SetKind, SetSpec, Written};
 pub use registers::{Orphans, Winner};
-pub use replica::{Incarnation, InvalidNodeName, NodeName, ReplicaId};
 pub use set::{Diverged, Gap, ReplicatedSet};
 pub use stamp::Stamp;
+
+/// Another name for [`IncarnationId`], from the CRDT literature.
+pub type ReplicaId = IncarnationId;

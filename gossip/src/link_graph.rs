@@ -6,31 +6,31 @@ use std::time::{Duration, Instant};
 
 use siphasher::sip::SipHasher13;
 
+use crate::incarnation_id::{IncarnationId, NodeName};
 use crate::message::{Beat, LinkReport, ReportHash};
-use crate::replica::{NodeName, ReplicaId};
 
 /// This node's own links, and the links that its peers report. Nodes further away are not seen.
 #[derive(Clone, Debug)]
 pub struct LinkGraph {
-    me: ReplicaId,
+    me: IncarnationId,
     my_id: u64,
     evidence_window: Duration,
     report_window: Duration,
     /// The time of each linked peer's last answer.
-    pongs: BTreeMap<ReplicaId, Instant>,
+    pongs: BTreeMap<IncarnationId, Instant>,
     /// The peers whose answers and reports count until they fall silent.
-    quiet: BTreeSet<ReplicaId>,
-    reports: BTreeMap<ReplicaId, Report>,
+    quiet: BTreeSet<IncarnationId>,
+    reports: BTreeMap<IncarnationId, Report>,
     /// The peers that name an incarnation in their report, old reports included. A large cluster has many reports, and
     /// for most incarnations the only question is whether any peer names it at all.
-    named_by: HashMap<ReplicaId, Vec<ReplicaId>, BuildHasherDefault<SipHasher13>>,
+    named_by: HashMap<IncarnationId, Vec<IncarnationId>, BuildHasherDefault<SipHasher13>>,
 }
 
 #[derive(Clone, Debug)]
 struct Report {
     at: Instant,
     /// The linked peers, each with whether it reports the link as well.
-    links: BTreeMap<ReplicaId, bool>,
+    links: BTreeMap<IncarnationId, bool>,
     /// Short id of the reporting peer.
     id: u64,
     /// Short ids of the linked peers, ascending, so that two lists are compared fast.
@@ -39,7 +39,7 @@ struct Report {
 }
 
 impl Report {
-    fn new(peer: &ReplicaId, links: BTreeMap<ReplicaId, bool>, at: Instant) -> Report {
+    fn new(peer: &IncarnationId, links: BTreeMap<IncarnationId, bool>, at: Instant) -> Report {
         let mut ids: Vec<u64> = links.keys().map(id).collect();
         ids.sort_unstable();
         let hash = report_hash(links.iter().map(|(peer, mutual)| (peer, *mutual)));
@@ -48,12 +48,12 @@ impl Report {
 }
 
 /// Returns a short id, for comparisons in which names would be too slow.
-fn id(replica: &ReplicaId) -> u64 {
-    mix(name_hash(replica) ^ mix(replica.incarnation.0))
+fn id(incarnation_id: &IncarnationId) -> u64 {
+    mix(name_hash(incarnation_id) ^ mix(incarnation_id.incarnation.0))
 }
 
 /// Returns the hash of a report.
-pub fn report_hash<'a>(links: impl Iterator<Item = (&'a ReplicaId, bool)>) -> ReportHash {
+pub fn report_hash<'a>(links: impl Iterator<Item = (&'a IncarnationId, bool)>) -> ReportHash {
     // Multiplying by an odd number keeps all bits.
     let of_link = |(peer, mutual)| id(peer).wrapping_mul(if mutual { 0x9e37_79b9_7f4a_7c15 } else { 1 });
     ReportHash(links.map(of_link).fold(0, u64::wrapping_add))
@@ -62,7 +62,7 @@ pub fn report_hash<'a>(links: impl Iterator<Item = (&'a ReplicaId, bool)>) -> Re
 impl LinkGraph {
     /// Creates a graph without links. A pong counts for `evidence_window`, a peer's report for `report_window`. The
     /// latter should be a little longer than the time between two reports.
-    pub fn new(me: ReplicaId, evidence_window: Duration, report_window: Duration) -> LinkGraph {
+    pub fn new(me: IncarnationId, evidence_window: Duration, report_window: Duration) -> LinkGraph {
         let my_id = id(&me);
         LinkGraph {
             me,
@@ -77,22 +77,22 @@ impl LinkGraph {
     }
 
     /// Handles an answer of a linked peer.
-    pub fn handle_pong(&mut self, peer: &ReplicaId, now: Instant) {
+    pub fn handle_pong(&mut self, peer: &IncarnationId, now: Instant) {
         self.pongs.insert(peer.clone(), now);
     }
 
     /// Handles a new link without periodic answers and reports.
-    pub(crate) fn handle_quiet_link(&mut self, peer: &ReplicaId) {
+    pub(crate) fn handle_quiet_link(&mut self, peer: &IncarnationId) {
         self.quiet.insert(peer.clone());
     }
 
     /// Handles that the peer of such a link has stopped answering. Returns whether that is news.
-    pub(crate) fn handle_silence(&mut self, peer: &ReplicaId) -> bool {
+    pub(crate) fn handle_silence(&mut self, peer: &IncarnationId) -> bool {
         self.quiet.contains(peer) && self.pongs.remove(peer).is_some()
     }
 
     /// Handles the full list of links that a linked peer reports.
-    pub fn handle_report(&mut self, peer: &ReplicaId, links: &[LinkReport], now: Instant) {
+    pub fn handle_report(&mut self, peer: &IncarnationId, links: &[LinkReport], now: Instant) {
         // Most reports repeat the last one in the same order.
         if let Some(report) = self.reports.get_mut(peer)
             && report.links.iter().eq(links.iter().map(|link| (&link.peer, &link.mutual)))
@@ -106,7 +106,7 @@ impl LinkGraph {
 
     /// Handles the changes of a linked peer's report. Returns false if they do not follow on the report that is known
     /// here.
-    pub fn handle_beat(&mut self, peer: &ReplicaId, beat: &Beat, now: Instant) -> bool {
+    pub fn handle_beat(&mut self, peer: &IncarnationId, beat: &Beat, now: Instant) -> bool {
         // The first beat of a quiet link has all links.
         if beat.before == ReportHash::default() && self.quiet.contains(peer) {
             self.handle_report(peer, &beat.changed, now);
@@ -130,16 +130,16 @@ impl LinkGraph {
         is_complete
     }
 
-    fn replace_report(&mut self, peer: &ReplicaId, report: Option<Report>) {
+    fn replace_report(&mut self, peer: &IncarnationId, report: Option<Report>) {
         let before = match report {
             Some(report) => self.reports.insert(peer.clone(), report),
             None => self.reports.remove(peer),
         };
         let (before, after) = (before.as_ref(), self.reports.get(peer));
         // Most links are in both reports.
-        let named_only_in = |one: Option<&Report>, other: Option<&Report>| -> Vec<ReplicaId> {
+        let named_only_in = |one: Option<&Report>, other: Option<&Report>| -> Vec<IncarnationId> {
             let named = one.into_iter().flat_map(|report| report.links.keys());
-            let is_new = |named: &&ReplicaId| other.is_none_or(|other| !other.links.contains_key(*named));
+            let is_new = |named: &&IncarnationId| other.is_none_or(|other| !other.links.contains_key(*named));
             named.filter(is_new).cloned().collect()
         };
         for named in named_only_in(after, before) {
@@ -155,7 +155,7 @@ impl LinkGraph {
     }
 
     /// Returns the number of links that a peer has reported.
-    pub fn links_reported(&self, peer: &ReplicaId) -> usize {
+    pub fn links_reported(&self, peer: &IncarnationId) -> usize {
         self.reports.get(peer).map_or(0, |report| report.links.len())
     }
 
@@ -168,7 +168,7 @@ impl LinkGraph {
     }
 
     /// Handles the end of the link to a peer.
-    pub fn handle_link_down(&mut self, peer: &ReplicaId) {
+    pub fn handle_link_down(&mut self, peer: &IncarnationId) {
         self.pongs.remove(peer);
         self.quiet.remove(peer);
         self.replace_report(peer, None);
@@ -186,31 +186,35 @@ impl LinkGraph {
     }
 
     /// Returns whether the linked peer answered lately.
-    pub fn answers(&self, peer: &ReplicaId, now: Instant) -> bool {
+    pub fn answers(&self, peer: &IncarnationId, now: Instant) -> bool {
         self.pongs.get(peer).is_some_and(|at| {
             now.saturating_duration_since(*at) <= self.evidence_window || self.quiet.contains(peer)
         })
     }
 
     /// Returns the linked peers that reported lately that the incarnation answers them.
-    pub fn reporters(&self, replica: &ReplicaId, now: Instant) -> impl Iterator<Item = &ReplicaId> {
-        self.named(replica).filter(move |peer| self.fresh(peer, now).is_some())
+    pub fn reporters(
+        &self,
+        incarnation_id: &IncarnationId,
+        now: Instant,
+    ) -> impl Iterator<Item = &IncarnationId> {
+        self.named(incarnation_id).filter(move |peer| self.fresh(peer, now).is_some())
     }
 
     /// Returns the linked peers that have named the incarnation, even if long ago.
-    fn named(&self, replica: &ReplicaId) -> impl Iterator<Item = &ReplicaId> {
-        self.named_by.get(replica).into_iter().flatten()
+    fn named(&self, incarnation_id: &IncarnationId) -> impl Iterator<Item = &IncarnationId> {
+        self.named_by.get(incarnation_id).into_iter().flatten()
     }
 
     /// Returns whether the linked peer `from` reports a link to `to`.
-    pub fn is_reported(&self, from: &ReplicaId, to: &ReplicaId, now: Instant) -> bool {
+    pub fn is_reported(&self, from: &IncarnationId, to: &IncarnationId, now: Instant) -> bool {
         self.report_of(from, now).is_some_and(|links| links.contains_key(to))
     }
 
     /// Returns the linked peer through which `destination` can be reached: both links work, and both ends of the second
     /// one report it. Returns `None` if there is no such peer, or if `destination` is linked itself. If there are
     /// several, returns the first in the order of [`relays`](LinkGraph::relays).
-    pub fn next_hop(&self, destination: &ReplicaId, now: Instant) -> Option<&ReplicaId> {
+    pub fn next_hop(&self, destination: &IncarnationId, now: Instant) -> Option<&IncarnationId> {
         if self.answers(destination, now) {
             return None;
         }
@@ -225,10 +229,10 @@ impl LinkGraph {
     /// ends of a pair compute the same order.
     pub fn relays(
         &self,
-        wanted: impl Fn(&ReplicaId) -> bool,
+        wanted: impl Fn(&IncarnationId) -> bool,
         now: Instant,
-    ) -> BTreeMap<ReplicaId, Vec<NodeName>> {
-        let mut relays: BTreeMap<&ReplicaId, Vec<&ReplicaId>> = BTreeMap::new();
+    ) -> BTreeMap<IncarnationId, Vec<NodeName>> {
+        let mut relays: BTreeMap<&IncarnationId, Vec<&IncarnationId>> = BTreeMap::new();
         for peer in self.reports.keys().filter(|peer| self.answers(peer, now)) {
             for (destination, mutual) in self.report_of(peer, now).into_iter().flatten() {
                 if *mutual && *destination != self.me && wanted(destination) {
@@ -236,7 +240,7 @@ impl LinkGraph {
                 }
             }
         }
-        let ranked = |(destination, mut peers): (&ReplicaId, Vec<&ReplicaId>)| {
+        let ranked = |(destination, mut peers): (&IncarnationId, Vec<&IncarnationId>)| {
             peers.sort_by_cached_key(|peer| self.rank(destination, peer));
             (destination.clone(), peers.into_iter().map(|peer| peer.name.clone()).collect())
         };
@@ -245,28 +249,29 @@ impl LinkGraph {
 
     /// Ranks the peers between this node and `destination` (rendezvous hashing). The peer with the lowest number comes
     /// first.
-    fn rank(&self, destination: &ReplicaId, peer: &ReplicaId) -> u64 {
+    fn rank(&self, destination: &IncarnationId, peer: &IncarnationId) -> u64 {
         let ends = name_hash(&self.me) ^ name_hash(destination);
         mix(ends.wrapping_add(mix(name_hash(peer))))
     }
 
     /// Returns whether the linked peer `through` has a link to `to` that both ends report as working.
-    pub fn passes_on(&self, through: &ReplicaId, to: &ReplicaId, now: Instant) -> bool {
+    pub fn passes_on(&self, through: &IncarnationId, to: &IncarnationId, now: Instant) -> bool {
         self.report_of(through, now).is_some_and(|links| links.get(to) == Some(&true))
     }
 
-    /// Returns whether a peer other than `replica` itself reports a link to it that works both ways.
-    pub fn is_seen_by_others(&self, replica: &ReplicaId, now: Instant) -> bool {
-        let mut others = self.named(replica).filter(|peer| *peer != replica && self.answers(peer, now));
-        others.any(|peer| self.passes_on(peer, replica, now))
+    /// Returns whether a peer other than `incarnation_id` itself reports a link to it that works both ways.
+    pub fn is_seen_by_others(&self, incarnation_id: &IncarnationId, now: Instant) -> bool {
+        let mut others =
+            self.named(incarnation_id).filter(|peer| *peer != incarnation_id && self.answers(peer, now));
+        others.any(|peer| self.passes_on(peer, incarnation_id, now))
     }
 
     /// Returns what decides to which peers this node passes on the changes of `owner`, a linked peer.
-    pub fn change_relay(&self, owner: &ReplicaId, now: Instant) -> ChangeRelay<'_> {
+    pub fn change_relay(&self, owner: &IncarnationId, now: Instant) -> ChangeRelay<'_> {
         ChangeRelay { graph: self, owner: self.fresh(owner, now), owner_id: id(owner), now }
     }
 
-    fn fresh(&self, peer: &ReplicaId, now: Instant) -> Option<&Report> {
+    fn fresh(&self, peer: &IncarnationId, now: Instant) -> Option<&Report> {
         let report = self.reports.get(peer)?;
         let is_fresh = match self.quiet.contains(peer) {
             true => self.pongs.contains_key(peer),
@@ -275,7 +280,7 @@ impl LinkGraph {
         is_fresh.then_some(report)
     }
 
-    fn report_of(&self, peer: &ReplicaId, now: Instant) -> Option<&BTreeMap<ReplicaId, bool>> {
+    fn report_of(&self, peer: &IncarnationId, now: Instant) -> Option<&BTreeMap<IncarnationId, bool>> {
         Some(&self.fresh(peer, now)?.links)
     }
 }
@@ -294,7 +299,7 @@ impl ChangeRelay<'_> {
     /// link to the owner, and this node is the chosen one among the peers that both of them report. Each pair has
     /// another chosen node, so that the work is shared. If the reports do not tell, the answer is yes: a superfluous
     /// delta is cheap.
-    pub fn passes_on_to(self, peer: &ReplicaId) -> bool {
+    pub fn passes_on_to(self, peer: &IncarnationId) -> bool {
         let Some(peer) = self.graph.fresh(peer, self.now) else { return true };
         if peer.ids.binary_search(&self.owner_id).is_ok() {
             return false;
@@ -308,8 +313,8 @@ impl ChangeRelay<'_> {
 }
 
 /// Hashes a name with FNV-1a, which is the same on every machine.
-fn name_hash(replica: &ReplicaId) -> u64 {
-    let bytes = replica.name.as_str().bytes();
+fn name_hash(incarnation_id: &IncarnationId) -> u64 {
+    let bytes = incarnation_id.name.as_str().bytes();
     bytes.fold(0xcbf2_9ce4_8422_2325, |hash, byte| (hash ^ u64::from(byte)).wrapping_mul(0x100_0000_01b3))
 }
 
@@ -336,38 +341,38 @@ fn common(one: &[u64], other: &[u64]) -> impl Iterator<Item = u64> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::replica::Incarnation;
+    use crate::incarnation_id::Incarnation;
 
-    fn replica(name: &str) -> ReplicaId {
-        ReplicaId { name: NodeName::parse(&format!("{name}@host")).unwrap(), incarnation: Incarnation(1) }
+    fn incarnation_id(name: &str) -> IncarnationId {
+        IncarnationId { name: NodeName::parse(&format!("{name}@host")).unwrap(), incarnation: Incarnation(1) }
     }
 
     fn link(name: &str, mutual: bool) -> LinkReport {
-        LinkReport { peer: replica(name), mutual }
+        LinkReport { peer: incarnation_id(name), mutual }
     }
 
     fn graph() -> LinkGraph {
-        LinkGraph::new(replica("me"), Duration::from_secs(1), Duration::from_millis(750))
+        LinkGraph::new(incarnation_id("me"), Duration::from_secs(1), Duration::from_millis(750))
     }
 
     #[test]
     fn an_edge_counts_while_both_ends_report_it() {
         let (mut graph, now) = (graph(), Instant::now());
-        graph.handle_pong(&replica("b"), now);
-        graph.handle_report(&replica("b"), &[link("me", true), link("c", false)], now);
-        assert_eq!(graph.next_hop(&replica("c"), now), None, "only one end says so");
-        assert_eq!(graph.reporters(&replica("c"), now).collect::<Vec<_>>(), [&replica("b")]);
+        graph.handle_pong(&incarnation_id("b"), now);
+        graph.handle_report(&incarnation_id("b"), &[link("me", true), link("c", false)], now);
+        assert_eq!(graph.next_hop(&incarnation_id("c"), now), None, "only one end says so");
+        assert_eq!(graph.reporters(&incarnation_id("c"), now).collect::<Vec<_>>(), [&incarnation_id("b")]);
 
-        graph.handle_report(&replica("b"), &[link("me", true), link("c", true)], now);
-        assert_eq!(graph.next_hop(&replica("c"), now), Some(&replica("b")));
-        assert_eq!(graph.next_hop(&replica("b"), now), None, "is linked itself");
+        graph.handle_report(&incarnation_id("b"), &[link("me", true), link("c", true)], now);
+        assert_eq!(graph.next_hop(&incarnation_id("c"), now), Some(&incarnation_id("b")));
+        assert_eq!(graph.next_hop(&incarnation_id("b"), now), None, "is linked itself");
         assert_eq!(graph.report(now), [link("b", true)]);
 
         let later = now + Duration::from_millis(800);
-        assert_eq!(graph.next_hop(&replica("c"), later), None, "the report is too old");
-        assert_eq!(graph.reporters(&replica("c"), later).count(), 0);
-        assert!(graph.answers(&replica("b"), later));
-        assert!(!graph.answers(&replica("b"), now + Duration::from_millis(1001)));
+        assert_eq!(graph.next_hop(&incarnation_id("c"), later), None, "the report is too old");
+        assert_eq!(graph.reporters(&incarnation_id("c"), later).count(), 0);
+        assert!(graph.answers(&incarnation_id("b"), later));
+        assert!(!graph.answers(&incarnation_id("b"), now + Duration::from_millis(1001)));
     }
 
     #[test]
@@ -375,12 +380,13 @@ mod tests {
         let now = Instant::now();
         let between: Vec<String> = (0..8).map(|number| format!("between{number}")).collect();
         let seen_by = |me: &str, others: &[String]| {
-            let mut graph = LinkGraph::new(replica(me), Duration::from_secs(1), Duration::from_millis(750));
+            let mut graph =
+                LinkGraph::new(incarnation_id(me), Duration::from_secs(1), Duration::from_millis(750));
             for peer in &between {
-                graph.handle_pong(&replica(peer), now);
+                graph.handle_pong(&incarnation_id(peer), now);
                 let mut links: Vec<LinkReport> = others.iter().map(|other| link(other, true)).collect();
                 links.push(link(me, true));
-                graph.handle_report(&replica(peer), &links, now);
+                graph.handle_report(&incarnation_id(peer), &links, now);
             }
             graph
         };
@@ -391,10 +397,10 @@ mod tests {
             let relays = graph.relays(|_| true, now);
             assert_eq!(relays.len(), ends.len() - 1, "everybody else, who is not linked");
             for (other, end) in graphs.iter().zip(&ends).filter(|(_, end)| *end != me) {
-                let peers = &relays[&replica(end)];
+                let peers = &relays[&incarnation_id(end)];
                 assert_eq!(peers.len(), between.len());
-                assert_eq!(graph.next_hop(&replica(end), now).map(|peer| &peer.name), Some(&peers[0]));
-                assert_eq!(other.next_hop(&replica(me), now).map(|peer| &peer.name), Some(&peers[0]));
+                assert_eq!(graph.next_hop(&incarnation_id(end), now).map(|peer| &peer.name), Some(&peers[0]));
+                assert_eq!(other.next_hop(&incarnation_id(me), now).map(|peer| &peer.name), Some(&peers[0]));
                 chosen.insert(peers[0].clone());
             }
         }
@@ -406,17 +412,26 @@ mod tests {
         let now = Instant::now();
         let names = ["b", "c", "d"];
         let says = |name: &str| {
-            let me = replica(name);
+            let me = incarnation_id(name);
             let mut graph = LinkGraph::new(me, Duration::from_secs(1), Duration::from_millis(750));
-            graph.handle_report(&replica("x"), &names.map(|name| link(name, true)), now);
-            graph.handle_report(&replica("y"), &["b", "c", "d", "e"].map(|name| link(name, true)), now);
-            graph.handle_report(&replica("z"), &["b", "c", "d", "x"].map(|name| link(name, true)), now);
-            let passes_on =
-                |graph: &LinkGraph, peer| graph.change_relay(&replica("x"), now).passes_on_to(&replica(peer));
+            graph.handle_report(&incarnation_id("x"), &names.map(|name| link(name, true)), now);
+            graph.handle_report(
+                &incarnation_id("y"),
+                &["b", "c", "d", "e"].map(|name| link(name, true)),
+                now,
+            );
+            graph.handle_report(
+                &incarnation_id("z"),
+                &["b", "c", "d", "x"].map(|name| link(name, true)),
+                now,
+            );
+            let passes_on = |graph: &LinkGraph, peer| {
+                graph.change_relay(&incarnation_id("x"), now).passes_on_to(&incarnation_id(peer))
+            };
             assert!(!passes_on(&graph, "z"), "it has a link to the owner");
             assert!(passes_on(&graph, "w"), "nobody knows");
             let is_one = passes_on(&graph, "y");
-            graph.handle_link_down(&replica("x"));
+            graph.handle_link_down(&incarnation_id("x"));
             assert!(passes_on(&graph, "y"), "nobody knows");
             is_one
         };
@@ -433,20 +448,24 @@ mod tests {
         let beat = Beat {
             before: hash(&before),
             changed: after.to_vec(),
-            gone: vec![replica("c")],
+            gone: vec![incarnation_id("c")],
             after: hash(&after),
             spare: false,
         };
-        assert!(!graph.handle_beat(&replica("b"), &beat, now), "nothing is known that could change");
-        graph.handle_report(&replica("b"), &before, now);
-        assert!(graph.handle_beat(&replica("b"), &beat, now));
-        assert!(graph.is_reported(&replica("b"), &replica("d"), now));
-        assert!(!graph.is_reported(&replica("b"), &replica("c"), now));
-        assert!(!graph.handle_beat(&replica("b"), &beat, now), "that was another report");
+        assert!(!graph.handle_beat(&incarnation_id("b"), &beat, now), "nothing is known that could change");
+        graph.handle_report(&incarnation_id("b"), &before, now);
+        assert!(graph.handle_beat(&incarnation_id("b"), &beat, now));
+        assert!(graph.is_reported(&incarnation_id("b"), &incarnation_id("d"), now));
+        assert!(!graph.is_reported(&incarnation_id("b"), &incarnation_id("c"), now));
+        assert!(!graph.handle_beat(&incarnation_id("b"), &beat, now), "that was another report");
 
         let same = Beat { before: hash(&after), changed: Vec::new(), gone: Vec::new(), ..beat };
         let later = now + Duration::from_millis(500);
-        assert!(graph.handle_beat(&replica("b"), &same, later));
-        assert!(graph.is_reported(&replica("b"), &replica("d"), later + Duration::from_millis(500)));
+        assert!(graph.handle_beat(&incarnation_id("b"), &same, later));
+        assert!(graph.is_reported(
+            &incarnation_id("b"),
+            &incarnation_id("d"),
+            later + Duration::from_millis(500)
+        ));
     }
 }

@@ -6,7 +6,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::delta::SetId;
 use crate::head::Head;
-use crate::replica::ReplicaId;
+use crate::incarnation_id::IncarnationId;
 
 /// The state of an incarnation, as far as this node knows.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -46,7 +46,7 @@ pub enum Status {
 #[derive(Clone, Debug, PartialEq)]
 pub struct Observation {
     /// The node and its incarnation.
-    pub replica: ReplicaId,
+    pub replica: IncarnationId,
     /// Whether the failure detector takes it for alive. An earlier incarnation does not count until it is certain that
     /// it still runs.
     pub alive: bool,

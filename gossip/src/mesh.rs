@@ -22,7 +22,7 @@ use std::hash::Hasher;
 
 use siphasher::sip128::{Hasher128, SipHasher13};
 
-use crate::replica::NodeName;
+use crate::incarnation_id::NodeName;
 
 /// Average number of nodes at the crossing of a row and a column. A higher number makes more links; a lower one leaves
 /// more pairs without a node in between, which then link directly.

@@ -9,7 +9,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::delta::{Delta, Frontier, SetId};
 use crate::head::Head;
-use crate::replica::ReplicaId;
+use crate::incarnation_id::IncarnationId;
 
 /// A message between linked peers.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -28,18 +28,18 @@ pub enum Message {
     Ask(Ask),
 }
 
-/// Says that `by` has applied `replica`'s lane up to `seq`. It goes to the lane's owner, through one peer in between if
+/// Says that `by` has applied `incarnation_id`'s lane up to `seq`. It goes to the lane's owner, through one peer in between if
 /// there is no link, and to the peer that passed the delta on.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Ack {
     /// The set.
     pub set: SetId,
     /// The owner of the lane.
-    pub replica: ReplicaId,
+    pub replica: IncarnationId,
     /// The sequence number that was applied.
     pub seq: u64,
     /// The incarnation that applied it.
-    pub by: ReplicaId,
+    pub by: IncarnationId,
     /// The sequence numbers of `by`'s own lanes at that time. The acknowledgement counts only when the receiver has
     /// these. So a receiver that waits for the acknowledgement then has everything that `by` had written before,
     /// whatever was lost or overtaken on the way.
@@ -52,7 +52,7 @@ pub struct Pull {
     /// The set.
     pub set: SetId,
     /// The owner of the lane.
-    pub replica: ReplicaId,
+    pub replica: IncarnationId,
     /// The frontier of the sender's copy.
     pub from: Frontier,
     /// The sender has the elements of all live dots up to this one.
@@ -64,14 +64,14 @@ pub struct Pull {
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Digest {
     /// The head of each lane, as applied by the sender.
-    pub applied: Vec<(ReplicaId, Vec<(SetId, Head)>)>,
+    pub applied: Vec<(IncarnationId, Vec<(SetId, Head)>)>,
     /// Peers that answered a ping within the last second.
     pub links: Vec<LinkReport>,
     /// Incarnations that left for good.
-    pub left: Vec<ReplicaId>,
+    pub left: Vec<IncarnationId>,
     /// Incarnations that a node has forgotten and that have returned, with the same number or an earlier one. They
     /// must begin a new lane under a higher incarnation.
-    pub forgotten: Vec<ReplicaId>,
+    pub forgotten: Vec<IncarnationId>,
 }
 
 /// The first message of both sides of a new link.
@@ -85,7 +85,7 @@ pub struct Beat {
     /// New links, and links that the other end has begun or ceased to report as well.
     pub changed: Vec<LinkReport>,
     /// Links that have ended.
-    pub gone: Vec<ReplicaId>,
+    pub gone: Vec<IncarnationId>,
     /// Hash of the links after the changes.
     pub after: ReportHash,
     /// Whether the sender has no use for this link. The link ends when both ends say so.
@@ -107,7 +107,7 @@ pub struct ReportHash(pub u64);
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct LinkReport {
     /// The peer that answered.
-    pub peer: ReplicaId,
+    pub peer: IncarnationId,
     /// Whether the peer reports the link as well.
     pub mutual: bool,
 }
@@ -117,13 +117,13 @@ pub struct LinkReport {
 pub enum MessageError {
     /// There is no link to the sender. A greeting must come first.
     #[error("message of {0}, to which there is no link")]
-    NotLinked(ReplicaId),
+    NotLinked(IncarnationId),
     /// The fields of the interval contradict each other.
     #[error("delta of {0} is not well formed")]
-    MalformedDelta(ReplicaId),
+    MalformedDelta(IncarnationId),
     /// The fields of the frontier contradict each other.
     #[error("pull of {0} is not well formed")]
-    MalformedPull(ReplicaId),
+    MalformedPull(IncarnationId),
     /// The message has more entries than the largest cluster needs.
     #[error("digest of {0} entries")]
     OversizedDigest(usize),
@@ -135,10 +135,10 @@ mod tests {
     use crate::delta::Interval;
     use crate::dots::DotList;
     use crate::hash::SetHash;
-    use crate::replica::{Incarnation, NodeName};
+    use crate::incarnation_id::{Incarnation, NodeName};
 
-    fn replica(name: &str) -> ReplicaId {
-        ReplicaId { name: NodeName::parse(name).unwrap(), incarnation: Incarnation(300) }
+    fn incarnation_id(name: &str) -> IncarnationId {
+        IncarnationId { name: NodeName::parse(name).unwrap(), incarnation: Incarnation(300) }
     }
 
     /// Version 1 of the protocol. Nodes that speak it must be understood, and must understand this node: later variants
@@ -156,22 +156,23 @@ mod tests {
             hash: Some(SetHash(9)),
         };
         let digest = Digest {
-            applied: vec![(replica("a@h"), vec![(SetId(0), head)])],
-            links: vec![LinkReport { peer: replica("b@h"), mutual: true }],
-            left: vec![replica("c@h")],
-            forgotten: vec![replica("d@h")],
+            applied: vec![(incarnation_id("a@h"), vec![(SetId(0), head)])],
+            links: vec![LinkReport { peer: incarnation_id("b@h"), mutual: true }],
+            left: vec![incarnation_id("c@h")],
+            forgotten: vec![incarnation_id("d@h")],
         };
         let ack = Ack {
             set: SetId(1),
-            replica: replica("a@h"),
+            replica: incarnation_id("a@h"),
             seq: 7,
-            by: replica("b@h"),
+            by: incarnation_id("b@h"),
             heads: vec![(SetId(0), 4)],
         };
-        let pull = Pull { set: SetId(0), replica: replica("a@h"), from: Frontier::complete(5), held: 5 };
+        let pull =
+            Pull { set: SetId(0), replica: incarnation_id("a@h"), from: Frontier::complete(5), held: 5 };
         for (message, written) in [
             (
-                Message::Delta(Delta { set: SetId(0), replica: replica("a@h"), interval }),
+                Message::Delta(Delta { set: SetId(0), replica: incarnation_id("a@h"), interval }),
                 "000003614068ac0205050707050103000106016b01760109",
             ),
             (Message::Ack(ack), "010103614068ac020703624068ac02010004"),

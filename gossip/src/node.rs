@@ -47,12 +47,12 @@ use crate::counters::Counters;
 use crate::delta::{Frontier, SetId};
 use crate::event::{Event, RestartReason};
 use crate::head::Head;
+use crate::incarnation_id::{Incarnation, IncarnationId};
 use crate::lane::Lane;
 use crate::link_graph::LinkGraph;
 use crate::mesh::Mesh;
 use crate::message::{Digest, Hello, Message, MessageError};
 use crate::registers::{Orphans, Registers};
-use crate::replica::{Incarnation, ReplicaId};
 use crate::set::ReplicatedSet;
 use crate::stamp::HybridClock;
 use beat::BeatState;
@@ -76,7 +76,7 @@ const PAUSE: Duration = Duration::from_millis(200);
 /// it.
 pub struct Node {
     config: Config,
-    me: ReplicaId,
+    me: IncarnationId,
     /// The time at which this incarnation began.
     started: Instant,
     /// See [`Node::hold_earlier_starts`].
@@ -91,20 +91,20 @@ pub struct Node {
     /// The winners of stamped sets, by set; `None` for plain sets.
     registers: Vec<Option<Registers>>,
     clock: HybridClock,
-    members: BTreeMap<ReplicaId, Member>,
+    members: BTreeMap<IncarnationId, Member>,
     slots: Slots,
     departed: Departed,
     revoked: Revoked,
     /// Whether the application was asked to restart the lane, so that it is asked once.
     restart_asked: bool,
-    links: BTreeMap<ReplicaId, Link>,
-    lines: BTreeMap<ReplicaId, lines::Line>,
+    links: BTreeMap<IncarnationId, Link>,
+    lines: BTreeMap<IncarnationId, lines::Line>,
     line_sets: LineSets,
     /// See [`Node::set_line_holders`].
     line_holders: BTreeSet<crate::NodeName>,
     /// See [`Node::wait_for_far_members`].
     waits_for_far: bool,
-    far_outbox: VecDeque<(ReplicaId, FarMessage)>,
+    far_outbox: VecDeque<(IncarnationId, FarMessage)>,
     far_asked: Instant,
     graph: LinkGraph,
     paths: paths::Paths,
@@ -115,10 +115,10 @@ pub struct Node {
     last_tick: (Instant, Instant),
     /// The link reports that peers have got, and the order in which peers get digests.
     beat_state: BeatState,
-    repairs: BTreeMap<(SetId, ReplicaId), Repair>,
+    repairs: BTreeMap<(SetId, IncarnationId), Repair>,
     early_deltas: EarlyDeltas,
     settlement: Vec<Settlement>,
-    outbox: VecDeque<(ReplicaId, Outgoing)>,
+    outbox: VecDeque<(IncarnationId, Outgoing)>,
     events: VecDeque<Event>,
     counters: Counters,
     /// The earliest time at which collected changes may be sent.
@@ -173,9 +173,9 @@ struct Link {
     /// Lanes that this node pushes to the peer.
     pushes: BTreeMap<Slot, Pushes>,
     /// Requests of the peer that are not answered yet, the newest of each lane.
-    asked: BTreeMap<(SetId, ReplicaId), (Frontier, u64)>,
+    asked: BTreeMap<(SetId, IncarnationId), (Frontier, u64)>,
     /// Lanes whose acknowledgement is to be sent.
-    acks: BTreeSet<(SetId, ReplicaId)>,
+    acks: BTreeSet<(SetId, IncarnationId)>,
     /// The exchange of digests and beats.
     exchange: beat::Exchange,
     /// Whether the link is needed.
@@ -186,9 +186,9 @@ struct Link {
 
 /// A message that is made from the state at the time when the link takes it.
 enum Outgoing {
-    Push(SetId, ReplicaId),
-    Answer(SetId, ReplicaId),
-    Ack(SetId, ReplicaId),
+    Push(SetId, IncarnationId),
+    Answer(SetId, IncarnationId),
+    Ack(SetId, IncarnationId),
     Message(Message),
 }
 
@@ -202,7 +202,7 @@ impl Node {
     /// # Panics
     /// If there are more than 256 sets, or if [`tombstone_ttl`](Config::tombstone_ttl) does not exceed
     /// [`forget_after`](Config::forget_after).
-    pub fn new(config: Config, me: ReplicaId, sets: &[SetSpec], now: Instant) -> Node {
+    pub fn new(config: Config, me: IncarnationId, sets: &[SetSpec], now: Instant) -> Node {
         assert!(config.outlives_absence(), "tombstone_ttl must exceed forget_after");
         let make_set = |(index, spec): (usize, &SetSpec)| {
             let id = SetId(u8::try_from(index).expect("at most 256 sets"));
@@ -262,7 +262,7 @@ impl Node {
         }
     }
 
-    fn new_graph(config: &Config, me: &ReplicaId) -> LinkGraph {
+    fn new_graph(config: &Config, me: &IncarnationId) -> LinkGraph {
         LinkGraph::new(me.clone(), config.evidence_window, config.digest_interval * 3 / 2)
     }
 
@@ -316,7 +316,8 @@ impl Node {
     /// Changes that were awaited count as missed by all live members. This node's writes to stamped sets now belong to
     /// the new incarnation and keep their stamps; no events report that.
     pub fn restart_lane(&mut self, incarnation: Incarnation, now: Instant) {
-        let live: Vec<ReplicaId> = self.live_members().map(|(replica, _)| replica.clone()).collect();
+        let live: Vec<IncarnationId> =
+            self.live_members().map(|(incarnation_id, _)| incarnation_id.clone()).collect();
         for (set, settlement) in self.settlement.iter_mut().enumerate() {
             let set = SetId(set as u8);
             for seq in std::mem::take(settlement).awaited() {
@@ -329,7 +330,7 @@ impl Node {
         for peer in self.lines.keys().cloned().collect::<Vec<_>>() {
             self.handle_line_down(&peer, now);
         }
-        let new = ReplicaId { name: self.me.name.clone(), incarnation };
+        let new = IncarnationId { name: self.me.name.clone(), incarnation };
         let old = std::mem::replace(&mut self.me, new);
         for (set, registers) in self.sets.iter_mut().zip(&mut self.registers) {
             match registers {
@@ -367,11 +368,17 @@ impl Node {
     /// Handles a new link to `peer`, over which both greetings have been exchanged. Returns false if the peer is not
     /// admitted, because its greeting is too large or there are [`Config::max_members`] members already. Then nothing
     /// is kept of the peer, and the caller must close the link.
-    pub fn handle_link_up(&mut self, peer: ReplicaId, hello: Hello, now: Instant) -> bool {
+    pub fn handle_link_up(&mut self, peer: IncarnationId, hello: Hello, now: Instant) -> bool {
         self.open_link(peer, hello, None, now)
     }
 
-    fn open_link(&mut self, peer: ReplicaId, hello: Hello, told: Option<quiet::Told>, now: Instant) -> bool {
+    fn open_link(
+        &mut self,
+        peer: IncarnationId,
+        hello: Hello,
+        told: Option<quiet::Told>,
+        now: Instant,
+    ) -> bool {
         if self.check_digest(&hello).is_err() {
             self.handle_link_down(&peer, now);
             self.counters.messages_invalid += 1;
@@ -417,7 +424,7 @@ impl Node {
     }
 
     /// Handles the end of the link to `peer`. Everything that was on its way is lost.
-    pub fn handle_link_down(&mut self, peer: &ReplicaId, now: Instant) {
+    pub fn handle_link_down(&mut self, peer: &IncarnationId, now: Instant) {
         if self.cut_link(peer, now) {
             self.review_member(peer, now);
             self.settle_all(now);
@@ -425,7 +432,7 @@ impl Node {
     }
 
     /// Removes a link without reviewing the members. Returns false if there is no such link.
-    fn cut_link(&mut self, peer: &ReplicaId, now: Instant) -> bool {
+    fn cut_link(&mut self, peer: &IncarnationId, now: Instant) -> bool {
         if self.links.remove(peer).is_none() {
             return false;
         }
@@ -445,7 +452,7 @@ impl Node {
     /// Handles a message from the link to `from`. An error means that the peer broke the protocol: close the link.
     pub fn handle_message(
         &mut self,
-        from: &ReplicaId,
+        from: &IncarnationId,
         message: Message,
         now: Instant,
     ) -> Result<(), MessageError> {
@@ -470,7 +477,7 @@ impl Node {
     }
 
     /// Handles a peer's answer to a ping, which came `rtt` after the ping.
-    pub fn handle_pong(&mut self, peer: &ReplicaId, rtt: Duration, now: Instant) {
+    pub fn handle_pong(&mut self, peer: &IncarnationId, rtt: Duration, now: Instant) {
         if !self.links.contains_key(peer) {
             return;
         }
@@ -549,12 +556,12 @@ impl Node {
 
     /// Returns the next message for a linked peer. A link that is full may drop it: the loss is made up for within
     /// [`Config::pull_timeout`] or two [`Config::digest_interval`]s.
-    pub fn poll_transmit(&mut self) -> Option<(ReplicaId, Message)> {
+    pub fn poll_transmit(&mut self) -> Option<(IncarnationId, Message)> {
         while let Some((peer, outgoing)) = self.outbox.pop_front() {
             let message = match outgoing {
-                Outgoing::Push(set, replica) => self.make_push(&peer, set, replica),
-                Outgoing::Answer(set, replica) => self.make_answer(&peer, set, replica),
-                Outgoing::Ack(set, replica) => self.make_ack(&peer, set, replica),
+                Outgoing::Push(set, incarnation_id) => self.make_push(&peer, set, incarnation_id),
+                Outgoing::Answer(set, incarnation_id) => self.make_answer(&peer, set, incarnation_id),
+                Outgoing::Ack(set, incarnation_id) => self.make_ack(&peer, set, incarnation_id),
                 Outgoing::Message(message) => Some(message),
             };
             if let Some(message) = message {
@@ -585,13 +592,17 @@ impl Node {
         }
     }
 
-    fn lane(&self, set: SetId, replica: &ReplicaId) -> Option<&Lane> {
-        self.sets.get(usize::from(set.0))?.lane(replica)
+    fn lane(&self, set: SetId, incarnation_id: &IncarnationId) -> Option<&Lane> {
+        self.sets.get(usize::from(set.0))?.lane(incarnation_id)
     }
 
     /// Returns the slot of a member or of this node itself.
-    fn slot(&self, replica: &ReplicaId) -> Option<Slot> {
-        if *replica == self.me { Some(Slot::OWN) } else { Some(self.members.get(replica)?.slot) }
+    fn slot(&self, incarnation_id: &IncarnationId) -> Option<Slot> {
+        if *incarnation_id == self.me {
+            Some(Slot::OWN)
+        } else {
+            Some(self.members.get(incarnation_id)?.slot)
+        }
     }
 
     fn set_ids(&self) -> impl Iterator<Item = SetId> + use<> {
@@ -601,7 +612,7 @@ impl Node {
     // ---- Queries ----
 
     /// Returns the current incarnation of this node.
-    pub fn me(&self) -> &ReplicaId {
+    pub fn me(&self) -> &IncarnationId {
         &self.me
     }
 

@@ -17,8 +17,8 @@ use hashbrown::HashTable;
 use crate::element::Element;
 use crate::entry::{Entry, Header};
 use crate::hash::LaneKey;
+use crate::incarnation_id::{Incarnation, IncarnationId};
 use crate::lane::{Change, Lane};
-use crate::replica::{Incarnation, ReplicaId};
 use crate::set::ReplicatedSet;
 use crate::stamp::{HybridClock, Stamp};
 use adoption::Orphan;
@@ -38,7 +38,7 @@ pub enum Orphans {
 #[derive(Clone, Debug, PartialEq)]
 pub struct Winner {
     /// The writer. It may be dead, or have left for good.
-    pub replica: ReplicaId,
+    pub replica: IncarnationId,
     /// The key, the value and the stamp.
     pub entry: Entry,
     /// Whether the entry's lane was dropped and no incarnation has taken the entry over yet, as far as is known here.
@@ -63,7 +63,7 @@ pub(crate) struct Registers {
     /// lanes.
     locations: HashTable<EntryLocation>,
     /// The owner of the copy that each slot stands for, beginning with [`FIRST_COPY`].
-    slots: Vec<Option<ReplicaId>>,
+    slots: Vec<Option<IncarnationId>>,
     orphans: BTreeMap<u64, Orphan>,
     next_orphan: u64,
     adoption_cursor: u64,
@@ -102,14 +102,18 @@ struct Version<'a> {
     stamp: Stamp,
     writer: (&'a str, Incarnation),
     /// The owner of the lane; `None` for an orphan.
-    owner: Option<&'a ReplicaId>,
+    owner: Option<&'a IncarnationId>,
     header: Header<'a>,
     /// The writer, if the entry is an orphan.
-    orphaned_by: Option<&'a ReplicaId>,
+    orphaned_by: Option<&'a IncarnationId>,
 }
 
 impl<'a> Version<'a> {
-    fn in_lane(location: EntryLocation, owner: &'a ReplicaId, element: &'a Element) -> Option<Version<'a>> {
+    fn in_lane(
+        location: EntryLocation,
+        owner: &'a IncarnationId,
+        element: &'a Element,
+    ) -> Option<Version<'a>> {
         let header = Header::read(element)?;
         let writer = header.writer.unwrap_or((owner.name.as_str(), owner.incarnation));
         let stamp = header.stamp;
@@ -129,17 +133,21 @@ impl<'a> Version<'a> {
         (self.stamp, self.writer, self.header.is_tombstone)
     }
 
-    fn rank(&self) -> (impl Ord + use<'a>, Option<&'a ReplicaId>) {
+    fn rank(&self) -> (impl Ord + use<'a>, Option<&'a IncarnationId>) {
         (self.write(), self.owner)
     }
 
     fn winner(&self) -> Option<Winner> {
-        let replica = match (self.orphaned_by, self.owner) {
+        let incarnation_id = match (self.orphaned_by, self.owner) {
             (Some(writer), _) => writer.clone(),
             (None, Some(owner)) => self.header.writer(owner),
             (None, None) => return None,
         };
-        Some(Winner { replica, entry: Entry::read(self.element)?, orphan: self.owner.is_none() })
+        Some(Winner {
+            replica: incarnation_id,
+            entry: Entry::read(self.element)?,
+            orphan: self.owner.is_none(),
+        })
     }
 }
 
@@ -216,7 +224,7 @@ impl Registers {
         })
     }
 
-    fn slot_of(&self, set: &ReplicatedSet, owner: &ReplicaId) -> Option<u32> {
+    fn slot_of(&self, set: &ReplicatedSet, owner: &IncarnationId) -> Option<u32> {
         if owner == set.me() {
             return Some(OWN);
         }
@@ -260,13 +268,13 @@ impl Registers {
     pub fn merge(
         &mut self,
         set: &ReplicatedSet,
-        replica: &ReplicaId,
+        incarnation_id: &IncarnationId,
         change: &Change,
         clock: &mut HybridClock,
         prune_at: Instant,
         sink: Sink<'_>,
     ) {
-        let slot = self.slot(replica);
+        let slot = self.slot(incarnation_id);
         // Removed winners, by key. Most of them have a successor among the added elements, and the two make one change.
         let mut dethroned: HashMap<&[u8], Winner> = HashMap::new();
         for (dot, element) in &change.removed {
@@ -275,7 +283,7 @@ impl Registers {
             if !self.take(location) {
                 continue;
             }
-            let Some(gone) = Version::in_lane(location, replica, element) else { continue };
+            let Some(gone) = Version::in_lane(location, incarnation_id, element) else { continue };
             let beaten = self.best(set, hash, element.key()).is_some_and(|best| best.rank() > gone.rank());
             if !beaten && let Some(winner) = gone.winner() {
                 let known = dethroned.entry(element.key()).or_insert_with(|| winner.clone());
@@ -306,17 +314,17 @@ impl Registers {
     pub fn drop_lane(
         &mut self,
         set: &ReplicatedSet,
-        replica: &ReplicaId,
+        incarnation_id: &IncarnationId,
         lane: Lane,
         now: Instant,
         sink: Sink<'_>,
     ) {
-        let slot = self.slot(replica);
+        let slot = self.slot(incarnation_id);
         for (dot, element) in lane.into_elements() {
             let hash = self.hash(element.key());
             let location = EntryLocation { hash, slot, dot };
             self.take(location);
-            let Some(gone) = Version::in_lane(location, replica, &element) else { continue };
+            let Some(gone) = Version::in_lane(location, incarnation_id, &element) else { continue };
             let rest = self.best(set, hash, element.key());
             if let Some(rest) = rest.as_ref().filter(|rest| rest.write() >= gone.write()) {
                 // An own entry that has lost only to the same write in this lane is the last one now.
@@ -328,8 +336,8 @@ impl Registers {
             }
             match self.policy {
                 Orphans::Adopted => {
-                    let writer = gone.header.writer(replica);
-                    self.orphan(hash, Orphan { element, writer, lane: replica.clone(), since: now });
+                    let writer = gone.header.writer(incarnation_id);
+                    self.orphan(hash, Orphan { element, writer, lane: incarnation_id.clone(), since: now });
                 }
                 Orphans::Dropped => {
                     let (before, after) = (gone.winner(), rest.and_then(|rest| rest.winner()));
@@ -343,15 +351,15 @@ impl Registers {
     }
 
     /// Returns the slot of an incarnation's copy, and assigns one if it has none.
-    fn slot(&mut self, replica: &ReplicaId) -> u32 {
-        let found = self.slots.iter().position(|slot| slot.as_ref() == Some(replica));
+    fn slot(&mut self, incarnation_id: &IncarnationId) -> u32 {
+        let found = self.slots.iter().position(|slot| slot.as_ref() == Some(incarnation_id));
         let index = found.unwrap_or_else(|| {
             let free = self.slots.iter().position(Option::is_none);
             let index = free.unwrap_or_else(|| {
                 self.slots.push(None);
                 self.slots.len() - 1
             });
-            self.slots[index] = Some(replica.clone());
+            self.slots[index] = Some(incarnation_id.clone());
             index
         });
         index as u32 + FIRST_COPY
@@ -410,7 +418,7 @@ impl Registers {
     pub fn prune(
         &mut self,
         set: &mut ReplicatedSet,
-        is_everywhere: impl Fn(&ReplicaId, u64) -> bool,
+        is_everywhere: impl Fn(&IncarnationId, u64) -> bool,
         now: Instant,
         sink: Sink<'_>,
     ) {
@@ -436,7 +444,7 @@ impl Registers {
     }
 
     /// Begins the own lane anew under another incarnation id.
-    pub fn restart(&mut self, set: &mut ReplicatedSet, me: ReplicaId) {
+    pub fn restart(&mut self, set: &mut ReplicatedSet, me: IncarnationId) {
         let renumbered: BTreeMap<u64, u64> = set.restart(me).into_iter().collect();
         self.locations.retain(|location| location.slot != OWN);
         for dot in renumbered.values() {

@@ -13,17 +13,17 @@ use crate::delta::{Delta, SetId};
 use crate::element::Element;
 use crate::hash::LaneKey;
 use crate::head::Head;
+use crate::incarnation_id::IncarnationId;
 use crate::lane::{Lane, LaneLimits, Outcome};
-use crate::replica::ReplicaId;
 
 /// All lanes of one set: this incarnation's own, and copies of the others.
 #[derive(Clone, Debug)]
 pub struct ReplicatedSet {
     id: SetId,
     name: &'static str,
-    me: ReplicaId,
+    me: IncarnationId,
     limits: LaneLimits,
-    lanes: BTreeMap<ReplicaId, Lane>,
+    lanes: BTreeMap<IncarnationId, Lane>,
     /// Absent if the user of this set has an index of its own.
     index: Option<KeyIndex>,
 }
@@ -34,7 +34,7 @@ pub struct ReplicatedSet {
 #[error("copies of the lane of {replica} differ at sequence number {seq}")]
 pub struct Diverged {
     /// The owner of the lane.
-    pub replica: ReplicaId,
+    pub replica: IncarnationId,
     /// The sequence number of both copies.
     pub seq: u64,
 }
@@ -44,7 +44,7 @@ pub struct Diverged {
 #[error("the lane of {replica} is known up to {known} here, the delta begins at {from}")]
 pub struct Gap {
     /// The owner of the lane.
-    pub replica: ReplicaId,
+    pub replica: IncarnationId,
     /// The sequence number of this copy.
     pub known: u64,
     /// The sequence number at which the delta begins.
@@ -53,7 +53,7 @@ pub struct Gap {
 
 impl ReplicatedSet {
     /// Creates the empty set called `name`, in which `me` writes.
-    pub fn new(id: SetId, name: &'static str, me: ReplicaId, limits: LaneLimits) -> ReplicatedSet {
+    pub fn new(id: SetId, name: &'static str, me: IncarnationId, limits: LaneLimits) -> ReplicatedSet {
         let index = KeyIndex { key: LaneKey::new(&me, name), dots: HashTable::new() };
         ReplicatedSet { index: Some(index), ..ReplicatedSet::unindexed(id, name, me, limits) }
     }
@@ -62,7 +62,7 @@ impl ReplicatedSet {
     pub(crate) fn unindexed(
         id: SetId,
         name: &'static str,
-        me: ReplicaId,
+        me: IncarnationId,
         limits: LaneLimits,
     ) -> ReplicatedSet {
         let own = Lane::new(LaneKey::new(&me, name), limits);
@@ -108,7 +108,7 @@ impl ReplicatedSet {
     }
 
     /// Returns the writer of the own lane.
-    pub(crate) fn me(&self) -> &ReplicaId {
+    pub(crate) fn me(&self) -> &IncarnationId {
         &self.me
     }
 
@@ -123,32 +123,32 @@ impl ReplicatedSet {
     }
 
     /// Returns an incarnation's lane.
-    pub fn lane(&self, replica: &ReplicaId) -> Option<&Lane> {
-        self.lanes.get(replica)
+    pub fn lane(&self, incarnation_id: &IncarnationId) -> Option<&Lane> {
+        self.lanes.get(incarnation_id)
     }
 
     /// Returns the copy of another incarnation's lane, and creates an empty one if there is none. Copies are changed by
     /// merging only.
-    pub(crate) fn copy_mut(&mut self, replica: &ReplicaId) -> Option<&mut Lane> {
-        if *replica == self.me {
+    pub(crate) fn copy_mut(&mut self, incarnation_id: &IncarnationId) -> Option<&mut Lane> {
+        if *incarnation_id == self.me {
             return None;
         }
         let (name, limits) = (self.name, self.limits);
         Some(
             self.lanes
-                .entry(replica.clone())
-                .or_insert_with(|| Lane::new(LaneKey::new(replica, name), limits)),
+                .entry(incarnation_id.clone())
+                .or_insert_with(|| Lane::new(LaneKey::new(incarnation_id, name), limits)),
         )
     }
 
     /// Returns all lanes, by incarnation.
-    pub fn lanes(&self) -> impl Iterator<Item = (&ReplicaId, &Lane)> {
+    pub fn lanes(&self) -> impl Iterator<Item = (&IncarnationId, &Lane)> {
         self.lanes.iter()
     }
 
     /// Continues as another incarnation: begins a new lane with all elements of the own one, which is dropped. Returns
     /// the previous and the new dot of each element, ascending.
-    pub(crate) fn restart(&mut self, me: ReplicaId) -> Vec<(u64, u64)> {
+    pub(crate) fn restart(&mut self, me: IncarnationId) -> Vec<(u64, u64)> {
         let key = LaneKey::new(&me, self.name);
         let mut index = self.index.is_some().then(|| KeyIndex { key, dots: HashTable::new() });
         let old = self.lanes.remove(&self.me).into_iter().flat_map(Lane::into_elements);
@@ -167,14 +167,16 @@ impl ReplicatedSet {
     }
 
     /// Removes the copy of another incarnation's lane and returns it.
-    pub(crate) fn drop_lane(&mut self, replica: &ReplicaId) -> Option<Lane> {
-        if *replica == self.me { None } else { self.lanes.remove(replica) }
+    pub(crate) fn drop_lane(&mut self, incarnation_id: &IncarnationId) -> Option<Lane> {
+        if *incarnation_id == self.me { None } else { self.lanes.remove(incarnation_id) }
     }
 
     /// Returns the sequence number that has been applied of each lane.
-    pub fn clock(&self) -> VClock<ReplicaId> {
+    pub fn clock(&self) -> VClock<IncarnationId> {
         let known = self.lanes.iter().filter(|(_, lane)| lane.head().seq > 0);
-        VClock { dots: known.map(|(replica, lane)| (replica.clone(), lane.head().seq)).collect() }
+        VClock {
+            dots: known.map(|(incarnation_id, lane)| (incarnation_id.clone(), lane.head().seq)).collect(),
+        }
     }
 
     /// Applies a delta of another incarnation's lane.
@@ -207,22 +209,24 @@ impl CvRDT for ReplicatedSet {
     type Validation = Diverged;
 
     fn validate_merge(&self, other: &ReplicatedSet) -> Result<(), Diverged> {
-        let diverged = self.lanes.iter().find(|(replica, lane)| {
-            other.lanes.get(*replica).is_some_and(|other| {
+        let diverged = self.lanes.iter().find(|(incarnation_id, lane)| {
+            other.lanes.get(*incarnation_id).is_some_and(|other| {
                 let (ours, theirs) = (lane.head(), other.head());
                 ours.seq == theirs.seq && ours.hash != theirs.hash
             })
         });
         match diverged {
             None => Ok(()),
-            Some((replica, lane)) => Err(Diverged { replica: replica.clone(), seq: lane.head().seq }),
+            Some((incarnation_id, lane)) => {
+                Err(Diverged { replica: incarnation_id.clone(), seq: lane.head().seq })
+            }
         }
     }
 
     /// Takes the newer copy of each lane. No copy of the own lane is newer than the lane itself.
     fn merge(&mut self, other: ReplicatedSet) {
-        for (replica, theirs) in other.lanes {
-            if let Some(ours) = self.copy_mut(&replica)
+        for (incarnation_id, theirs) in other.lanes {
+            if let Some(ours) = self.copy_mut(&incarnation_id)
                 && ours.head().seq < theirs.head().seq
             {
                 *ours = theirs;

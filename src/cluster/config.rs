@@ -4,7 +4,7 @@ use std::net::SocketAddr;
 use std::sync::Arc;
 use std::time::Duration;
 
-use rumormq_gossip::ReplicaId;
+use rumormq_gossip::IncarnationId;
 use rumormq_gossip::seal::ClusterKeys;
 
 use super::addresses::Addressing;
@@ -22,7 +22,7 @@ pub struct ClusterConfig {
     /// The name of the cluster. Nodes of other clusters are refused.
     pub cluster: String,
     /// This incarnation of this node.
-    pub replica: ReplicaId,
+    pub incarnation_id: IncarnationId,
     /// The addresses that this node announces to others.
     pub advertise: Addresses,
     /// The announced address for other nodes, resolved.
@@ -44,9 +44,9 @@ pub struct ClusterConfig {
     /// Whether all other members had left the cluster before this node was restarted.
     pub was_last: bool,
     /// The last incarnations of the members that had left before the restart, the latest departure first.
-    pub departed: Vec<ReplicaId>,
+    pub departed: Vec<IncarnationId>,
     /// The last incarnation of each other member, as stored before the restart.
-    pub last_starts: Vec<ReplicaId>,
+    pub last_starts: Vec<IncarnationId>,
     /// The keys that protect the traffic between nodes. `None` on loopback.
     pub keys: Option<ClusterKeys>,
     /// Certificates for links. `None` if only the cookie protects them.

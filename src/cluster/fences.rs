@@ -6,7 +6,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use parking_lot::Mutex;
-use rumormq_gossip::ReplicaId;
+use rumormq_gossip::IncarnationId;
 use tokio::sync::oneshot;
 use tokio::task::JoinSet;
 use tokio::time::{Instant, timeout, timeout_at};
@@ -64,8 +64,8 @@ impl Fences {
     /// or if publishers wait for them anyway.
     pub(in crate::cluster) async fn fence(
         self: &Arc<Self>,
-        asked: Option<(ReplicaId, Fenced)>,
-        to: Option<(ReplicaId, u64)>,
+        asked: Option<(IncarnationId, Fenced)>,
+        to: Option<(IncarnationId, u64)>,
         patience: Duration,
         afar: bool,
     ) -> FenceResult {
@@ -74,7 +74,9 @@ impl Fences {
         let mut nodes = JoinSet::new();
         for peer in self.context.peers.all() {
             // A dead peer may still have a link.
-            let Some(replica) = peer.destination().filter(|replica| peer.is_reachable_as(replica)) else {
+            let Some(incarnation_id) =
+                peer.destination().filter(|incarnation_id| peer.is_reachable_as(incarnation_id))
+            else {
                 continue;
             };
             // A moving session does not wait for a WAN link. It fetches its messages from other sites later.
@@ -82,24 +84,25 @@ impl Fences {
                 continue;
             }
             let (fences, to) = (self.clone(), to.clone());
-            let known = asked.as_ref().filter(|(asked, _)| *asked == replica).map(|(_, fenced)| *fenced);
+            let known =
+                asked.as_ref().filter(|(asked, _)| *asked == incarnation_id).map(|(_, fenced)| *fenced);
             spawn_in(
                 &mut nodes,
                 timeout(patience, async move {
                     let fenced = match known {
                         Some(fenced) => fenced,
-                        None => fences.ask_fence(&replica, to).await?,
+                        None => fences.ask_fence(&incarnation_id, to).await?,
                     };
-                    fences.streams.receive(&peer, &replica, fenced.sequence).await;
-                    Some((replica, fenced))
+                    fences.streams.receive(&peer, &incarnation_id, fenced.sequence).await;
+                    Some((incarnation_id, fenced))
                 }),
             );
         }
         while let Some(joined) = nodes.join_next().await {
             // While this node stops, the tasks are cancelled.
-            let Ok(Ok(Some((replica, fenced)))) = joined else { continue };
-            result.missing.remove(&origin_of(&replica));
-            result.received.push((origin_of(&replica), fenced.publishes));
+            let Ok(Ok(Some((incarnation_id, fenced)))) = joined else { continue };
+            result.missing.remove(&origin_of(&incarnation_id));
+            result.received.push((origin_of(&incarnation_id), fenced.publishes));
         }
         // Link readers may still be delivering the last publishes that they have received, and local publishers may
         // still be appending to the streams. Wait for both.
@@ -109,7 +112,7 @@ impl Fences {
 
     /// Returns a channel that gets a value when this node has delivered all that an origin has sent to it by now. It is
     /// closed without one if that takes long, or the origin cannot be reached.
-    pub fn await_publishes_of(self: &Arc<Self>, origin: ReplicaId) -> oneshot::Receiver<()> {
+    pub fn await_publishes_of(self: &Arc<Self>, origin: IncarnationId) -> oneshot::Receiver<()> {
         let ((done, awaited), fences) = (oneshot::channel(), self.clone());
         spawn(timeout(4 * self.context.move_timeout_with(Some(&origin)), async move {
             let peer = fences.context.peers.find(&origin.name)?;
@@ -123,7 +126,12 @@ impl Fences {
 
     /// Tells `asker` the last position in this node's stream to it. First waits until this node knows the routes of the
     /// session's new owner `to`, if any, and until all publishes matched before that are in the streams.
-    pub(super) fn answer_fence(self: &Arc<Self>, asker: ReplicaId, token: u64, to: Option<(ReplicaId, u64)>) {
+    pub(super) fn answer_fence(
+        self: &Arc<Self>,
+        asker: IncarnationId,
+        token: u64,
+        to: Option<(IncarnationId, u64)>,
+    ) {
         let Some(answers) = self.context.enter_answer() else { return };
         let fences = self.clone();
         spawn(async move {
@@ -149,7 +157,7 @@ impl Fences {
 
     /// Tells `asker` that this node does not have the session `id`. First waits for the other nodes to receive this
     /// node's publishes, because the will of the client's last connection may be among them.
-    pub(super) fn answer_nothing(self: &Arc<Self>, asker: ReplicaId, id: Box<str>) {
+    pub(super) fn answer_nothing(self: &Arc<Self>, asker: IncarnationId, id: Box<str>) {
         let Some(answers) = self.context.enter_answer() else { return };
         let fences = self.clone();
         spawn(async move {
@@ -174,7 +182,11 @@ impl Fences {
         }
     }
 
-    async fn ask_fence(&self, replica: &ReplicaId, to: Option<(ReplicaId, u64)>) -> Option<Fenced> {
+    async fn ask_fence(
+        &self,
+        incarnation_id: &IncarnationId,
+        to: Option<(IncarnationId, u64)>,
+    ) -> Option<Fenced> {
         let token = self.context.number();
         let (asker, mut answer) = oneshot::channel();
         self.open.lock().insert(token, asker);
@@ -184,15 +196,15 @@ impl Fences {
             None => HandoverMessage::Fence { token },
         };
         loop {
-            let way = self.context.way_to(replica);
-            self.context.send(replica, &question);
+            let way = self.context.way_to(incarnation_id);
+            self.context.send(incarnation_id, &question);
             // A link or a relay that is replaced loses the question or its answer.
-            while self.context.way_to(replica) == way {
+            while self.context.way_to(incarnation_id) == way {
                 if let Ok(answer) = timeout(CHECK_EVERY, &mut answer).await {
                     return answer.ok();
                 }
             }
-            if !self.context.has_way_to(replica) {
+            if !self.context.has_way_to(incarnation_id) {
                 return None;
             }
         }

@@ -2,7 +2,7 @@
 //! apart from an older cluster, it reports the publishes of that time as a possible loss.
 
 use parking_lot::Mutex;
-use rumormq_gossip::ReplicaId;
+use rumormq_gossip::IncarnationId;
 
 use super::context::ClusterContext;
 use super::transport::ClusterTransport;
@@ -53,7 +53,7 @@ impl ClusterAge {
     ) {
         let members = context.reachable();
         let ages: Vec<_> = members.iter().map(|member| age_of(context, member)).collect();
-        let start = was_emptied.map(|_| context.config.replica.incarnation.0);
+        let start = was_emptied.map(|_| context.config.incarnation_id.incarnation.0);
         let mut founding = self.founding.lock();
         let before = founding.founded();
         let publishes = context.host.received_publishes() + u64::from(was_emptied == Some(true));
@@ -73,7 +73,7 @@ impl ClusterAge {
     }
 }
 
-fn age_of(context: &ClusterContext, member: &ReplicaId) -> MemberAge {
+fn age_of(context: &ClusterContext, member: &IncarnationId) -> MemberAge {
     match context.members.founded(member) {
         None => MemberAge::Unheard,
         Some(None) => MemberAge::Joining(member.incarnation.0),

@@ -11,7 +11,7 @@
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use rumormq_gossip::ReplicaId;
+use rumormq_gossip::IncarnationId;
 
 use super::context::ClusterContext;
 use super::forward::{StreamName, Streams};
@@ -50,7 +50,7 @@ impl Heirs {
 
     /// Handles a batch of messages that `from` delivers in place of their origin, or the acknowledgement of such a
     /// batch. `from` may be this node.
-    pub(in crate::cluster) fn handle_heir(self: &Arc<Self>, from: &ReplicaId, message: HeirMessage) {
+    pub(in crate::cluster) fn handle_heir(self: &Arc<Self>, from: &IncarnationId, message: HeirMessage) {
         match message {
             HeirMessage::Forwards(origin, forwards) => self.take_from_heir(from, origin, forwards),
             HeirMessage::Ack(origin, sequence, released) => {
@@ -63,7 +63,7 @@ impl Heirs {
     }
 
     /// Sends a batch of an inherited stream, or its acknowledgement, to the node `to`, which may be this node.
-    fn tell_heir(self: &Arc<Self>, to: &ReplicaId, message: HeirMessage) {
+    fn tell_heir(self: &Arc<Self>, to: &IncarnationId, message: HeirMessage) {
         if to.name != *self.context.name_of_node() {
             return self.context.tell(to, &CustodyMessage::Heir(message));
         }
@@ -71,7 +71,12 @@ impl Heirs {
         spawn(async move { heirs.handle_heir(&me, message) });
     }
 
-    fn take_from_heir(self: &Arc<Self>, heir: &ReplicaId, origin: ReplicaId, forwards: Vec<HeirForward>) {
+    fn take_from_heir(
+        self: &Arc<Self>,
+        heir: &IncarnationId,
+        origin: IncarnationId,
+        forwards: Vec<HeirForward>,
+    ) {
         let Some(answer) = self.context.enter_answer() else { return };
         if !self.readers.knows(origin_of(&origin)) {
             self.sets.note_uncertain([origin.clone()]);
@@ -131,7 +136,7 @@ impl Heirs {
     }
 
     /// Sends the next batch of an inherited stream, if one is due.
-    fn send_inherited(self: &Arc<Self>, name: &StreamName, to: &ReplicaId, now: Instant) {
+    fn send_inherited(self: &Arc<Self>, name: &StreamName, to: &IncarnationId, now: Instant) {
         let load = |run| {
             let (heirs, name, to) = (self.clone(), name.clone(), to.clone());
             spawn(async move {
@@ -147,12 +152,12 @@ impl Heirs {
 
 /// An origin whose messages another node delivers in its place. None of them is for a shared subscription, so no
 /// outcome is reported back.
-struct Inherited(ReplicaId);
+struct Inherited(IncarnationId);
 
 impl TokenOrigin for Inherited {
     fn report(&self, _copy: u64, _outcome: ShareOutcome) {}
 
-    fn replica(&self) -> &ReplicaId {
+    fn incarnation_id(&self) -> &IncarnationId {
         &self.0
     }
 }

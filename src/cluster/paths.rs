@@ -8,7 +8,7 @@ use std::time::{Duration, Instant};
 
 use parking_lot::Mutex;
 use rumormq_gossip::probe::{Conditions, Way, WayKind};
-use rumormq_gossip::{MemberState, Node, ReplicaId};
+use rumormq_gossip::{IncarnationId, MemberState, Node};
 
 use super::context::ClusterContext;
 use super::membership::{Link, Peer, Route};
@@ -30,7 +30,7 @@ pub struct Paths {
     /// The locks of the replicated sets and of peers are taken under this one.
     state: Mutex<State>,
     /// The working paths, as last given to the membership protocol. Only a link's `pings` is locked under this lock.
-    ways: Mutex<Vec<(ReplicaId, Way)>>,
+    ways: Mutex<Vec<(IncarnationId, Way)>>,
 }
 
 #[derive(Default)]
@@ -44,11 +44,11 @@ struct State {
     kind: (bool, bool),
     paths: BTreeMap<u64, Path>,
     /// The members with a path whose links all answer, as last told to the replicated sets.
-    reached: BTreeSet<ReplicaId>,
+    reached: BTreeSet<IncarnationId>,
 }
 
 /// A member of the site, with its state and the path to it.
-type Member = (ReplicaId, Option<MemberState>, Option<Path>);
+type Member = (IncarnationId, Option<MemberState>, Option<Path>);
 
 impl Paths {
     pub(super) fn new(
@@ -72,9 +72,9 @@ impl Paths {
         let (me, is_changed, next) = self.sets.with_replication(now, |it| {
             it.node.handle_network(network.delay, network.pause());
             for link in links.values().filter(|link| link.is_quiet()) {
-                match (link.is_silent(), it.node.link_graph().answers(&link.replica, now)) {
-                    (true, true) => it.node.handle_silence(&link.replica, now),
-                    (false, false) => it.node.handle_pong(&link.replica, link.round_trip(), now),
+                match (link.is_silent(), it.node.link_graph().answers(&link.incarnation_id, now)) {
+                    (true, true) => it.node.handle_silence(&link.incarnation_id, now),
+                    (false, false) => it.node.handle_pong(&link.incarnation_id, link.round_trip(), now),
                     _ => {}
                 }
             }
@@ -100,14 +100,14 @@ impl Paths {
     }
 
     /// Returns the working path to each member, for the membership protocol.
-    pub(super) fn ways(&self) -> Vec<(ReplicaId, Way)> {
+    pub(super) fn ways(&self) -> Vec<(IncarnationId, Way)> {
         self.ways.lock().clone()
     }
 
     /// Tells the membership protocol by which link or path each member is reached. `paths` has the chosen paths.
     fn share_ways(
         &self,
-        paths: &[(&ReplicaId, &Path)],
+        paths: &[(&IncarnationId, &Path)],
         links: &BTreeMap<u64, Arc<Link>>,
         is_sparse: bool,
         now: Instant,
@@ -115,12 +115,13 @@ impl Paths {
         let routed = || paths.iter().filter(|(_, path)| !path.through.is_empty());
         let relays =
             routed().filter(|(_, path)| is_sparse && path.is_sound).map(|(_, path)| path.first).collect_set();
-        let direct =
-            links.values().filter(|link| !link.is_silent() && routed().all(|(to, _)| **to != link.replica));
+        let direct = links
+            .values()
+            .filter(|link| !link.is_silent() && routed().all(|(to, _)| **to != link.incarnation_id));
         let direct = direct.map(|link| {
             let is_relay = relays.contains(&link.origin);
             (
-                link.replica.clone(),
+                link.incarnation_id.clone(),
                 Way { id: link.id, kind: WayKind::Link, is_relay, round_trip: Duration::ZERO },
             )
         });
@@ -165,7 +166,7 @@ impl Paths {
         };
         let silent_since = link.pings.lock().silent_since();
         let proof = *link.proof.lock();
-        let moved = self.transport.locator.book().changed(&link.replica.name);
+        let moved = self.transport.locator.book().changed(&link.incarnation_id.name);
         if peer.gauge.lock().has_moved(moved) {
             link.test(now);
         }
@@ -180,7 +181,7 @@ impl Paths {
             silent_since,
             network,
             packets: &|| link.packets.read(),
-            is_heard: silent_since.is_none() || self.transport.hears(&link.replica, now),
+            is_heard: silent_since.is_none() || self.transport.hears(&link.incarnation_id, now),
         };
         let entry = peer.gauge.lock().handle_reading(Some(reading), now)?;
         Some((link, entry))
@@ -189,7 +190,7 @@ impl Paths {
     /// Gives each peer the path to its newest incarnation that has one.
     fn take_ways(
         &self,
-        me: &ReplicaId,
+        me: &IncarnationId,
         members: &[Member],
         links: &BTreeMap<u64, Arc<Link>>,
         network: Conditions,
@@ -199,7 +200,7 @@ impl Paths {
         let (context, mut longest, mut has_direct, mut has_routed) =
             (&self.context, Duration::ZERO, Vec::new(), false);
         let mut ways = BTreeMap::new();
-        for (replica, state, path) in
+        for (incarnation_id, state, path) in
             members.iter().filter(|it| it.0.name != me.name && !context.is_far(&it.0.name))
         {
             let is_alive = state.is_some_and(MemberState::is_live);
@@ -207,19 +208,19 @@ impl Paths {
             if let Some(path) =
                 path.as_ref().filter(|path| path.is_sound || is_alive || path.through.is_empty())
             {
-                ways.insert(&replica.name, (replica, is_alive, path));
+                ways.insert(&incarnation_id.name, (incarnation_id, is_alive, path));
             }
         }
-        let chosen = Vec::from_iter(ways.values().map(|(replica, _, path)| (*replica, *path)));
+        let chosen = Vec::from_iter(ways.values().map(|(incarnation_id, _, path)| (*incarnation_id, *path)));
         ways.keys().for_each(|name| drop(context.peers.find_or_insert(name)));
         for peer in context.peers.all().into_iter().filter(|peer| !peer.is_far()) {
-            let Some((replica, is_alive, path)) = ways.remove(peer.name()) else {
+            let Some((incarnation_id, is_alive, path)) = ways.remove(peer.name()) else {
                 peer.review_route(None, Default::default(), false, now);
                 continue;
             };
             let route = links.get(&path.first).filter(|_| !path.through.is_empty()).map(|via| Route {
                 via: via.clone(),
-                head: Arc::new(RoutedHead::new(me.clone(), replica.clone())),
+                head: Arc::new(RoutedHead::new(me.clone(), incarnation_id.clone())),
                 path: path.id,
                 through: path.through.clone(),
                 is_sound: path.is_sound,
@@ -236,14 +237,14 @@ impl Paths {
             if peer.review_route(route, delay, is_alive, now) {
                 context.counters.path_changes.inc();
                 context.changes.note();
-                log_way(replica, path);
+                log_way(incarnation_id, path);
             }
             if path.is_sound && is_alive {
                 // Idle links are pinged rarely, so probes show first that hops have become slower.
                 let relayed = network.measured * path.through.len() as u32;
                 longest = longest.max(delay.total()).max(relayed);
                 has_routed |= !path.through.is_empty();
-                has_direct.extend(path.through.is_empty().then_some(replica));
+                has_direct.extend(path.through.is_empty().then_some(incarnation_id));
             }
         }
         context.set_delays(longest, queueing);
@@ -259,10 +260,11 @@ impl State {
     /// Stores this node's current links, and reads the changed links of other nodes. Returns whether any link changed.
     fn read(&mut self, replication: &mut Replication, own: Links) -> bool {
         let (changed, node) = (std::mem::take(&mut replication.changed_links), &mut replication.node);
-        for replica in &changed {
-            let links =
-                node.elements_of(LINKS, replica).filter_map(|it| LinkEntry::read(it.key(), it.value()));
-            self.graph.set(origin_of(replica), replica.name.clone(), links.collect());
+        for incarnation_id in &changed {
+            let links = node
+                .elements_of(LINKS, incarnation_id)
+                .filter_map(|it| LinkEntry::read(it.key(), it.value()));
+            self.graph.set(origin_of(incarnation_id), incarnation_id.name.clone(), links.collect());
         }
         std::mem::replace(&mut self.own, own) != self.own || !changed.is_empty()
     }
@@ -302,17 +304,18 @@ impl State {
 
     /// Returns the members of the site, by name and incarnation. Tells the replicated sets which of them are reached.
     fn members(&mut self, node: &mut Node, now: Instant) -> Vec<Member> {
-        let near = node.replicas().filter(|replica| !node.is_far(replica));
+        let near = node.replicas().filter(|incarnation_id| !node.is_far(incarnation_id));
         let paths: BTreeMap<_, _> =
             near.map(|it| (it.clone(), self.paths.get(&origin_of(it)).cloned())).collect_map();
-        let reached = || paths.iter().filter(|(_, path)| is_sound(path)).map(|(replica, _)| replica);
+        let reached =
+            || paths.iter().filter(|(_, path)| is_sound(path)).map(|(incarnation_id, _)| incarnation_id);
         if !reached().eq(&self.reached) {
             self.reached = reached().cloned().collect();
             node.handle_paths(self.reached.clone(), now);
         }
         paths
             .into_iter()
-            .map(|(replica, path)| (replica.clone(), node.member_state(&replica), path))
+            .map(|(incarnation_id, path)| (incarnation_id.clone(), node.member_state(&incarnation_id), path))
             .collect()
     }
 }
@@ -321,7 +324,7 @@ fn is_sound(path: &Option<Path>) -> bool {
     path.as_ref().is_some_and(|path| path.is_sound)
 }
 
-fn log_way(peer: &ReplicaId, path: &Path) {
+fn log_way(peer: &IncarnationId, path: &Path) {
     match (path.is_sound, path.through.first()) {
         (true, None) => tracing::info!(%peer, "the peer is reached directly again"),
         (true, Some(via)) => {

@@ -11,7 +11,7 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use parking_lot::Mutex;
-use rumormq_gossip::{Incarnation, ReplicaId};
+use rumormq_gossip::{Incarnation, IncarnationId};
 
 use super::context::ClusterContext;
 use super::fences::FenceResult;
@@ -78,7 +78,7 @@ impl Pins {
         let (presence, me) = (self.sets.presence(now), self.context.me());
         self.sets.want_heirs(&presence, pins.iter().map(|pin| pin.origin));
         let is_current = self.sets.is_current(&presence);
-        let (mut not_needed, mut questions) = (Vec::new(), BTreeMap::<ReplicaId, Vec<PinId>>::new());
+        let (mut not_needed, mut questions) = (Vec::new(), BTreeMap::<IncarnationId, Vec<PinId>>::new());
         for pin in pins {
             match self.sets.session_owner(&pin.client) {
                 _ if presence.is_gone(pin.origin) && pin.origin != self.streams.number() => {
@@ -124,16 +124,17 @@ impl Pins {
         session: &dyn Departing,
         fence: FenceResult,
         portion: Portion,
-        owner: &ReplicaId,
+        owner: &IncarnationId,
     ) -> Option<(Vec<u8>, Vec<PinId>)> {
         let (present, me, behind) = (self.sets.present_replicas(), self.streams.number(), session.behind());
         let open = fence.missing.iter().chain(&behind);
-        let open: BTreeMap<&ReplicaId, u64> =
+        let open: BTreeMap<&IncarnationId, u64> =
             open.filter_map(|origin| Some((present.get(origin)?, *origin))).collect_map();
         // If the session still lacks messages of this node's own publishers, pin this node's stream to itself, too.
         let kept = self.context.peers.find(self.context.name_of_node()).map_or(0, |it| it.last_forward());
         let kept = behind.contains(&me).then_some((me, StreamPosition { sequence: kept, from: 0 }));
-        let streams: Vec<_> = open.keys().map(|replica| self.streams.inbound().stream(replica)).collect();
+        let streams: Vec<_> =
+            open.keys().map(|incarnation_id| self.streams.inbound().stream(incarnation_id)).collect();
         let streams: Vec<_> = streams.iter().map(|stream| stream.lock()).collect();
         let positions = open.values().zip(&streams).map(|(origin, stream)| (*origin, stream.position()));
         let mut own = SessionPart {
@@ -197,8 +198,8 @@ impl Pins {
 
     /// Returns the placeholder incarnation under which `own_routes` are in the trie. It has number 2, because number 1
     /// is the placeholder for a node's route for all topics.
-    fn stand_in(&self) -> ReplicaId {
-        ReplicaId { name: self.context.name_of_node().clone(), incarnation: Incarnation(2) }
+    fn stand_in(&self) -> IncarnationId {
+        IncarnationId { name: self.context.name_of_node().clone(), incarnation: Incarnation(2) }
     }
 
     /// Removes pins (marked stream positions) that moved sessions no longer need. In the next round, the origins learn
@@ -260,8 +261,8 @@ impl Pins {
     fn tell_pins(&self, former: &str, pins: Vec<PinId>) {
         if former == self.context.name_of_node().as_str() {
             self.release_pins(&pins);
-        } else if let Some(replica) = self.context.peers.destination(former) {
-            self.context.send(&replica, &HandoverMessage::NotNeeded { pins });
+        } else if let Some(incarnation_id) = self.context.peers.destination(former) {
+            self.context.send(&incarnation_id, &HandoverMessage::NotNeeded { pins });
         }
     }
 }

@@ -4,7 +4,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use futures_util::future::join_all;
-use rumormq_gossip::ReplicaId;
+use rumormq_gossip::IncarnationId;
 use serde::{Deserialize, Serialize};
 
 use super::requests::{Format, Request, RequestClass};
@@ -92,7 +92,7 @@ impl Cluster {
         wakeups::sleep(wakeups::SLOW_ROUND).await;
     }
 
-    async fn read_clock_of(&self, member: &ReplicaId, has_moved: bool) {
+    async fn read_clock_of(&self, member: &IncarnationId, has_moved: bool) {
         let asked = clock::now();
         if let Some(Ok(reading)) = self.requests.ask_one(&GetTime { has_moved }, member.name.as_str()).await {
             self.context.clock.handle_reading(&member.name, reading, clock::since(asked));

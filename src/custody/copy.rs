@@ -4,7 +4,7 @@
 use std::collections::BTreeSet;
 use std::ops::RangeInclusive;
 
-use rumormq_gossip::ReplicaId;
+use rumormq_gossip::IncarnationId;
 use serde::{Deserialize, Serialize};
 
 /// The local identifier of a replica that this node holds.
@@ -14,7 +14,7 @@ pub type CopyId = u64;
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct CopyHead {
     /// The incarnation whose state the replica holds.
-    pub of: ReplicaId,
+    pub of: IncarnationId,
     /// The serial number that the replicated node gave this replica. A newer replica has a higher number.
     pub series: u64,
     /// If another keeper has passed this replica on to this node: the replica of that keeper's own state. A passed-on
@@ -56,7 +56,7 @@ pub struct KeptCopy {
     /// The metadata that is stored with the replica.
     pub head: CopyHead,
     /// The replicated node, followed by the keepers that have passed the replica on to this node.
-    pub nodes: Vec<ReplicaId>,
+    pub nodes: Vec<IncarnationId>,
     /// The number of the last batch of changes that the replica has received.
     pub batch: Option<u64>,
     /// Whether the whole replica is on its way to this node's own keeper.
@@ -79,7 +79,7 @@ pub struct FoundState {
     /// Whether the disk had any saved state.
     pub is_restored: bool,
     /// For each earlier incarnation, the number of its last batch of changes that is on the disk.
-    pub batches: Vec<(ReplicaId, u64)>,
+    pub batches: Vec<(IncarnationId, u64)>,
 }
 
 /// Which data on a restarted node's disk is superseded by the replica on its keeper.
@@ -103,20 +103,20 @@ pub struct Accounted {
     /// disk.
     pub is_restored: bool,
     /// The newest incarnation whose state is on the disk. All older incarnations count as recovered, too.
-    pub stored: Option<ReplicaId>,
+    pub stored: Option<IncarnationId>,
     /// The incarnations whose replicas a keeper has taken over.
-    pub taken: BTreeSet<ReplicaId>,
+    pub taken: BTreeSet<IncarnationId>,
 }
 
 impl Accounted {
     /// Returns whether the state of the earlier incarnation `start` is lost: neither the disk nor a replica had it.
-    pub fn lacks(&self, start: &ReplicaId) -> bool {
+    pub fn lacks(&self, start: &IncarnationId) -> bool {
         Some(start) > self.stored.as_ref() && !self.taken.contains(start)
     }
 
     /// Returns whether the disk has a newer incarnation than `start`, but `start` itself was never recovered. The newer
     /// incarnation began without that state, and ended before it had recovered it or reported it lost.
-    pub fn skips(&self, start: &ReplicaId, disk: &FoundState) -> bool {
+    pub fn skips(&self, start: &IncarnationId, disk: &FoundState) -> bool {
         Some(start) < self.stored.as_ref() && disk.batch_of(start).is_none() && !self.taken.contains(start)
     }
 
@@ -141,7 +141,7 @@ impl KeptCopy {
 
 impl FoundState {
     /// Returns the number of the last batch of changes that the disk has from the incarnation `start`.
-    pub fn batch_of(&self, start: &ReplicaId) -> Option<u64> {
+    pub fn batch_of(&self, start: &IncarnationId) -> Option<u64> {
         self.batches.iter().find(|(of, _)| of == start).map(|(_, batch)| *batch)
     }
 }

@@ -10,7 +10,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::{Duration, Instant};
 
-use rumormq_gossip::{Incarnation, ReplicaId};
+use rumormq_gossip::{Incarnation, IncarnationId};
 
 use super::{CopyId, CopyStage, FoundState, KeptCopy, Outdated};
 
@@ -27,7 +27,7 @@ pub struct Keeper {
     watches: BTreeMap<CopyId, Watch>,
     /// The incarnations that have declared their recovery finished, unaware that this node still has a replica of one
     /// of their predecessors.
-    settled_early: BTreeSet<ReplicaId>,
+    settled_early: BTreeSet<IncarnationId>,
     /// How long the keeper waits for an unreachable node, to tell it what was taken over from its replica.
     forget_after: Duration,
 }
@@ -38,7 +38,7 @@ pub struct Sighting {
     /// Whether this node is the one that has to act on the replica.
     pub duty: Duty,
     /// The incarnation of the replicated node that can be reached now, if any.
-    pub present: Option<ReplicaId>,
+    pub present: Option<IncarnationId>,
     /// Whether the incarnation that sent the replica is responding.
     pub answers: bool,
     /// Whether the incarnation that sent the replica has left the cluster, or was forgotten.
@@ -76,7 +76,7 @@ pub enum KeeperStep {
     Refuse,
     /// Asks this newer incarnation of the replicated node what is on its disk. Pass the answer to
     /// [`Keeper::handle_disk`].
-    AskDisk(ReplicaId),
+    AskDisk(IncarnationId),
     /// Removes the replica's sessions that have not changed after this batch, because the restarted node's disk has
     /// them.
     SkipUnchanged(u64),
@@ -84,7 +84,7 @@ pub enum KeeperStep {
     /// [`Keeper::handle_compared`].
     Compare(Comparison),
     /// Tells this incarnation what the keeper has taken over, and which data on its disk is superseded by that.
-    Tell(ReplicaId, Outdated),
+    Tell(IncarnationId, Outdated),
     /// Starts to deliver, from the replica, the messages that the replicated node had for other nodes.
     InheritStreams,
     /// Publishes the replica's wills with at most this delay. Pass the shortest remaining delay to
@@ -98,7 +98,7 @@ pub enum KeeperStep {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Comparison {
     /// The newest incarnation whose state is on the disk, with the number of its last batch of changes.
-    pub last: Option<(ReplicaId, u64)>,
+    pub last: Option<(IncarnationId, u64)>,
     start: Incarnation,
     is_covered: bool,
 }
@@ -191,14 +191,14 @@ impl Keeper {
     ///
     /// `passes_on` means that this node is stopping, and leaves its replicas to its own keeper. It may have no keeper,
     /// so only the restarted replicated node is spared the wait: that node still has to find a keeper.
-    pub fn handle_given_up(&mut self, copy: &KeptCopy, asker: &ReplicaId, passes_on: bool) -> bool {
+    pub fn handle_given_up(&mut self, copy: &KeptCopy, asker: &IncarnationId, passes_on: bool) -> bool {
         self.watches.entry(copy.id).or_default().is_wanted = true;
         copy.is_untaken() && !(passes_on && asker.name == copy.head.of.name)
     }
 
     /// Notes that the incarnation `start` has finished recovering its predecessors' state. Returns whether their routes
     /// may be removed now. Sessions in the replicas `copies` need those routes until they are taken over.
-    pub fn handle_settled(&mut self, start: &ReplicaId, copies: &[KeptCopy]) -> bool {
+    pub fn handle_settled(&mut self, start: &IncarnationId, copies: &[KeptCopy]) -> bool {
         let waits = need_routes(copies, start);
         self.settled_early.extend(waits.then(|| start.clone()));
         !waits
@@ -206,7 +206,7 @@ impl Keeper {
 
     /// Stops watching replicas that are no longer among `copies`. Returns the incarnations that have finished recovery,
     /// and whose predecessors' routes no replica needs any more.
-    pub fn handle_copies(&mut self, copies: &[KeptCopy]) -> Vec<ReplicaId> {
+    pub fn handle_copies(&mut self, copies: &[KeptCopy]) -> Vec<IncarnationId> {
         self.watches.retain(|id, _| copies.iter().any(|copy| copy.id == *id));
         self.settled_early.extract_if(.., |start| !need_routes(copies, start)).collect()
     }
@@ -277,7 +277,7 @@ impl Watch {
 }
 
 /// Returns whether one of the replicas is of a predecessor of `start`, and needs its routes until it is taken over.
-fn need_routes(copies: &[KeptCopy], start: &ReplicaId) -> bool {
+fn need_routes(copies: &[KeptCopy], start: &IncarnationId) -> bool {
     let mut heads = copies.iter().filter(|copy| copy.is_untaken()).map(|copy| &copy.head);
     heads.any(|head| head.of.name == start.name && head.of < *start && head.parent.is_none())
 }

@@ -14,7 +14,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::{Duration, Instant};
 
-use rumormq_gossip::{NodeName, ReplicaId};
+use rumormq_gossip::{IncarnationId, NodeName};
 
 use super::returning::{Return, ReturnStep, Round};
 use super::{Accounted, Answers, Outdated, Patience, ReturnAnswer, Settlement};
@@ -50,7 +50,7 @@ pub struct Life {
     /// Whether a keeper's replica [outdates](Outdated::Sessions) the sessions from the disk.
     is_outdated: bool,
     /// The earlier incarnations whose replicas were taken over.
-    taken: BTreeSet<ReplicaId>,
+    taken: BTreeSet<IncarnationId>,
     /// When the node has found that neither its disk nor a replica has its earlier incarnations.
     lost_at: Option<Instant>,
     /// The unreachable keepers that may have the only replica of an earlier incarnation.
@@ -105,7 +105,7 @@ pub struct Outlook {
     /// keeps.
     pub lacks_routes: bool,
     /// The newest incarnation whose state is on this node's disk.
-    pub stored: Option<ReplicaId>,
+    pub stored: Option<IncarnationId>,
     /// Whether keepers get sessions, and not only wills.
     pub copies_sessions: bool,
 }
@@ -227,7 +227,7 @@ impl Life {
 
     /// Notes that a keeper has taken over the replica of the incarnation `start`, and which data on disk that
     /// supersedes.
-    pub fn handle_taken(&mut self, start: ReplicaId, outdates: Outdated) {
+    pub fn handle_taken(&mut self, start: IncarnationId, outdates: Outdated) {
         self.taken.insert(start);
         self.is_outdated |= outdates == Outdated::Sessions;
     }

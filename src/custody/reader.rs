@@ -12,7 +12,7 @@
 
 use std::time::{Duration, Instant};
 
-use rumormq_gossip::ReplicaId;
+use rumormq_gossip::IncarnationId;
 
 use super::Read;
 use super::reader_sessions::{Member, ReaderSessions};
@@ -42,10 +42,10 @@ pub enum Sources {
     #[default]
     Away,
     /// The origin itself is reachable, and has all its messages.
-    Origin(ReplicaId),
+    Origin(IncarnationId),
     /// These reachable nodes have each taken over some of the origin's messages. The flag says that no other node has
     /// any, or ever will.
-    Heirs(Vec<ReplicaId>, bool),
+    Heirs(Vec<IncarnationId>, bool),
     /// The origin has ended, and no node has its streams.
     Gone,
 }
@@ -55,9 +55,9 @@ pub enum Sources {
 pub enum Action {
     /// Asks this node for this many bytes of missed messages, for as many of these clients as fit into one request.
     /// Call [`Reader::handle_asked`] next.
-    Ask(ReplicaId, u32, Vec<Box<str>>),
+    Ask(IncarnationId, u32, Vec<Box<str>>),
     /// Asks this node whether it is still working on the request with this token.
-    Probe(ReplicaId, u64),
+    Probe(IncarnationId, u64),
     /// Lets these clients' sessions stop filtering duplicates: their node has received everything that they read ahead.
     Rejoin(Vec<Box<str>>),
     /// Ends the reading for these clients, because no node has anything for them.
@@ -108,7 +108,7 @@ impl Action {
 }
 
 impl Sources {
-    fn reachable(&self) -> &[ReplicaId] {
+    fn reachable(&self) -> &[IncarnationId] {
         match self {
             Sources::Origin(origin) => std::slice::from_ref(origin),
             Sources::Heirs(heirs, _) => heirs,
@@ -291,8 +291,8 @@ mod tests {
 
     const NEAR: Duration = Duration::ZERO;
 
-    fn node(name: &str) -> ReplicaId {
-        ReplicaId {
+    fn node(name: &str) -> IncarnationId {
+        IncarnationId {
             name: NodeName::parse(&format!("{name}@host")).expect("a name"),
             incarnation: Incarnation(1),
         }
@@ -307,7 +307,7 @@ mod tests {
 
     /// Sends the next read. Returns its source, its size and its clients.
     #[track_caller]
-    fn ask(reader: &mut Reader, now: Instant) -> (ReplicaId, u32, String) {
+    fn ask(reader: &mut Reader, now: Instant) -> (IncarnationId, u32, String) {
         let Some(Action::Ask(source, bytes, clients)) = reader.poll(0, true, NEAR, now) else {
             panic!("{reader:?}")
         };

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::ops::RangeInclusive;
 use std::time::{Duration, Instant};
 
-use rumormq_gossip::{NodeName, ReplicaId};
+use rumormq_gossip::{IncarnationId, NodeName};
 
 use crate::thin::ThinCollect;
 
@@ -35,8 +35,8 @@ pub struct Rounds<A> {
 #[derive(Debug)]
 struct OpenQuestion<A> {
     /// The nodes that were asked, each with the way that the question took.
-    asked: BTreeMap<ReplicaId, Way>,
-    answers: BTreeMap<ReplicaId, A>,
+    asked: BTreeMap<IncarnationId, Way>,
+    answers: BTreeMap<IncarnationId, A>,
     deadline: Instant,
     repeat: (Instant, Duration),
 }
@@ -57,7 +57,7 @@ pub enum Way {
 #[derive(Debug)]
 pub enum RoundStep<A> {
     /// Sends the question to these nodes again.
-    Repeat(Vec<ReplicaId>),
+    Repeat(Vec<IncarnationId>),
     /// Waits for an answer, at most until then.
     Wait(Instant),
     /// The question is finished: all responsive nodes have answered, or the deadline has passed.
@@ -68,9 +68,9 @@ pub enum RoundStep<A> {
 #[derive(Clone, Debug)]
 pub struct Answers<A> {
     /// The nodes that were asked.
-    pub asked: Vec<ReplicaId>,
+    pub asked: Vec<IncarnationId>,
     /// The answers of the other nodes, by node.
-    pub others: BTreeMap<ReplicaId, A>,
+    pub others: BTreeMap<IncarnationId, A>,
     /// This node's own answer, if it has asked itself.
     pub own: Option<A>,
 }
@@ -112,21 +112,21 @@ impl<A> Rounds<A> {
     }
 
     /// Notes that a question was sent to the `asked` nodes, and starts the timers for its repetition and its deadline.
-    pub fn handle_asked(&mut self, asked: BTreeMap<ReplicaId, Way>, round_trip: Duration, now: Instant) {
+    pub fn handle_asked(&mut self, asked: BTreeMap<IncarnationId, Way>, round_trip: Duration, now: Instant) {
         let (deadline, again) = (now + ANSWER_MAX + 4 * round_trip, REPEAT_AFTER + 2 * round_trip);
         let open = OpenQuestion { asked, answers: BTreeMap::new(), deadline, repeat: (now + again, again) };
         assert!(self.open.replace(open).is_none(), "two questions are open");
     }
 
     /// Handles an answer to the open question.
-    pub fn handle_answer(&mut self, from: ReplicaId, answer: A) {
+    pub fn handle_answer(&mut self, from: IncarnationId, answer: A) {
         if let Some(open) = self.open.as_mut().filter(|open| open.asked.contains_key(&from)) {
             open.answers.insert(from, answer);
         }
     }
 
     /// Returns the next step for the open question.
-    pub fn poll_question(&mut self, way_to: impl Fn(&ReplicaId) -> Way, now: Instant) -> RoundStep<A> {
+    pub fn poll_question(&mut self, way_to: impl Fn(&IncarnationId) -> Way, now: Instant) -> RoundStep<A> {
         let mut open = self.open.take().expect("a question is open");
         let missing = open.asked.iter().filter(|(node, _)| !open.answers.contains_key(node));
         let mut awaited =
@@ -199,7 +199,7 @@ mod tests {
 
     #[test]
     fn a_question_is_repeated_only_on_a_way_that_may_have_lost_it() {
-        let node = |name| ReplicaId { name: NodeName::parse(name).unwrap(), incarnation: Incarnation(1) };
+        let node = |name| IncarnationId { name: NodeName::parse(name).unwrap(), incarnation: Incarnation(1) };
         let ([same, replaced, far], now) = (["a@h", "b@h", "c@h"].map(node), Instant::now());
         let mut ways = BTreeMap::from([
             (same, Way::Link(1, 0)),

@@ -7,7 +7,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::{Duration, Instant};
 
-use rumormq_gossip::{NodeName, ReplicaId, Stamp};
+use rumormq_gossip::{IncarnationId, NodeName, Stamp};
 
 use super::{Answers, ClaimsAnswer};
 
@@ -32,7 +32,7 @@ pub struct Waking {
     /// The peers that have not answered yet.
     awaited: BTreeSet<NodeName>,
     /// For each peer, the number of its last change to the session claims at its first answer.
-    claims: BTreeMap<ReplicaId, u64>,
+    claims: BTreeMap<IncarnationId, u64>,
 }
 
 /// A suspension of the process that has just ended. Connections that queued up during it are still being accepted.
@@ -120,7 +120,7 @@ impl Waking {
     /// supersede.
     pub fn is_over(
         &self,
-        has_claims: impl Fn(&ReplicaId, u64) -> bool,
+        has_claims: impl Fn(&IncarnationId, u64) -> bool,
         has_acted: impl FnOnce() -> bool,
         now: Instant,
     ) -> bool {

@@ -5,7 +5,7 @@ use std::fmt;
 use std::sync::atomic::{AtomicU8, Ordering};
 use std::sync::{Arc, OnceLock};
 
-use rumormq_gossip::ReplicaId;
+use rumormq_gossip::IncarnationId;
 use serde::{Deserialize, Serialize};
 
 use super::{JobFailure, LeaseId, OnDisk};
@@ -19,7 +19,7 @@ pub trait TokenOrigin: Send + Sync {
     fn report(&self, copy: u64, outcome: ShareOutcome);
 
     /// Returns the incarnation of the origin.
-    fn replica(&self) -> &ReplicaId;
+    fn incarnation_id(&self) -> &IncarnationId;
 }
 
 /// The outcome of a message for a shared subscription.
@@ -84,7 +84,7 @@ pub struct PortableToken {
     /// The shared subscription.
     pub share: SubscriptionFilter,
     /// The origin and the number of its copy. `None` if the origin is the node that sends the token.
-    pub copy: Option<(ReplicaId, u64)>,
+    pub copy: Option<(IncarnationId, u64)>,
 }
 
 impl DeliveryToken {
@@ -121,15 +121,15 @@ impl DeliveryToken {
     }
 
     /// Returns the other node that keeps a copy, if there is one.
-    pub fn origin(&self) -> Option<&ReplicaId> {
-        self.copy.as_ref().map(|copy| copy.origin.replica())
+    pub fn origin(&self) -> Option<&IncarnationId> {
+        self.copy.as_ref().map(|copy| copy.origin.incarnation_id())
     }
 
     /// Returns the form that is sent to another node.
     pub fn portable(&self) -> PortableToken {
         PortableToken {
             share: (*self.share).clone(),
-            copy: self.copy.as_ref().map(|copy| (copy.origin.replica().clone(), copy.number)),
+            copy: self.copy.as_ref().map(|copy| (copy.origin.incarnation_id().clone(), copy.number)),
         }
     }
 
@@ -188,15 +188,15 @@ pub(crate) mod tests {
 
     /// Another node, with the outcomes that it was told.
     pub struct OtherNode {
-        replica: ReplicaId,
+        incarnation_id: IncarnationId,
         pub heard: Mutex<Vec<(u64, ShareOutcome)>>,
     }
 
     impl OtherNode {
         pub fn new() -> Arc<OtherNode> {
             let name = NodeName::parse("other@host").expect("a name");
-            let replica = ReplicaId { name, incarnation: Incarnation(1) };
-            Arc::new(OtherNode { replica, heard: Mutex::default() })
+            let incarnation_id = IncarnationId { name, incarnation: Incarnation(1) };
+            Arc::new(OtherNode { incarnation_id, heard: Mutex::default() })
         }
     }
 
@@ -205,8 +205,8 @@ pub(crate) mod tests {
             self.heard.lock().push((copy, outcome));
         }
 
-        fn replica(&self) -> &ReplicaId {
-            &self.replica
+        fn incarnation_id(&self) -> &IncarnationId {
+            &self.incarnation_id
         }
     }
 
@@ -216,7 +216,7 @@ pub(crate) mod tests {
         let share = Arc::new(SubscriptionFilter::parse("$share/g/t").expect("a filter"));
         let token = |number| Arc::new(DeliveryToken::of_copy(share.clone(), origin.clone(), number));
         let (consumed, lost, moved) = (token(1), token(2), token(3));
-        assert_eq!(moved.portable().copy, Some((origin.replica.clone(), 3)));
+        assert_eq!(moved.portable().copy, Some((origin.incarnation_id.clone(), 3)));
         moved.release();
         drop(moved);
         let clone = consumed.clone();

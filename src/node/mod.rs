@@ -37,7 +37,7 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use rumormq_gossip::seal::{ClusterKeys, Cookie, KeyError};
-use rumormq_gossip::{LaneLimits, NodeName, ReplicaId};
+use rumormq_gossip::{IncarnationId, LaneLimits, NodeName};
 use tokio::task::JoinHandle;
 
 use crate::access::Access;
@@ -757,7 +757,7 @@ fn cluster_config(
     let tls = config.cluster_tls_files()?.map(|files| LinkTls::load(&files, &start.node)).transpose()?;
     Ok(ClusterConfig {
         cluster: config.cluster_name.clone(),
-        replica: ReplicaId { name: start.node.clone(), incarnation: start.incarnation },
+        incarnation_id: IncarnationId { name: start.node.clone(), incarnation: start.incarnation },
         advertise: own.advertise,
         advertise_socket: own.socket,
         addressing: own.addressing,

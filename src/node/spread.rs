@@ -61,11 +61,13 @@ fn is_away(broker: &Broker, client: &Client) -> bool {
 /// Offers the other nodes of the site their shares, in passes, until one moves no session.
 async fn spread(broker: &Broker, cluster: &Cluster, sessions: Vec<Arc<Client>>) {
     let mut targets = cluster.handovers.drain_targets();
-    targets.retain(|it| !cluster.context.is_far(&it.replica.name));
-    let others: Vec<usize> = targets.iter().map(|it| cluster.sets.claims_of(&it.replica)).collect();
+    targets.retain(|it| !cluster.context.is_far(&it.incarnation_id.name));
+    let others: Vec<usize> = targets.iter().map(|it| cluster.sets.claims_of(&it.incarnation_id)).collect();
     let shares = shares(cluster.sets.claims_of(&cluster.context.me()), &others, sessions.len());
-    let plan =
-        targets.iter().zip(shares).flat_map(|(to, share)| std::iter::repeat_n(&to.replica.name, share));
+    let plan = targets
+        .iter()
+        .zip(shares)
+        .flat_map(|(to, share)| std::iter::repeat_n(&to.incarnation_id.name, share));
     let (mut plan, mut before) = (Vec::from_iter(plan.zip(sessions)), usize::MAX);
     while plan.len() < before {
         before = plan.len();
@@ -91,7 +93,8 @@ async fn offer<'a>(
     }
     let targets = cluster.handovers.drain_targets();
     sessions.retain(|(to, client)| {
-        let target = targets.iter().find(|it| it.replica.name == **to).filter(|_| is_away(broker, client));
+        let target =
+            targets.iter().find(|it| it.incarnation_id.name == **to).filter(|_| is_away(broker, client));
         target.inspect(|target| cluster.handovers.offer_session(target, client.id())).is_some()
     });
     wakeups::wait_while(clock::now() + MOVED_WITHIN, || sessions.iter().any(|it| is_away(broker, &it.1)))

@@ -6,7 +6,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
 use parking_lot::Mutex;
-use rumormq_gossip::{Head, LaneStatus, MemberState as State, MemberStatus, NodeName, ReplicaId};
+use rumormq_gossip::{Head, IncarnationId, LaneStatus, MemberState as State, MemberStatus, NodeName};
 use tokio::sync::watch;
 use tokio::sync::{mpsc, oneshot};
 
@@ -131,11 +131,11 @@ impl NodeView for View {
     fn cluster(&self) -> ClusterView {
         let snapshot = self.cluster.sets.status(clock::now());
         let me = &snapshot.me;
-        let replicas = snapshot.members.iter().map(|status| &status.replica).chain([me]);
+        let incarnation_ids = snapshot.members.iter().map(|status| &status.replica).chain([me]);
         let mut members: Vec<MemberView> = snapshot.members.iter().map(member).collect();
         members.push(own(&snapshot));
-        for (view, replica) in members.iter_mut().zip(replicas) {
-            view.copy = self.cluster.copies.copy_of(replica);
+        for (view, incarnation_id) in members.iter_mut().zip(incarnation_ids) {
+            view.copy = self.cluster.copies.copy_of(incarnation_id);
         }
         members.extend(self.cluster.sets.missing_members().iter().map(unheard));
         members.thin_sort_by(|a, b| (&a.name, a.incarnation).cmp(&(&b.name, b.incarnation)));
@@ -164,8 +164,10 @@ impl NodeView for View {
         let me = self.cluster.context.me().name;
         let matching = self.broker.router.matching_filters(topic);
         let indices = matching.iter().flat_map(|matching| matching.peers.iter());
-        let (live, gone) = self.cluster.sets.replicas_by_presence(indices);
-        let names = |matching: &MatchingFilter, among: &BTreeMap<PeerIndex, ReplicaId>| -> BTreeSet<String> {
+        let (live, gone) = self.cluster.sets.incarnations_by_presence(indices);
+        let names = |matching: &MatchingFilter,
+                     among: &BTreeMap<PeerIndex, IncarnationId>|
+         -> BTreeSet<String> {
             matching.peers.iter().filter_map(|index| Some(among.get(&index)?.name.to_string())).collect_set()
         };
         let (mut matches, mut away) = (Vec::new(), Vec::new());
@@ -480,11 +482,11 @@ impl View {
     fn matching_shares(&self, topic: Topic<'_>, me: &NodeName) -> Vec<RouteView> {
         let matching = self.broker.router.matching_shares(topic);
         let indices = matching.iter().flat_map(|share| share.peers.iter().map(|peer| peer.peer));
-        let replicas = self.cluster.sets.replicas_by_presence(indices).0;
+        let incarnation_ids = self.cluster.sets.incarnations_by_presence(indices).0;
         let shown = matching.into_iter().filter_map(|share| {
             let visible = share.peers.iter().filter_map(|peer| {
-                let replica = replicas.get(&peer.peer)?;
-                Some((replica.name.to_string(), peer.members.total()))
+                let incarnation_id = incarnation_ids.get(&peer.peer)?;
+                Some((incarnation_id.name.to_string(), peer.members.total()))
             });
             let mut members: BTreeMap<String, u32> = visible.collect_map();
             if share.members != MemberCount::default() {

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use std::net::SocketAddr;
 
 use ring::digest::{SHA256, digest};
-use rumormq_gossip::{Incarnation, NodeName, ReplicaId};
+use rumormq_gossip::{Incarnation, IncarnationId, NodeName};
 use serde::{Deserialize, Serialize};
 
 /// The format that is written, and the highest that can be read.
@@ -32,10 +32,10 @@ pub struct StoredIdentity {
     pub is_last: bool,
     /// The starts with which members have left or were forgotten, the latest departure first.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub departed: Vec<ReplicaId>,
+    pub departed: Vec<IncarnationId>,
     /// The last known start of each other member.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub last_starts: Vec<ReplicaId>,
+    pub last_starts: Vec<IncarnationId>,
     /// Further facts about the members in `peers`.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub hints: BTreeMap<NodeName, MemberHints>,

@@ -82,7 +82,7 @@ impl Admission {
 
     fn is_excluded(&self, id: &ChitchatId) -> bool {
         !self.known.contains(id)
-            && generation::replica(id).is_some_and(|it| self.excluded.contains(&MemberId::of(&it)))
+            && generation::incarnation_id(id).is_some_and(|it| self.excluded.contains(&MemberId::of(&it)))
     }
 
     /// Forgets the ids that chitchat has forgotten.
@@ -135,7 +135,7 @@ impl Admission {
         // A member that is the newest start at the sender's address is the sender.
         let at_sender = entries.iter().filter(|it| Some(it.id.gossip_advertise_addr) == from);
         let sender =
-            at_sender.max_by_key(|it| it.id.generation_id).and_then(|it| generation::replica(&it.id));
+            at_sender.max_by_key(|it| it.id.generation_id).and_then(|it| generation::incarnation_id(&it.id));
         sender.into_iter().for_each(|sender| self.readmit(MemberId::of(&sender)));
         let mut kept: Vec<&Entry> = entries.iter().filter(|entry| !self.is_excluded(&entry.id)).collect();
         let wanted = kept.len();
@@ -159,7 +159,7 @@ impl Admission {
         }
         let room = self.digest_len + entry_len(id) <= MAX_DIGEST_LEN
             && (self.names.len() < MAX_MEMBERS || self.names.contains_key(&id.node_id));
-        let admitted = room && generation::replica(id).is_some();
+        let admitted = room && generation::incarnation_id(id).is_some();
         if admitted {
             self.admit(id);
         }

@@ -12,7 +12,7 @@ use super::admission::{Admission, MAX_MEMBERS, is_empty_ack};
 use super::counters::GossipCounters;
 use super::fragment::{Fragmenter, Reassembly};
 use super::message::{EXCHANGE_MARK, Message, Notice};
-use crate::ReplicaId;
+use crate::IncarnationId;
 use crate::seal::{ClusterKeys, ClusterTag, Opener, Rejection, Sealer};
 
 /// Least time between two log messages about refused members, or about datagrams that are refused for one reason.
@@ -87,7 +87,7 @@ impl Codec {
     }
 
     /// Reverses [`Codec::pack`]. A refused message is counted.
-    pub(super) fn unpack(&mut self, from: &ReplicaId, packed: &[u8], now: Instant) -> Option<Message> {
+    pub(super) fn unpack(&mut self, from: &IncarnationId, packed: &[u8], now: Instant) -> Option<Message> {
         let read = self.reassembly.unpack(packed).and_then(|message| self.read(&message, from, None, now));
         read.inspect_err(|rejection| self.reject(*rejection, from, now)).ok()?
     }

@@ -3,7 +3,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use super::network::Datagrams;
-use crate::ReplicaId;
+use crate::IncarnationId;
 use crate::seal::ClusterKeys;
 
 /// The configuration of a node's membership.
@@ -11,7 +11,7 @@ pub struct MembershipConfig {
     /// The name of the cluster. Datagrams of other clusters are refused.
     pub cluster: String,
     /// The current start of this node.
-    pub me: ReplicaId,
+    pub me: IncarnationId,
     /// The address at which other nodes reach this one.
     pub advertise: SocketAddr,
     /// The bound socket, for example a [`tokio::net::UdpSocket`].
@@ -43,7 +43,7 @@ impl MembershipConfig {
     /// Creates a configuration with the default timing. On a fast network, all nodes see a crash within 3 s, and within 5 s at 30 % loss.
     pub fn new(
         cluster: impl Into<String>,
-        me: ReplicaId,
+        me: IncarnationId,
         advertise: SocketAddr,
         socket: Arc<dyn Datagrams>,
     ) -> MembershipConfig {

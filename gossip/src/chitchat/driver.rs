@@ -22,7 +22,7 @@ use super::observer::{Observation, Observer};
 use super::pushes::{Push, Pushes};
 use super::seeds::Seeds;
 use super::session::{self, Died, Session};
-use crate::ReplicaId;
+use crate::IncarnationId;
 use crate::probe::{DetectorEvent, Health, Hop, MemberId, Summary, Trickle, Way, WayKind};
 use crate::seal::MAX_DATAGRAM_LEN;
 
@@ -41,7 +41,7 @@ pub(super) struct Driver {
     shared: Arc<Shared>,
     links: Arc<dyn Links>,
     members: BTreeMap<MemberId, Known>,
-    ways: BTreeMap<MemberId, (ReplicaId, Way)>,
+    ways: BTreeMap<MemberId, (IncarnationId, Way)>,
     observer: Observer,
     observations: mpsc::Sender<Observation>,
     pushes: Pushes,
@@ -59,7 +59,7 @@ pub(super) struct Driver {
 }
 
 struct Known {
-    replica: ReplicaId,
+    incarnation_id: IncarnationId,
     address: SocketAddr,
     /// The comparisons of the two hashes in its summaries.
     trickles: [Trickle; 2],
@@ -67,7 +67,7 @@ struct Known {
 
 /// The channels from the handle.
 pub(super) struct Inputs {
-    pub messages: mpsc::Receiver<(ReplicaId, Vec<u8>)>,
+    pub messages: mpsc::Receiver<(IncarnationId, Vec<u8>)>,
     pub stopping: watch::Receiver<bool>,
 }
 
@@ -212,7 +212,8 @@ impl Driver {
         self.exchanges.poll_partner(pause, now).inspect(|partner| session.gossip((*partner).into()));
         self.seeds.poll_targets(&self.shared.heard, pause, now).into_iter().for_each(|to| session.gossip(to));
         let checked = Vec::from_iter(self.shared.detector().checked());
-        for (id, at) in checked.into_iter().filter_map(|id| Some((id, self.links.heard(self.replica(id)?)?)))
+        for (id, at) in
+            checked.into_iter().filter_map(|id| Some((id, self.links.heard(self.incarnation_id(id)?)?)))
         {
             self.shared.detector().handle_traffic(id, at, now);
         }
@@ -226,7 +227,7 @@ impl Driver {
         &mut self,
         session: &Session,
         from: Partner,
-        sender: Option<&ReplicaId>,
+        sender: Option<&IncarnationId>,
         message: Option<Message>,
     ) -> Result<(), Died> {
         match message {
@@ -264,7 +265,7 @@ impl Driver {
     }
 
     /// Handles the detector's events and sends its packets. `back` is the origin of the packet that it has just handled.
-    fn follow_detector(&mut self, back: Option<(Partner, Option<&ReplicaId>)>, now: Instant) {
+    fn follow_detector(&mut self, back: Option<(Partner, Option<&IncarnationId>)>, now: Instant) {
         let shared = self.shared.clone();
         for event in std::iter::from_fn(|| shared.detector().poll_event()) {
             match event {
@@ -323,7 +324,7 @@ impl Driver {
     }
 
     fn tell(&self, id: MemberId, news: LinkNews) {
-        self.replica(id).inspect(|replica| self.links.handle_news(replica, news));
+        self.incarnation_id(id).inspect(|incarnation_id| self.links.handle_news(incarnation_id, news));
     }
 
     /// Returns how keys get to a member: on the way if there is one, because that repeats lost packets.
@@ -332,17 +333,19 @@ impl Driver {
         self.ways.contains_key(&id).then_some(Partner::Way(id)).or_else(by_datagram)
     }
 
-    fn replica(&self, id: MemberId) -> Option<&ReplicaId> {
-        self.members.get(&id).map(|member| &member.replica).or_else(|| Some(&self.ways.get(&id)?.0))
+    fn incarnation_id(&self, id: MemberId) -> Option<&IncarnationId> {
+        self.members.get(&id).map(|member| &member.incarnation_id).or_else(|| Some(&self.ways.get(&id)?.0))
     }
 
     /// Never waits and never fails. A datagram that the socket does not accept at once is lost, as on any network.
-    fn send(&self, to: Partner, receiver: Option<&ReplicaId>, message: &Message) {
+    fn send(&self, to: Partner, receiver: Option<&IncarnationId>, message: &Message) {
         let (mut codec, counters) = (self.shared.codec(), &self.shared.counters);
         match to {
             Partner::Way(id) => {
-                if let Some((replica, bytes)) = receiver.or(self.replica(id)).zip(codec.pack(message)) {
-                    self.links.send(replica, bytes);
+                if let Some((incarnation_id, bytes)) =
+                    receiver.or(self.incarnation_id(id)).zip(codec.pack(message))
+                {
+                    self.links.send(incarnation_id, bytes);
                 }
             }
             Partner::Datagram(to) => {

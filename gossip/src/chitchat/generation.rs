@@ -6,7 +6,7 @@
 
 use ::chitchat::ChitchatId;
 
-use crate::{Incarnation, NodeName, ReplicaId};
+use crate::{Incarnation, IncarnationId, NodeName};
 
 const RESTART_BITS: u32 = 20;
 /// Marks a node that answers probes. One of release 0.1.2 does not.
@@ -28,9 +28,9 @@ pub(super) fn answers_probes(generation: u64) -> bool {
 }
 
 /// Returns the incarnation of an id, or `None` if its name is not a valid node name.
-pub(super) fn replica(id: &ChitchatId) -> Option<ReplicaId> {
+pub(super) fn incarnation_id(id: &ChitchatId) -> Option<IncarnationId> {
     let name = NodeName::parse(&id.node_id).ok()?;
-    Some(ReplicaId { name, incarnation: Incarnation(id.generation_id >> RESTART_BITS) })
+    Some(IncarnationId { name, incarnation: Incarnation(id.generation_id >> RESTART_BITS) })
 }
 
 #[cfg(test)]
@@ -43,6 +43,6 @@ mod tests {
         let generations = ordered.map(|(incarnation, restart)| generation(Incarnation(incarnation), restart));
         assert!(generations.is_sorted_by(|a, b| a < b));
         let id = ChitchatId::new("a@h", generation(Incarnation(77), 5), ([127, 0, 0, 1], 1).into());
-        assert_eq!(replica(&id).unwrap().incarnation, Incarnation(77));
+        assert_eq!(incarnation_id(&id).unwrap().incarnation, Incarnation(77));
     }
 }

@@ -2,7 +2,7 @@
 
 use std::time::Instant;
 
-use crate::ReplicaId;
+use crate::IncarnationId;
 use crate::probe::Way;
 
 /// The application's links and paths. The membership uses them for keys, and for probes where datagrams do not pass.
@@ -10,20 +10,20 @@ use crate::probe::Way;
 /// The task that answers probes calls these methods, so none of them may wait.
 pub trait Links: Send + Sync + 'static {
     /// Returns the working ways. Call [`Membership::handle_ways`](super::Membership::handle_ways) when they change.
-    fn ways(&self) -> Vec<(ReplicaId, Way)>;
+    fn ways(&self) -> Vec<(IncarnationId, Way)>;
 
     /// Sends a message on the way to a member, whose application gives it to
     /// [`Membership::handle_message`](super::Membership::handle_message).
-    fn send(&self, to: &ReplicaId, message: &[u8]);
+    fn send(&self, to: &IncarnationId, message: &[u8]);
 
     /// Returns when anything last arrived on the link to a member.
-    fn heard(&self, from: &ReplicaId) -> Option<Instant>;
+    fn heard(&self, from: &IncarnationId) -> Option<Instant>;
 
     /// Returns a hash of the state that all members should have in common.
     fn summary(&self) -> u32;
 
     /// Handles news of a member.
-    fn handle_news(&self, of: &ReplicaId, news: LinkNews);
+    fn handle_news(&self, of: &IncarnationId, news: LinkNews);
 }
 
 /// News that concerns the link to a member.
@@ -43,13 +43,13 @@ pub enum LinkNews {
 pub(super) struct NoLinks;
 
 impl Links for NoLinks {
-    fn ways(&self) -> Vec<(ReplicaId, Way)> {
+    fn ways(&self) -> Vec<(IncarnationId, Way)> {
         Vec::new()
     }
 
-    fn send(&self, _to: &ReplicaId, _message: &[u8]) {}
+    fn send(&self, _to: &IncarnationId, _message: &[u8]) {}
 
-    fn heard(&self, _from: &ReplicaId) -> Option<Instant> {
+    fn heard(&self, _from: &IncarnationId) -> Option<Instant> {
         None
     }
 
@@ -57,5 +57,5 @@ impl Links for NoLinks {
         0
     }
 
-    fn handle_news(&self, _of: &ReplicaId, _news: LinkNews) {}
+    fn handle_news(&self, _of: &IncarnationId, _news: LinkNews) {}
 }

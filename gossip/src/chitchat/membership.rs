@@ -18,7 +18,7 @@ use super::links::{Links, NoLinks};
 use super::network::Datagrams;
 use super::observer::Observation;
 use super::seeds::{self, Seeds};
-use crate::ReplicaId;
+use crate::IncarnationId;
 use crate::probe::{Conditions, Detector, Health, MemberId};
 use crate::seal::{ClusterKeys, Rejection};
 
@@ -37,7 +37,7 @@ const MESSAGES_WAITING: usize = 2048;
 #[derive(Clone)]
 pub struct Membership {
     shared: Arc<Shared>,
-    messages: mpsc::Sender<(ReplicaId, Vec<u8>)>,
+    messages: mpsc::Sender<(IncarnationId, Vec<u8>)>,
     voice: Arc<watch::Sender<Voice>>,
     stop: Arc<watch::Sender<bool>>,
     stopped: watch::Receiver<bool>,
@@ -237,7 +237,7 @@ impl Membership {
     }
 
     /// Handles a message that a member has given to [`Links::send`].
-    pub fn handle_message(&self, from: &ReplicaId, message: &[u8]) {
+    pub fn handle_message(&self, from: &IncarnationId, message: &[u8]) {
         match message.len() > MAX_MESSAGE_LEN + 1 {
             true => self.shared.counters.rejected().count(Rejection::TooLarge),
             false => _ = self.messages.try_send((from.clone(), message.to_vec())),
@@ -250,18 +250,18 @@ impl Membership {
     }
 
     /// Probes a member at once, because an answer on its link is late.
-    pub fn doubt(&self, member: &ReplicaId) {
+    pub fn doubt(&self, member: &IncarnationId) {
         self.shared.detector().handle_doubt(MemberId::of(member), now());
         self.shared.wake.notify_one();
     }
 
     /// Returns the verdict of the probes, or `None` if the member gets none. Each change causes an observation.
-    pub fn health(&self, member: &ReplicaId) -> Option<Health> {
+    pub fn health(&self, member: &IncarnationId) -> Option<Health> {
         self.shared.detector().health(MemberId::of(member))
     }
 
     /// Returns the time since which a member answers datagrams, unless the last ones were unanswered.
-    pub fn answers_since(&self, member: &ReplicaId) -> Option<Instant> {
+    pub fn answers_since(&self, member: &IncarnationId) -> Option<Instant> {
         self.shared.detector().answers_since(MemberId::of(member))
     }
 

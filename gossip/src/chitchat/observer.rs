@@ -10,7 +10,7 @@ use std::time::{Duration, Instant};
 use ::chitchat::NodeState;
 
 use crate::probe::Health;
-use crate::{Incarnation, NodeName, ReplicaId};
+use crate::{Incarnation, IncarnationId, NodeName};
 
 /// Most keys that are read from one member. Further ones are left out.
 const MAX_KEYS: usize = 64;
@@ -28,7 +28,7 @@ const CONFLICT_AFTER: Duration = Duration::from_secs(10);
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Observation {
     /// The member.
-    pub replica: ReplicaId,
+    pub replica: IncarnationId,
     /// Whether it answers, on any path.
     pub liveness: Liveness,
     /// Whether another live incarnation of the same node exists: then two nodes have the same name.
@@ -52,7 +52,7 @@ pub enum Liveness {
 
 /// One entry of chitchat's state.
 pub(super) struct Sighting<'a> {
-    pub replica: ReplicaId,
+    pub replica: IncarnationId,
     pub generation: u64,
     pub health: Health,
     pub cluster_addr: SocketAddr,
@@ -67,9 +67,9 @@ pub(super) trait Keys {
 
 /// The members that were seen and are not forgotten.
 pub(super) struct Observer {
-    me: ReplicaId,
+    me: IncarnationId,
     forget_after: Duration,
-    members: BTreeMap<ReplicaId, Member>,
+    members: BTreeMap<IncarnationId, Member>,
     /// The time of the last state.
     now: Instant,
     /// The next time at which time alone changes something.
@@ -96,7 +96,7 @@ struct Member {
 }
 
 impl Observer {
-    pub(super) fn new(me: ReplicaId, forget_after: Duration, now: Instant) -> Observer {
+    pub(super) fn new(me: IncarnationId, forget_after: Duration, now: Instant) -> Observer {
         Observer { me, forget_after, members: BTreeMap::new(), now, due: None }
     }
 
@@ -104,7 +104,7 @@ impl Observer {
     pub(super) fn handle_state<'a>(&mut self, now: Instant, sightings: impl Iterator<Item = Sighting<'a>>) {
         self.now = now;
         // An incarnation that restarted chitchat has several generations. The highest one has its keys.
-        let mut speaking: BTreeMap<ReplicaId, Sighting<'a>> = BTreeMap::new();
+        let mut speaking: BTreeMap<IncarnationId, Sighting<'a>> = BTreeMap::new();
         for mut sighting in sightings.filter(|sighting| sighting.replica != self.me) {
             if let Some(other) = speaking.get_mut(&sighting.replica) {
                 if (sighting.version > 0, sighting.generation) > (other.version > 0, other.generation) {
@@ -114,7 +114,8 @@ impl Observer {
                 speaking.insert(sighting.replica.clone(), sighting);
             }
         }
-        let removed = self.members.iter_mut().filter(|(replica, _)| !speaking.contains_key(replica));
+        let removed =
+            self.members.iter_mut().filter(|(incarnation_id, _)| !speaking.contains_key(incarnation_id));
         removed.for_each(|(_, member)| member.stored_since = None);
         speaking.into_values().for_each(|sighting| self.see(sighting));
         self.judge();
@@ -128,19 +129,22 @@ impl Observer {
     }
 
     /// Returns the members that chitchat still has after they have been dead for half of `forget_after`.
-    pub(super) fn long_dead(&self, now: Instant) -> impl Iterator<Item = &ReplicaId> {
+    pub(super) fn long_dead(&self, now: Instant) -> impl Iterator<Item = &IncarnationId> {
         let is_due = move |member: &Member| member.removal(self.forget_after).is_some_and(|at| at <= now);
-        self.members.iter().filter(move |(_, member)| is_due(member)).map(|(replica, _)| replica)
+        self.members
+            .iter()
+            .filter(move |(_, member)| is_due(member))
+            .map(|(incarnation_id, _)| incarnation_id)
     }
 
     /// Returns the next observation that was not reported yet.
     pub(super) fn poll_observation(&mut self) -> Option<Observation> {
         let now = self.now;
-        let (replica, member) =
+        let (incarnation_id, member) =
             self.members.iter_mut().find(|(_, member)| member.changed && member.may_be_reported(now))?;
         let forgotten = member.is_forgotten(now, self.forget_after);
         let observation = Observation {
-            replica: replica.clone(),
+            replica: incarnation_id.clone(),
             liveness: match member.dead_since {
                 None => Liveness::Alive,
                 Some(_) if forgotten => Liveness::Forgotten,
@@ -189,20 +193,21 @@ impl Observer {
         let now = self.now;
         let mut newest: BTreeMap<NodeName, Incarnation> = BTreeMap::new();
         newest.insert(self.me.name.clone(), self.me.incarnation);
-        for replica in self.members.keys() {
-            let incarnation = newest.entry(replica.name.clone()).or_insert(replica.incarnation);
-            *incarnation = replica.incarnation.max(*incarnation);
+        for incarnation_id in self.members.keys() {
+            let incarnation = newest.entry(incarnation_id.name.clone()).or_insert(incarnation_id.incarnation);
+            *incarnation = incarnation_id.incarnation.max(*incarnation);
         }
         let mut live: BTreeMap<NodeName, usize> = BTreeMap::from([(self.me.name.clone(), 1)]);
-        for (replica, member) in &mut self.members {
+        for (incarnation_id, member) in &mut self.members {
             let was_alive = member.dead_since.is_none();
             let heard = member.health.is_live() && member.stored_since.is_some();
-            let superseded = newest.get(&replica.name).is_some_and(|newest| *newest > replica.incarnation);
+            let superseded =
+                newest.get(&incarnation_id.name).is_some_and(|newest| *newest > incarnation_id.incarnation);
             let superseded_since = superseded.then(|| *member.superseded_since.get_or_insert(now));
             let alive =
                 heard && superseded_since.is_none_or(|since| now.duration_since(since) >= CONFLICT_AFTER);
             if alive {
-                *live.entry(replica.name.clone()).or_default() += 1;
+                *live.entry(incarnation_id.name.clone()).or_default() += 1;
             }
             if alive != was_alive {
                 member.dead_since = (!alive).then_some(now);
@@ -210,9 +215,9 @@ impl Observer {
             }
             member.changed |= member.is_forgotten(now, self.forget_after);
         }
-        for (replica, member) in &mut self.members {
+        for (incarnation_id, member) in &mut self.members {
             let conflict =
-                member.dead_since.is_none() && live.get(&replica.name).is_some_and(|count| *count > 1);
+                member.dead_since.is_none() && live.get(&incarnation_id.name).is_some_and(|count| *count > 1);
             member.changed |= conflict != member.conflict;
             member.conflict = conflict;
         }
@@ -268,8 +273,8 @@ mod tests {
 
     const FORGET_AFTER: Duration = Duration::from_secs(60);
 
-    fn replica(name: &str, incarnation: u64) -> ReplicaId {
-        ReplicaId { name: NodeName::parse(name).unwrap(), incarnation: Incarnation(incarnation) }
+    fn incarnation_id(name: &str, incarnation: u64) -> IncarnationId {
+        IncarnationId { name: NodeName::parse(name).unwrap(), incarnation: Incarnation(incarnation) }
     }
 
     fn keys(value: &str) -> BTreeMap<String, String> {
@@ -288,7 +293,7 @@ mod tests {
     impl Script {
         fn new() -> Script {
             let now = Instant::now();
-            Script { observer: Observer::new(replica("me@h", 5), FORGET_AFTER, now), now }
+            Script { observer: Observer::new(incarnation_id("me@h", 5), FORGET_AFTER, now), now }
         }
 
         fn after(&mut self, secs: u64, seen: &[Seen]) -> Vec<Observation> {
@@ -297,7 +302,7 @@ mod tests {
             let sightings =
                 seen.iter().zip(&keys).map(|((name, incarnation, restart, live, version, _), keys)| {
                     Sighting {
-                        replica: replica(name, *incarnation),
+                        replica: incarnation_id(name, *incarnation),
                         generation: incarnation << 20 | restart,
                         health: if *live { Health::Alive } else { Health::Dead },
                         cluster_addr: ([127, 0, 0, 1], 7883).into(),

@@ -16,15 +16,15 @@ use super::message::{KeyPush, Message, Notice};
 use super::simulation::Network;
 use super::*;
 use crate::seal::{ClusterKeys, ClusterTag, Cookie, DerivationCost, Opener, Rejection, Sealer};
-use crate::{Incarnation, NodeName, ReplicaId};
+use crate::{Incarnation, IncarnationId, NodeName};
 
 struct Node {
     membership: Membership,
     observed: mpsc::Receiver<Observation>,
-    me: ReplicaId,
+    me: IncarnationId,
     address: SocketAddr,
     /// The last observation of each other incarnation.
-    others: BTreeMap<ReplicaId, Observation>,
+    others: BTreeMap<IncarnationId, Observation>,
     /// All observations.
     history: Vec<(Instant, Observation)>,
 }
@@ -33,8 +33,8 @@ fn address(number: usize) -> SocketAddr {
     ([10, 0, (number / 200) as u8, (number % 200) as u8 + 1], 7883).into()
 }
 
-fn replica(number: usize, incarnation: u64) -> ReplicaId {
-    ReplicaId {
+fn incarnation_id(number: usize, incarnation: u64) -> IncarnationId {
+    IncarnationId {
         name: NodeName::parse(&format!("rumormq-{number}@host-{number}.example.org")).unwrap(),
         incarnation: Incarnation(incarnation),
     }
@@ -42,7 +42,8 @@ fn replica(number: usize, incarnation: u64) -> ReplicaId {
 
 fn config(network: &Network, number: usize, incarnation: u64) -> MembershipConfig {
     let socket = network.bind(address(number));
-    let mut config = MembershipConfig::new("blue", replica(number, incarnation), address(number), socket);
+    let mut config =
+        MembershipConfig::new("blue", incarnation_id(number, incarnation), address(number), socket);
     config.seeds = vec![address(0).to_string()];
     config
 }
@@ -87,12 +88,15 @@ impl Node {
         self.others.values().filter(|other| other.liveness == Liveness::Alive).count()
     }
 
-    fn sees(&self, replica: &ReplicaId, liveness: Liveness) -> bool {
-        self.others.get(replica).is_some_and(|other| other.liveness == liveness)
+    fn sees(&self, incarnation_id: &IncarnationId, liveness: Liveness) -> bool {
+        self.others.get(incarnation_id).is_some_and(|other| other.liveness == liveness)
     }
 
-    fn sees_key(&self, replica: &ReplicaId, key: &str, value: &str) -> bool {
-        self.others.get(replica).and_then(|other| other.keys.get(key)).is_some_and(|seen| seen == value)
+    fn sees_key(&self, incarnation_id: &IncarnationId, key: &str, value: &str) -> bool {
+        self.others
+            .get(incarnation_id)
+            .and_then(|other| other.keys.get(key))
+            .is_some_and(|seen| seen == value)
     }
 
     fn deaths(&self) -> usize {
@@ -564,7 +568,7 @@ async fn two_nodes_meet_on_real_sockets() {
             Err(_) => Arc::new(tokio::net::UdpSocket::bind("127.0.0.1:0").await.unwrap()),
         };
         let address = SocketAddr::from(([127, 0, 0, 1], socket.local_addr().unwrap().port()));
-        let mut config = MembershipConfig::new("blue", replica(number, 1), address, socket);
+        let mut config = MembershipConfig::new("blue", incarnation_id(number, 1), address, socket);
         config.keys = Some(keys("blue", b"0123456789abcdef"));
         config.gossip_interval = Duration::from_millis(20);
         config.seeds = seeds.clone();

@@ -3,11 +3,11 @@
 use proptest::prelude::*;
 
 use super::*;
-use crate::replica::{Incarnation, NodeName, ReplicaId};
+use crate::incarnation_id::{Incarnation, IncarnationId, NodeName};
 
 fn key() -> LaneKey {
     LaneKey::new(
-        &ReplicaId { name: NodeName::parse("a@host").unwrap(), incarnation: Incarnation(1) },
+        &IncarnationId { name: NodeName::parse("a@host").unwrap(), incarnation: Incarnation(1) },
         "routes",
     )
 }

@@ -12,9 +12,9 @@ use std::sync::Arc;
 use std::time::Instant;
 
 use super::{Node, Outgoing};
+use crate::incarnation_id::IncarnationId;
 use crate::link_graph::report_hash;
 use crate::message::{Ask, Beat, Digest, Hello, LinkReport, Message, MessageError};
-use crate::replica::ReplicaId;
 
 /// A large cluster sends one full digest, to one peer, for this many rounds of full digests in a small cluster.
 const FULL_DIGESTS_SAVED: u64 = 4;
@@ -25,15 +25,15 @@ const ASKED_AGAIN: u64 = 40;
 /// The links that peers were told of, and the order in which peers get digests.
 #[derive(Debug, Default)]
 pub(super) struct BeatState {
-    links: BTreeMap<ReplicaId, bool>,
+    links: BTreeMap<IncarnationId, bool>,
     /// The peer that got the last digest.
-    partner: Option<ReplicaId>,
+    partner: Option<IncarnationId>,
     /// The last peer that got a digest of all lanes in its turn.
-    full_partner: Option<ReplicaId>,
+    full_partner: Option<IncarnationId>,
     /// The round in which this node last requested a full digest.
     asked_round: Option<u64>,
     /// A member that was away and may know what no node here knows.
-    returned: Option<ReplicaId>,
+    returned: Option<IncarnationId>,
     /// In a full mesh: the digest of the last round, unless a beat stood for it.
     digest: Option<Arc<Digest>>,
 }
@@ -80,10 +80,10 @@ impl Exchange {
 impl Node {
     /// Does nothing, because every peer gets beats. Programs of earlier releases call it.
     #[doc(hidden)]
-    pub fn allow_beats(&mut self, _peer: &ReplicaId) {}
+    pub fn allow_beats(&mut self, _peer: &IncarnationId) {}
 
     /// Requests the lanes that the greeting of a new link has left out, if this node may lack them.
-    pub(super) fn complete_greeting(&mut self, peer: &ReplicaId, hello: &Hello) {
+    pub(super) fn complete_greeting(&mut self, peer: &IncarnationId, hello: &Hello) {
         if is_complete(hello) {
             return;
         }
@@ -143,8 +143,8 @@ impl Node {
     }
 
     /// Returns the peer whose turn comes after `last`.
-    fn next_peer(&self, last: Option<&ReplicaId>) -> Option<ReplicaId> {
-        let after = |last: &ReplicaId| {
+    fn next_peer(&self, last: Option<&IncarnationId>) -> Option<IncarnationId> {
+        let after = |last: &IncarnationId| {
             let after = self.links.range((Bound::Excluded(last.clone()), Bound::Unbounded));
             after.map(|(peer, _)| peer.clone()).next()
         };
@@ -154,13 +154,13 @@ impl Node {
     /// Asks one of the `silent` peers for a full digest. A change waits for them, because they have not named a lane
     /// since their links came up or since their turn. In a small cluster every peer names all lanes. In a large one
     /// this saves waiting for the next turn; one peer is asked in a round.
-    pub(super) fn ask_silent(&mut self, silent: &BTreeSet<ReplicaId>) {
+    pub(super) fn ask_silent(&mut self, silent: &BTreeSet<IncarnationId>) {
         let round = self.digest_round;
         let silent = Vec::from_iter(silent.iter().filter(|peer| !self.ask_quietly(peer)));
         if self.beat_state.asked_round == Some(round) {
             return;
         }
-        let may_be_asked = |peer: &&ReplicaId| {
+        let may_be_asked = |peer: &&IncarnationId| {
             self.links.get(*peer).is_some_and(|link| {
                 (link.told.is_some() || !self.mesh.is_full())
                     && link.exchange.asked_round.is_none_or(|asked| asked + ASKED_AGAIN <= round)
@@ -173,7 +173,7 @@ impl Node {
 
     pub(super) fn handle_beat(
         &mut self,
-        from: &ReplicaId,
+        from: &IncarnationId,
         beat: &Beat,
         now: Instant,
     ) -> Result<(), MessageError> {
@@ -201,7 +201,7 @@ impl Node {
     }
 
     /// Answers each kind of request at most once a round for each peer, because the answers are long.
-    pub(super) fn handle_ask(&mut self, from: &ReplicaId, ask: &Ask, now: Instant) {
+    pub(super) fn handle_ask(&mut self, from: &IncarnationId, ask: &Ask, now: Instant) {
         let round = self.digest_round;
         let Some(super::Link { exchange, told, .. }) = self.links.get_mut(from) else { return };
         if let Some(told) = told.as_mut().filter(|_| !ask.everything) {
@@ -227,7 +227,7 @@ impl Node {
         self.outbox.push_back((from.clone(), Outgoing::Message(Message::Digest(digest))));
     }
 
-    pub(super) fn ask_everything(&mut self, peer: &ReplicaId) {
+    pub(super) fn ask_everything(&mut self, peer: &IncarnationId) {
         let round = self.digest_round;
         let Some(link) = self.links.get_mut(peer) else { return };
         link.exchange.asked_round = Some(round);
@@ -239,7 +239,8 @@ impl Node {
 
 /// Returns whether a digest has all lanes: then it names every incarnation to which its sender reports a link.
 pub(super) fn is_complete(hello: &Digest) -> bool {
-    let named: BTreeSet<&ReplicaId> = hello.applied.iter().map(|(replica, _)| replica).collect();
+    let named: BTreeSet<&IncarnationId> =
+        hello.applied.iter().map(|(incarnation_id, _)| incarnation_id).collect();
     hello.links.iter().all(|link| named.contains(&link.peer))
 }
 
@@ -261,7 +262,7 @@ impl BeatState {
 
     /// Notes the links to report from now on, and returns the changes.
     fn beat(&mut self, report: &[LinkReport]) -> Beat {
-        let links: BTreeMap<ReplicaId, bool> =
+        let links: BTreeMap<IncarnationId, bool> =
             report.iter().map(|link| (link.peer.clone(), link.mutual)).collect();
         let before = std::mem::replace(&mut self.links, links);
         beat_between(&before, &self.links)
@@ -269,9 +270,13 @@ impl BeatState {
 }
 
 /// Returns the changes from one report of links to another.
-pub(super) fn beat_between(before: &BTreeMap<ReplicaId, bool>, after: &BTreeMap<ReplicaId, bool>) -> Beat {
-    let sum =
-        |links: &BTreeMap<ReplicaId, bool>| report_hash(links.iter().map(|(peer, mutual)| (peer, *mutual)));
+pub(super) fn beat_between(
+    before: &BTreeMap<IncarnationId, bool>,
+    after: &BTreeMap<IncarnationId, bool>,
+) -> Beat {
+    let sum = |links: &BTreeMap<IncarnationId, bool>| {
+        report_hash(links.iter().map(|(peer, mutual)| (peer, *mutual)))
+    };
     let changed = after.iter().filter(|(peer, mutual)| before.get(peer) != Some(mutual));
     Beat {
         changed: changed.map(|(peer, mutual)| LinkReport { peer: peer.clone(), mutual: *mutual }).collect(),
@@ -288,19 +293,19 @@ mod tests {
 
     use super::*;
     use crate::config::Config;
-    use crate::replica::{Incarnation, NodeName};
+    use crate::incarnation_id::{Incarnation, NodeName};
     use crate::{SetSpec, message::ReportHash};
 
-    fn replica(number: usize) -> ReplicaId {
+    fn incarnation_id(number: usize) -> IncarnationId {
         let name = NodeName::parse(&format!("n{number}@host")).unwrap();
-        ReplicaId { name, incarnation: Incarnation(1) }
+        IncarnationId { name, incarnation: Incarnation(1) }
     }
 
     /// A node of a grid, linked to the incarnations 1 to `peers`.
     fn node(peers: usize, now: Instant) -> Node {
         let config = Config { full_mesh_up_to: 1, max_members: 10, ..Config::default() };
-        let mut node = Node::new(config, replica(0), &[SetSpec::plain("routes")], now);
-        for peer in (1..=peers).map(replica) {
+        let mut node = Node::new(config, incarnation_id(0), &[SetSpec::plain("routes")], now);
+        for peer in (1..=peers).map(incarnation_id) {
             let hello = Hello { applied: vec![(peer.clone(), Vec::new())], ..Hello::default() };
             assert!(node.handle_link_up(peer.clone(), hello, now));
         }
@@ -309,7 +314,7 @@ mod tests {
         node
     }
 
-    fn sent(node: &mut Node) -> Vec<(ReplicaId, Message)> {
+    fn sent(node: &mut Node) -> Vec<(IncarnationId, Message)> {
         std::iter::from_fn(|| node.poll_transmit()).collect()
     }
 
@@ -322,12 +327,12 @@ mod tests {
         assert_eq!(hash(&links), ReportHash::default());
         let mut refused = None;
         for number in 2..200 {
-            let link = LinkReport { peer: replica(number), mutual: true };
+            let link = LinkReport { peer: incarnation_id(number), mutual: true };
             let before = hash(&links);
             links.push(link.clone());
             let beat =
                 Beat { before, changed: vec![link], gone: Vec::new(), after: hash(&links), spare: false };
-            if node.handle_message(&replica(1), Message::Beat(beat), now).is_err() {
+            if node.handle_message(&incarnation_id(1), Message::Beat(beat), now).is_err() {
                 refused = Some(number);
                 break;
             }
@@ -341,7 +346,7 @@ mod tests {
         let mut node = node(2, now);
         sent(&mut node);
         for everything in [true, false, true, false] {
-            node.handle_message(&replica(1), Message::Ask(Ask { everything }), now).unwrap();
+            node.handle_message(&incarnation_id(1), Message::Ask(Ask { everything }), now).unwrap();
         }
         let lengths: Vec<usize> = sent(&mut node)
             .into_iter()
@@ -359,7 +364,7 @@ mod tests {
         let start = Instant::now();
         let mut node = node(4, start);
         let rounds = node.config.full_digest_every * FULL_DIGESTS_SAVED * 4;
-        let mut told: BTreeSet<ReplicaId> = BTreeSet::new();
+        let mut told: BTreeSet<IncarnationId> = BTreeSet::new();
         sent(&mut node);
         // No lane changes, so after a few rounds only full digests name them.
         for round in 1..=rounds + 1 {
@@ -367,7 +372,7 @@ mod tests {
                 + node.config.digest_interval * u32::try_from(round).unwrap()
                 + Duration::from_millis(1);
             for peer in 1..=4 {
-                node.handle_pong(&replica(peer), Duration::ZERO, now);
+                node.handle_pong(&incarnation_id(peer), Duration::ZERO, now);
             }
             node.handle_tick(now);
             for (peer, message) in sent(&mut node) {

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, VecDeque};
 
-use crate::replica::{Incarnation, NodeName, ReplicaId};
+use crate::incarnation_id::{Incarnation, IncarnationId, NodeName};
 
 /// The dropped incarnations: the highest one of each name.
 #[derive(Debug)]
@@ -25,14 +25,14 @@ impl Departed {
         Departed { by_name: BTreeMap::new(), order: VecDeque::new(), max }
     }
 
-    pub fn insert(&mut self, replica: &ReplicaId, reason: DropReason) {
-        let entry = (replica.incarnation, reason);
-        match self.by_name.get_mut(&replica.name) {
-            Some(before) if before.0 > replica.incarnation => return,
+    pub fn insert(&mut self, incarnation_id: &IncarnationId, reason: DropReason) {
+        let entry = (incarnation_id.incarnation, reason);
+        match self.by_name.get_mut(&incarnation_id.name) {
+            Some(before) if before.0 > incarnation_id.incarnation => return,
             Some(before) => *before = entry,
             None => {
-                self.by_name.insert(replica.name.clone(), entry);
-                self.order.push_back(replica.name.clone());
+                self.by_name.insert(incarnation_id.name.clone(), entry);
+                self.order.push_back(incarnation_id.name.clone());
             }
         }
         if self.order.len() > self.max
@@ -43,42 +43,44 @@ impl Departed {
     }
 
     /// Returns whether the incarnation, or a later one with its name, was dropped.
-    pub fn contains(&self, replica: &ReplicaId) -> bool {
-        self.by_name.get(&replica.name).is_some_and(|(incarnation, _)| *incarnation >= replica.incarnation)
+    pub fn contains(&self, incarnation_id: &IncarnationId) -> bool {
+        self.by_name
+            .get(&incarnation_id.name)
+            .is_some_and(|(incarnation, _)| *incarnation >= incarnation_id.incarnation)
     }
 
-    /// Returns the number of the dropped incarnation with this name, if it is later than `replica`.
-    pub fn later_than(&self, replica: &ReplicaId) -> Option<Incarnation> {
-        let (incarnation, _) = self.by_name.get(&replica.name)?;
-        (*incarnation > replica.incarnation).then_some(*incarnation)
+    /// Returns the number of the dropped incarnation with this name, if it is later than `incarnation_id`.
+    pub fn later_than(&self, incarnation_id: &IncarnationId) -> Option<Incarnation> {
+        let (incarnation, _) = self.by_name.get(&incarnation_id.name)?;
+        (*incarnation > incarnation_id.incarnation).then_some(*incarnation)
     }
 
-    /// Returns the incarnation with this name that was dropped for being dead too long, if it is `replica` or a later
+    /// Returns the incarnation with this name that was dropped for being dead too long, if it is `incarnation_id` or a later
     /// one.
-    pub fn forgotten(&self, replica: &ReplicaId) -> Option<ReplicaId> {
-        let (incarnation, departure) = *self.by_name.get(&replica.name)?;
-        let fits = departure == DropReason::Forgotten && incarnation >= replica.incarnation;
-        fits.then(|| ReplicaId { name: replica.name.clone(), incarnation })
+    pub fn forgotten(&self, incarnation_id: &IncarnationId) -> Option<IncarnationId> {
+        let (incarnation, departure) = *self.by_name.get(&incarnation_id.name)?;
+        let fits = departure == DropReason::Forgotten && incarnation >= incarnation_id.incarnation;
+        fits.then(|| IncarnationId { name: incarnation_id.name.clone(), incarnation })
     }
 
     /// Returns whether exactly this incarnation was dropped for being dead too long.
-    pub fn is_forgotten(&self, replica: &ReplicaId) -> bool {
-        self.by_name.get(&replica.name) == Some(&(replica.incarnation, DropReason::Forgotten))
+    pub fn is_forgotten(&self, incarnation_id: &IncarnationId) -> bool {
+        self.by_name.get(&incarnation_id.name) == Some(&(incarnation_id.incarnation, DropReason::Forgotten))
     }
 
     /// Returns whether the incarnation, or a later one with its name, has left for good.
-    pub fn has_left(&self, replica: &ReplicaId) -> bool {
-        let last = self.by_name.get(&replica.name);
+    pub fn has_left(&self, incarnation_id: &IncarnationId) -> bool {
+        let last = self.by_name.get(&incarnation_id.name);
         last.is_some_and(|(incarnation, departure)| {
-            *departure == DropReason::Left && *incarnation >= replica.incarnation
+            *departure == DropReason::Left && *incarnation >= incarnation_id.incarnation
         })
     }
 
     /// Returns the incarnations that left for good, the latest first.
-    pub fn left(&self) -> impl Iterator<Item = ReplicaId> {
+    pub fn left(&self) -> impl Iterator<Item = IncarnationId> {
         self.order.iter().rev().filter_map(|name| match self.by_name.get(name)? {
             (incarnation, DropReason::Left) => {
-                Some(ReplicaId { name: name.clone(), incarnation: *incarnation })
+                Some(IncarnationId { name: name.clone(), incarnation: *incarnation })
             }
             _ => None,
         })
@@ -90,35 +92,35 @@ impl Departed {
 #[derive(Debug, Default)]
 pub(super) struct Revoked {
     /// Each with whether its heartbeats arrive here.
-    replicas: BTreeMap<ReplicaId, bool>,
+    incarnation_ids: BTreeMap<IncarnationId, bool>,
 }
 
 impl Revoked {
-    pub fn insert(&mut self, forgotten: &ReplicaId) {
-        self.replicas.entry(forgotten.clone()).or_default();
+    pub fn insert(&mut self, forgotten: &IncarnationId) {
+        self.incarnation_ids.entry(forgotten.clone()).or_default();
     }
 
     /// Notes that heartbeats of an incarnation that was forgotten here arrive again.
-    pub fn mark_heard(&mut self, forgotten: ReplicaId) {
-        self.replicas.insert(forgotten, true);
+    pub fn mark_heard(&mut self, forgotten: IncarnationId) {
+        self.incarnation_ids.insert(forgotten, true);
     }
 
     /// Notes that no heartbeats of the incarnation arrive.
-    pub fn mark_silent(&mut self, replica: &ReplicaId) {
-        if let Some(beats) = self.replicas.get_mut(replica) {
+    pub fn mark_silent(&mut self, incarnation_id: &IncarnationId) {
+        if let Some(beats) = self.incarnation_ids.get_mut(incarnation_id) {
             *beats = false;
         }
     }
 
     pub fn remove_name(&mut self, name: &NodeName) {
-        self.replicas.retain(|replica, _| replica.name != *name);
+        self.incarnation_ids.retain(|incarnation_id, _| incarnation_id.name != *name);
     }
 
-    pub fn retain(&mut self, keep: impl Fn(&ReplicaId, bool) -> bool) {
-        self.replicas.retain(|replica, beats| keep(replica, *beats));
+    pub fn retain(&mut self, keep: impl Fn(&IncarnationId, bool) -> bool) {
+        self.incarnation_ids.retain(|incarnation_id, beats| keep(incarnation_id, *beats));
     }
 
-    pub fn iter(&self) -> impl Iterator<Item = &ReplicaId> {
-        self.replicas.keys()
+    pub fn iter(&self) -> impl Iterator<Item = &IncarnationId> {
+        self.incarnation_ids.keys()
     }
 }

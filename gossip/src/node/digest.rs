@@ -7,8 +7,8 @@ use super::{Node, Outgoing};
 use crate::delta::SetId;
 use crate::event::RestartReason;
 use crate::head::Head;
+use crate::incarnation_id::IncarnationId;
 use crate::message::{Digest, Hello, LinkReport, Message, MessageError};
-use crate::replica::ReplicaId;
 
 /// Most departed incarnations in one digest. Repeating more of them in every round is not worth its cost.
 pub(super) const MAX_LEFT: usize = 256;
@@ -37,11 +37,14 @@ impl Node {
     /// all lanes.
     pub(super) fn digest(&self, since: u64, links: Vec<LinkReport>) -> Digest {
         // Only a full digest names lanes to which nothing was ever written.
-        let heads = |replica| self.heads_of(replica, since == 0);
+        let heads = |incarnation_id| self.heads_of(incarnation_id, since == 0);
         let others = self.members.iter().filter(|(_, member)| member.changed_round() >= since);
-        let replicas = std::iter::once(&self.me).chain(others.map(|(replica, _)| replica));
+        let incarnation_ids =
+            std::iter::once(&self.me).chain(others.map(|(incarnation_id, _)| incarnation_id));
         Digest {
-            applied: replicas.map(|replica| (replica.clone(), heads(replica))).collect(),
+            applied: incarnation_ids
+                .map(|incarnation_id| (incarnation_id.clone(), heads(incarnation_id)))
+                .collect(),
             links,
             left: if since == 0 { self.departed.left().take(MAX_LEFT).collect() } else { Vec::new() },
             forgotten: self.revoked.iter().cloned().collect(),
@@ -49,12 +52,13 @@ impl Node {
     }
 
     /// Returns the heads of an incarnation's lanes. A lane counts as empty only if its owner has said so.
-    pub(super) fn heads_of(&self, replica: &ReplicaId, with_empty: bool) -> Vec<(SetId, Head)> {
-        let is_empty =
-            |set| with_empty && self.members.get(replica).is_none_or(|member| member.is_said_empty(set));
+    pub(super) fn heads_of(&self, incarnation_id: &IncarnationId, with_empty: bool) -> Vec<(SetId, Head)> {
+        let is_empty = |set| {
+            with_empty && self.members.get(incarnation_id).is_none_or(|member| member.is_said_empty(set))
+        };
         let heads = self
             .set_ids()
-            .map(|set| (set, self.lane(set, replica).map_or(Head::default(), |lane| lane.head())));
+            .map(|set| (set, self.lane(set, incarnation_id).map_or(Head::default(), |lane| lane.head())));
         heads.filter(|(set, head)| head.seq > 0 || is_empty(*set)).collect()
     }
 
@@ -80,9 +84,9 @@ impl Node {
     }
 
     /// Tells a new peer what the greeting could not say yet: that the link is up, and whether the peer was forgotten.
-    pub(super) fn greet(&mut self, peer: &ReplicaId, now: Instant) {
+    pub(super) fn greet(&mut self, peer: &IncarnationId, now: Instant) {
         let mut digest = self.digest(self.recent_round(), self.graph.report(now));
-        if !digest.applied.iter().any(|(replica, _)| replica == peer) {
+        if !digest.applied.iter().any(|(incarnation_id, _)| incarnation_id == peer) {
             let heads = self.set_ids().filter_map(|set| Some((set, self.lane(set, peer)?.head())));
             digest.applied.push((peer.clone(), heads.collect()));
         }
@@ -92,7 +96,7 @@ impl Node {
 
     pub(super) fn handle_digest(
         &mut self,
-        from: &ReplicaId,
+        from: &IncarnationId,
         digest: &Digest,
         now: Instant,
     ) -> Result<(), MessageError> {
@@ -119,34 +123,40 @@ impl Node {
         Ok(())
     }
 
-    pub(super) fn merge_digest(&mut self, from: &ReplicaId, digest: &Digest, now: Instant) {
+    pub(super) fn merge_digest(&mut self, from: &IncarnationId, digest: &Digest, now: Instant) {
         let is_quiet = self.is_quiet(from);
-        for replica in &digest.left {
-            self.handle_left(replica, now);
+        for incarnation_id in &digest.left {
+            self.handle_left(incarnation_id, now);
         }
-        for replica in &digest.forgotten {
-            self.handle_revoked(replica);
+        for incarnation_id in &digest.forgotten {
+            self.handle_revoked(incarnation_id);
         }
-        let own = digest.applied.iter().find(|(replica, _)| replica == from);
+        let own = digest.applied.iter().find(|(incarnation_id, _)| incarnation_id == from);
         let own: Vec<(SetId, u64)> = own
             .map(|(_, heads)| heads.iter().map(|(set, head)| (*set, head.seq)).collect())
             .unwrap_or_default();
-        for (replica, heads) in &digest.applied {
-            let admitted = self.admit(replica, now);
+        for (incarnation_id, heads) in &digest.applied {
+            let admitted = self.admit(incarnation_id, now);
             // An incarnation that the peer reaches counts as alive from now on, not from the next review on, because
             // changes wait for its lane.
-            if self.members.get(replica).is_some_and(|member| member.state.is_none()) {
-                self.review_member(replica, now);
+            if self.members.get(incarnation_id).is_some_and(|member| member.state.is_none()) {
+                self.review_member(incarnation_id, now);
             }
             for (set, head) in heads {
                 if usize::from(set.0) >= self.sets.len() {
                     self.counters.unknown_set += 1;
                     continue;
                 }
-                if admitted && replica != &self.me {
-                    self.note_head(*set, replica, *head, replica == from || is_quiet && head.seq == 0, now);
+                if admitted && incarnation_id != &self.me {
+                    self.note_head(
+                        *set,
+                        incarnation_id,
+                        *head,
+                        incarnation_id == from || is_quiet && head.seq == 0,
+                        now,
+                    );
                 }
-                self.peer_applied(from, *set, replica, head.seq, &own, now);
+                self.peer_applied(from, *set, incarnation_id, head.seq, &own, now);
             }
         }
         self.settle_all(now);
@@ -154,16 +164,16 @@ impl Node {
 
     /// Handles the news that another node has forgotten a node up to this incarnation, and that it has returned with
     /// this one or an earlier one.
-    pub(super) fn handle_revoked(&mut self, replica: &ReplicaId) {
-        if !self.is_credible(replica) {
+    pub(super) fn handle_revoked(&mut self, incarnation_id: &IncarnationId) {
+        if !self.is_credible(incarnation_id) {
             return;
         }
-        if replica.name == self.me.name {
-            if replica.incarnation >= self.me.incarnation {
-                self.ask_restart(RestartReason::Forgotten, replica.incarnation);
+        if incarnation_id.name == self.me.name {
+            if incarnation_id.incarnation >= self.me.incarnation {
+                self.ask_restart(RestartReason::Forgotten, incarnation_id.incarnation);
             }
-        } else if self.incarnations(&replica.name).any(|(known, _)| known <= replica) {
-            self.revoked.insert(replica);
+        } else if self.incarnations(&incarnation_id.name).any(|(known, _)| known <= incarnation_id) {
+            self.revoked.insert(incarnation_id);
         }
     }
 }

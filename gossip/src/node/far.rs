@@ -10,8 +10,8 @@ use serde::{Deserialize, Serialize};
 
 use super::Node;
 use crate::delta::SetId;
+use crate::incarnation_id::{IncarnationId, NodeName};
 use crate::message::Ack;
-use crate::replica::{NodeName, ReplicaId};
 
 /// The time between two requests for acknowledgements that let tombstones go.
 const ASK_EVERY: Duration = Duration::from_secs(120);
@@ -36,17 +36,17 @@ pub(super) struct Far {
 
 impl Node {
     /// Notes that a member is in another site.
-    pub fn set_far(&mut self, replica: &ReplicaId) {
+    pub fn set_far(&mut self, incarnation_id: &IncarnationId) {
         let sets = self.sets.len();
-        if let Some(member) = self.members.get_mut(replica).filter(|member| member.far.is_none()) {
+        if let Some(member) = self.members.get_mut(incarnation_id).filter(|member| member.far.is_none()) {
             member.far = Some(Far { wanted: vec![0; sets], asked: vec![0; sets] });
             self.mesh_stale = true;
         }
     }
 
     /// Returns whether a member is known to be in another site.
-    pub fn is_far(&self, replica: &ReplicaId) -> bool {
-        self.members.get(replica).is_some_and(|member| member.far.is_some())
+    pub fn is_far(&self, incarnation_id: &IncarnationId) -> bool {
+        self.members.get(incarnation_id).is_some_and(|member| member.far.is_some())
     }
 
     /// Lets [`Node::await_settled`] wait for members in other sites, too.
@@ -65,7 +65,7 @@ impl Node {
     }
 
     /// Handles a message that the application has carried from a member.
-    pub fn handle_far_message(&mut self, from: &ReplicaId, message: FarMessage, now: Instant) {
+    pub fn handle_far_message(&mut self, from: &IncarnationId, message: FarMessage, now: Instant) {
         match message {
             _ if !self.is_far(from) => self.handle_path_message(from, message, now),
             FarMessage::Ask(set, seq) if self.line_sets.contains(set) => {
@@ -82,7 +82,7 @@ impl Node {
     }
 
     /// Returns the next message that the application is to carry to a member.
-    pub fn poll_far_message(&mut self) -> Option<(ReplicaId, FarMessage)> {
+    pub fn poll_far_message(&mut self) -> Option<(IncarnationId, FarMessage)> {
         self.far_outbox.pop_front()
     }
 
@@ -92,28 +92,31 @@ impl Node {
     }
 
     /// Acknowledges a member's lane if it has asked for that, and the lane has come so far.
-    pub(super) fn answer_far(&mut self, set: SetId, replica: &ReplicaId) {
-        let seq = self.lane(set, replica).map_or(0, |lane| lane.head().seq);
-        let Some(far) = self.members.get_mut(replica).and_then(|member| member.far.as_mut()) else { return };
+    pub(super) fn answer_far(&mut self, set: SetId, incarnation_id: &IncarnationId) {
+        let seq = self.lane(set, incarnation_id).map_or(0, |lane| lane.head().seq);
+        let Some(far) = self.members.get_mut(incarnation_id).and_then(|member| member.far.as_mut()) else {
+            return;
+        };
         if (1..=seq).contains(&far.wanted[usize::from(set.0)]) {
             far.wanted[usize::from(set.0)] = 0;
             let heads =
                 self.heads().into_iter().filter(|(set, head)| head.seq > 0 && self.line_sets.contains(*set));
             let heads = heads.map(|(set, head)| (set, head.seq)).collect();
-            let ack = Ack { set, replica: replica.clone(), seq, by: self.me.clone(), heads };
-            self.far_outbox.push_back((replica.clone(), FarMessage::Ack(ack)));
+            let ack = Ack { set, replica: incarnation_id.clone(), seq, by: self.me.clone(), heads };
+            self.far_outbox.push_back((incarnation_id.clone(), FarMessage::Ack(ack)));
         }
     }
 
     /// Asks the live members in other sites that have not acknowledged `seq`, unless they were asked and `again` is false.
     pub(super) fn ask_far(&mut self, set: SetId, seq: u64, again: bool) {
-        for (replica, member) in self.members.iter_mut().filter(|(_, it)| it.is_live() && it.acked(set) < seq)
+        for (incarnation_id, member) in
+            self.members.iter_mut().filter(|(_, it)| it.is_live() && it.acked(set) < seq)
         {
             let Some(asked) = member.far.as_mut().map(|far| &mut far.asked[usize::from(set.0)]) else {
                 continue;
             };
             if std::mem::replace(asked, seq) != seq || again {
-                self.far_outbox.push_back((replica.clone(), FarMessage::Ask(set, seq)));
+                self.far_outbox.push_back((incarnation_id.clone(), FarMessage::Ask(set, seq)));
             }
         }
     }

@@ -12,8 +12,8 @@ use super::Node;
 use super::slot::Versions;
 use crate::delta::{Delta, Frontier, SetId};
 use crate::head::Head;
+use crate::incarnation_id::IncarnationId;
 use crate::message::{Digest, Message, MessageError};
-use crate::replica::ReplicaId;
 
 /// Size of one delta on a WAN link, in bytes.
 const DELTA_BYTES: usize = 64 << 10;
@@ -24,7 +24,7 @@ const ARRIVES_WITHIN: Duration = Duration::from_secs(5);
 /// How long a request on a WAN link may stay unanswered. A WAN link loses nothing, so it is only slow.
 pub(super) const PULL_TIMEOUT: Duration = Duration::from_secs(60);
 
-type LaneId = (SetId, ReplicaId);
+type LaneId = (SetId, IncarnationId);
 
 /// The sets that cross WAN links. All others stay within their site.
 #[derive(Clone, Debug, Default)]
@@ -46,11 +46,11 @@ pub(super) struct Line {
     /// The lanes to push, and those whose further pieces the other end requests.
     due: BTreeSet<LaneId>,
     suspended: BTreeSet<LaneId>,
-    unpushed: BTreeSet<ReplicaId>,
+    unpushed: BTreeSet<IncarnationId>,
     unannounced: BTreeSet<LaneId>,
     announce_at: Option<Instant>,
     /// The incarnations that have left, and those that are forgotten and back, as last sent.
-    told: (Vec<ReplicaId>, Vec<ReplicaId>),
+    told: (Vec<IncarnationId>, Vec<IncarnationId>),
     has_departures: bool,
 }
 
@@ -79,7 +79,7 @@ impl Node {
 
     /// Handles a new WAN link to `peer`, which replaces any other to it. Returns `false` if there is no room for the
     /// peer.
-    pub fn handle_line_up(&mut self, peer: ReplicaId, now: Instant) -> bool {
+    pub fn handle_line_up(&mut self, peer: IncarnationId, now: Instant) -> bool {
         self.handle_line_down(&peer, now);
         let line = Line {
             has: Versions::new(self.sets.len(), &self.slots),
@@ -105,7 +105,7 @@ impl Node {
     }
 
     /// Handles the end of the WAN link to `peer`.
-    pub fn handle_line_down(&mut self, peer: &ReplicaId, now: Instant) {
+    pub fn handle_line_down(&mut self, peer: &IncarnationId, now: Instant) {
         self.stir(now);
         if self.lines.remove(peer).is_some() {
             self.outbox.retain(|(to, _)| to != peer);
@@ -114,12 +114,17 @@ impl Node {
     }
 
     /// Says which incarnations' lanes reach `peer` on another way than its WAN link.
-    pub fn set_unpushed(&mut self, peer: &ReplicaId, replicas: BTreeSet<ReplicaId>, now: Instant) {
+    pub fn set_unpushed(
+        &mut self,
+        peer: &IncarnationId,
+        incarnation_ids: BTreeSet<IncarnationId>,
+        now: Instant,
+    ) {
         let sets: Vec<SetId> = self.crossing_sets().collect();
         let Some(line) = self.lines.get_mut(peer) else { return };
-        let former = std::mem::replace(&mut line.unpushed, replicas);
-        for replica in former.difference(&line.unpushed.clone()) {
-            sets.iter().for_each(|set| line.offer((*set, replica.clone()), now));
+        let former = std::mem::replace(&mut line.unpushed, incarnation_ids);
+        for incarnation_id in former.difference(&line.unpushed.clone()) {
+            sets.iter().for_each(|set| line.offer((*set, incarnation_id.clone()), now));
         }
     }
 
@@ -127,7 +132,7 @@ impl Node {
     /// link.
     pub fn handle_line_message(
         &mut self,
-        from: &ReplicaId,
+        from: &IncarnationId,
         message: Message,
         now: Instant,
     ) -> Result<(), MessageError> {
@@ -135,9 +140,10 @@ impl Node {
         let Some(line) = self.lines.get_mut(from) else { return Err(MessageError::NotLinked(from.clone())) };
         match message {
             Message::Delta(delta) if self.line_sets.contains(delta.set) => {
-                let (set, replica, version) = (delta.set, delta.replica.clone(), delta.interval.to.version);
-                self.admit(&replica, now);
-                self.note_line_has(from, set, &replica, version);
+                let (set, incarnation_id, version) =
+                    (delta.set, delta.replica.clone(), delta.interval.to.version);
+                self.admit(&incarnation_id, now);
+                self.note_line_has(from, set, &incarnation_id, version);
                 self.handle_delta(from, delta, now)
             }
             Message::Pull(pull) if pull.from.covered > pull.from.version => {
@@ -161,7 +167,7 @@ impl Node {
     }
 
     /// Returns the other ends of the WAN links for which [`Node::poll_line`] may have a message.
-    pub fn lines_with_work(&self, now: Instant) -> impl Iterator<Item = &ReplicaId> {
+    pub fn lines_with_work(&self, now: Instant) -> impl Iterator<Item = &IncarnationId> {
         let has_work = move |line: &Line| {
             let is_due = line.announce_at.is_some_and(|at| at <= now) || line.has_departures;
             !line.has_greeted || line.is_greeted && (is_due || !line.asked.is_empty() || !line.due.is_empty())
@@ -176,7 +182,7 @@ impl Node {
 
     /// Returns the next urgent message for the WAN link to `peer`, or the next other one. Requests of this node come
     /// from [`Node::poll_transmit`].
-    pub fn poll_line(&mut self, peer: &ReplicaId, is_urgent: bool, now: Instant) -> Option<Message> {
+    pub fn poll_line(&mut self, peer: &IncarnationId, is_urgent: bool, now: Instant) -> Option<Message> {
         let line = self.lines.get_mut(peer)?;
         if is_urgent && !std::mem::replace(&mut line.has_greeted, true) {
             return Some(Message::Digest(Arc::new(self.line_digest(self.crossing_lanes()))));
@@ -191,10 +197,16 @@ impl Node {
     }
 
     /// Notes that a lane has changed here.
-    pub(super) fn offer_on_lines(&mut self, set: SetId, replica: &ReplicaId, from: &ReplicaId, now: Instant) {
+    pub(super) fn offer_on_lines(
+        &mut self,
+        set: SetId,
+        incarnation_id: &IncarnationId,
+        from: &IncarnationId,
+        now: Instant,
+    ) {
         if !self.lines.is_empty() && self.line_sets.contains(set) {
             let others = self.lines.iter_mut().filter(|(peer, _)| *peer != from);
-            others.for_each(|(_, line)| line.offer((set, replica.clone()), now));
+            others.for_each(|(_, line)| line.offer((set, incarnation_id.clone()), now));
         }
     }
 
@@ -207,7 +219,7 @@ impl Node {
         }
     }
 
-    pub(super) fn departures(&self) -> (Vec<ReplicaId>, Vec<ReplicaId>) {
+    pub(super) fn departures(&self) -> (Vec<IncarnationId>, Vec<IncarnationId>) {
         (self.departed.left().take(super::digest::MAX_LEFT).collect(), self.revoked.iter().cloned().collect())
     }
 
@@ -216,30 +228,32 @@ impl Node {
     }
 
     fn crossing_lanes(&self) -> BTreeSet<LaneId> {
-        let replicas = self.members.keys().chain([&self.me]);
-        replicas.flat_map(|replica| self.crossing_sets().map(move |set| (set, replica.clone()))).collect()
+        let incarnation_ids = self.members.keys().chain([&self.me]);
+        incarnation_ids
+            .flat_map(|incarnation_id| self.crossing_sets().map(move |set| (set, incarnation_id.clone())))
+            .collect()
     }
 
-    fn note_line_has(&mut self, peer: &ReplicaId, set: SetId, replica: &ReplicaId, seq: u64) {
-        if let Some((slot, line)) = self.slot(replica).zip(self.lines.get_mut(peer)) {
+    fn note_line_has(&mut self, peer: &IncarnationId, set: SetId, incarnation_id: &IncarnationId, seq: u64) {
+        if let Some((slot, line)) = self.slot(incarnation_id).zip(self.lines.get_mut(peer)) {
             line.has.raise(set, slot, seq);
         }
     }
 
-    fn merge_line_digest(&mut self, from: &ReplicaId, digest: &Digest, now: Instant) {
-        digest.left.iter().for_each(|replica| self.handle_left(replica, now));
-        digest.forgotten.iter().for_each(|replica| self.handle_revoked(replica));
-        for (replica, heads) in &digest.applied {
-            self.admit(replica, now);
+    fn merge_line_digest(&mut self, from: &IncarnationId, digest: &Digest, now: Instant) {
+        digest.left.iter().for_each(|incarnation_id| self.handle_left(incarnation_id, now));
+        digest.forgotten.iter().for_each(|incarnation_id| self.handle_revoked(incarnation_id));
+        for (incarnation_id, heads) in &digest.applied {
+            self.admit(incarnation_id, now);
             for (set, Head { seq, .. }) in heads.iter().copied() {
                 if !self.line_sets.contains(set) {
                     continue;
                 }
-                self.note_line_has(from, set, replica, seq);
-                let applied = self.lane(set, replica).map_or(0, |lane| lane.head().seq);
-                if let Some(member) = self.members.get_mut(replica).filter(|_| seq > applied) {
+                self.note_line_has(from, set, incarnation_id, seq);
+                let applied = self.lane(set, incarnation_id).map_or(0, |lane| lane.head().seq);
+                if let Some(member) = self.members.get_mut(incarnation_id).filter(|_| seq > applied) {
                     member.heard(set, seq, applied, now);
-                    self.want(set, replica, now + ARRIVES_WITHIN);
+                    self.want(set, incarnation_id, now + ARRIVES_WITHIN);
                 }
             }
         }
@@ -253,7 +267,7 @@ impl Node {
     }
 
     /// Returns the next answer or push of a set.
-    fn next_line_delta(&mut self, peer: &ReplicaId, set: SetId) -> Option<Delta> {
+    fn next_line_delta(&mut self, peer: &IncarnationId, set: SetId) -> Option<Delta> {
         loop {
             let line = self.lines.get_mut(peer)?;
             let asked = line.asked.keys().find(|lane| lane.0 == set);
@@ -279,7 +293,7 @@ impl Node {
         }
     }
 
-    fn next_line_digest(&mut self, peer: &ReplicaId, now: Instant) -> Option<Message> {
+    fn next_line_digest(&mut self, peer: &IncarnationId, now: Instant) -> Option<Message> {
         let line = self.lines.get_mut(peer)?;
         let lanes = line.announce_at.take_if(|at| *at <= now).map(|_| std::mem::take(&mut line.unannounced));
         let has_departures = std::mem::take(&mut line.has_departures);
@@ -288,19 +302,23 @@ impl Node {
             let departures = self.departures();
             let (left, forgotten) =
                 std::mem::replace(&mut self.lines.get_mut(peer)?.told, departures.clone());
-            digest.left = departures.0.into_iter().filter(|replica| !left.contains(replica)).collect();
-            digest.forgotten =
-                departures.1.into_iter().filter(|replica| !forgotten.contains(replica)).collect();
+            digest.left =
+                departures.0.into_iter().filter(|incarnation_id| !left.contains(incarnation_id)).collect();
+            digest.forgotten = departures
+                .1
+                .into_iter()
+                .filter(|incarnation_id| !forgotten.contains(incarnation_id))
+                .collect();
         }
         (digest != Digest::default()).then(|| Message::Digest(Arc::new(digest)))
     }
 
     /// Returns a digest with the sequence numbers of these lanes. Hashes would not compress, and deltas have them.
     fn line_digest(&self, lanes: BTreeSet<LaneId>) -> Digest {
-        let mut applied: BTreeMap<ReplicaId, Vec<(SetId, Head)>> = BTreeMap::new();
-        for (set, replica) in lanes {
-            if let Some(seq @ 1..) = self.lane(set, &replica).map(|lane| lane.head().seq) {
-                applied.entry(replica).or_default().push((set, Head { seq, ..Head::default() }));
+        let mut applied: BTreeMap<IncarnationId, Vec<(SetId, Head)>> = BTreeMap::new();
+        for (set, incarnation_id) in lanes {
+            if let Some(seq @ 1..) = self.lane(set, &incarnation_id).map(|lane| lane.head().seq) {
+                applied.entry(incarnation_id).or_default().push((set, Head { seq, ..Head::default() }));
             }
         }
         Digest { applied: applied.into_iter().collect(), ..Digest::default() }

@@ -14,10 +14,10 @@ use super::turns::Ending;
 use crate::delta::SetId;
 use crate::event::{Event, RestartReason};
 use crate::head::Head;
+use crate::incarnation_id::{Incarnation, IncarnationId, NodeName};
 use crate::lane::Change;
 use crate::membership::{MemberState, Observation, Status};
 use crate::registers::Registers;
-use crate::replica::{Incarnation, NodeName, ReplicaId};
 use crate::set::ReplicatedSet;
 
 /// The round trips within which the membership has judged a new member.
@@ -233,23 +233,23 @@ impl Node {
 
     fn observe(&mut self, observation: Observation, is_suspected: Option<bool>, now: Instant) {
         self.stir(now);
-        let Observation { replica, alive, status, heads } = observation;
+        let Observation { replica: incarnation_id, alive, status, heads } = observation;
         self.note_pause(now);
-        if replica == self.me {
+        if incarnation_id == self.me {
             return;
         }
         if status == Status::Left {
-            self.handle_left(&replica, now);
+            self.handle_left(&incarnation_id, now);
             return;
         }
-        match self.departed.forgotten(&replica).filter(|_| alive) {
+        match self.departed.forgotten(&incarnation_id).filter(|_| alive) {
             Some(forgotten) => self.revoked.mark_heard(forgotten),
-            None => self.revoked.mark_silent(&replica),
+            None => self.revoked.mark_silent(&incarnation_id),
         }
-        if !self.admit_with(&replica, alive, now) {
+        if !self.admit_with(&incarnation_id, alive, now) {
             return;
         }
-        if let Some(member) = self.members.get_mut(&replica) {
+        if let Some(member) = self.members.get_mut(&incarnation_id) {
             (member.alive, member.is_suspected) = (Some(alive), is_suspected);
             // A node can run again only as another incarnation. So a message that says that it runs is older than
             // its last one.
@@ -259,40 +259,40 @@ impl Node {
         }
         for (set, head) in heads {
             if usize::from(set.0) < self.sets.len() {
-                self.note_head(set, &replica, head, true, now);
+                self.note_head(set, &incarnation_id, head, true, now);
             }
         }
-        self.review_member(&replica, now);
-        self.supersede(&replica.name, now);
+        self.review_member(&incarnation_id, now);
+        self.supersede(&incarnation_id.name, now);
     }
 
     /// Makes the incarnation a member if its lanes may be merged. Returns whether they may.
-    pub(super) fn admit(&mut self, replica: &ReplicaId, now: Instant) -> bool {
-        self.admit_with(replica, false, now)
+    pub(super) fn admit(&mut self, incarnation_id: &IncarnationId, now: Instant) -> bool {
+        self.admit_with(incarnation_id, false, now)
     }
 
     /// Like [`admit`](Node::admit). `alive` says whether heartbeats of the incarnation arrive.
-    fn admit_with(&mut self, replica: &ReplicaId, alive: bool, now: Instant) -> bool {
-        if *replica == self.me || self.members.contains_key(replica) {
+    fn admit_with(&mut self, incarnation_id: &IncarnationId, alive: bool, now: Instant) -> bool {
+        if *incarnation_id == self.me || self.members.contains_key(incarnation_id) {
             return true;
         }
-        let is_connected = self.links.contains_key(replica) || self.lines.contains_key(replica);
-        let linked = is_connected && replica.incarnation <= Incarnation::MAX;
-        if !linked && !self.is_credible(replica) {
+        let is_connected = self.links.contains_key(incarnation_id) || self.lines.contains_key(incarnation_id);
+        let linked = is_connected && incarnation_id.incarnation <= Incarnation::MAX;
+        if !linked && !self.is_credible(incarnation_id) {
             return false;
         }
-        if self.departed.contains(replica) {
-            if is_connected && let Some(forgotten) = self.departed.forgotten(replica) {
+        if self.departed.contains(incarnation_id) {
+            if is_connected && let Some(forgotten) = self.departed.forgotten(incarnation_id) {
                 self.revoked.insert(&forgotten);
             }
             return false;
         }
         // The elements of an earlier start count until everything that the later start began with is here. The later
         // one may have died before any node had that.
-        if let Some(newer) = self.newer_than(replica)
+        if let Some(newer) = self.newer_than(incarnation_id)
             && self.has_all_of(&newer)
             && !self.holds_for(&newer, now)
-            && !self.vouches_for(replica, now)
+            && !self.vouches_for(incarnation_id, now)
             && !(alive && self.is_established(&newer, now))
         {
             return false;
@@ -302,39 +302,43 @@ impl Node {
             return false;
         }
         let member = Member::new(self.slots.take(), self.sets.len(), self.digest_round, now);
-        self.members.insert(replica.clone(), member);
+        self.members.insert(incarnation_id.clone(), member);
         true
     }
 
     /// Returns whether this node believes other nodes that such an incarnation exists or existed.
-    pub(super) fn is_credible(&self, replica: &ReplicaId) -> bool {
-        replica.incarnation <= Incarnation::MAX_HEARSAY
-            || *replica == self.me
-            || self.members.contains_key(replica)
+    pub(super) fn is_credible(&self, incarnation_id: &IncarnationId) -> bool {
+        incarnation_id.incarnation <= Incarnation::MAX_HEARSAY
+            || *incarnation_id == self.me
+            || self.members.contains_key(incarnation_id)
     }
 
     /// Returns whether a live node had an answer of the incarnation lately: this node, the last one on a
     /// [path](Node::handle_paths), or a linked peer that reports the answer and is heard of itself. The report of a
     /// peer that has fallen silent does not count, because the incarnation may have failed together with it.
-    pub fn vouches_for(&self, replica: &ReplicaId, now: Instant) -> bool {
-        let beats = |peer: &ReplicaId| self.members.get(peer).is_some_and(|peer| peer.alive == Some(true));
-        self.graph.answers(replica, now)
-            || self.paths.lead_to(replica)
-            || self.graph.reporters(replica, now).any(|peer| self.graph.answers(peer, now) || beats(peer))
+    pub fn vouches_for(&self, incarnation_id: &IncarnationId, now: Instant) -> bool {
+        let beats =
+            |peer: &IncarnationId| self.members.get(peer).is_some_and(|peer| peer.alive == Some(true));
+        self.graph.answers(incarnation_id, now)
+            || self.paths.lead_to(incarnation_id)
+            || self
+                .graph
+                .reporters(incarnation_id, now)
+                .any(|peer| self.graph.answers(peer, now) || beats(peer))
     }
 
-    /// Returns the newest known incarnation of the node of `replica`, if it is newer than `replica`.
-    fn newer_than(&self, replica: &ReplicaId) -> Option<ReplicaId> {
-        let newest = self.incarnations(&replica.name).last().map(|(replica, _)| replica);
-        let own = (self.me.name == replica.name).then_some(&self.me);
-        newest.max(own).filter(|newest| *newest > replica).cloned()
+    /// Returns the newest known incarnation of the node of `incarnation_id`, if it is newer than `incarnation_id`.
+    fn newer_than(&self, incarnation_id: &IncarnationId) -> Option<IncarnationId> {
+        let newest = self.incarnations(&incarnation_id.name).last().map(|(incarnation_id, _)| incarnation_id);
+        let own = (self.me.name == incarnation_id.name).then_some(&self.me);
+        newest.max(own).filter(|newest| *newest > incarnation_id).cloned()
     }
 
     pub(super) fn incarnations(
         &self,
         name: &NodeName,
-    ) -> impl DoubleEndedIterator<Item = (&ReplicaId, &Member)> {
-        let any = |incarnation| ReplicaId { name: name.clone(), incarnation: Incarnation(incarnation) };
+    ) -> impl DoubleEndedIterator<Item = (&IncarnationId, &Member)> {
+        let any = |incarnation| IncarnationId { name: name.clone(), incarnation: Incarnation(incarnation) };
         self.members.range(any(0)..=any(u64::MAX))
     }
 
@@ -343,13 +347,13 @@ impl Node {
     pub(super) fn note_head(
         &mut self,
         set: SetId,
-        replica: &ReplicaId,
+        incarnation_id: &IncarnationId,
         head: Head,
         is_owner: bool,
         now: Instant,
     ) {
-        let applied = self.lane(set, replica).map_or(Head::default(), |lane| lane.head());
-        let Some(member) = self.members.get_mut(replica) else { return };
+        let applied = self.lane(set, incarnation_id).map_or(Head::default(), |lane| lane.head());
+        let Some(member) = self.members.get_mut(incarnation_id) else { return };
         member.heard(set, head.seq, applied.seq, now);
         if is_owner {
             let said = &mut member.lanes[usize::from(set.0)].said;
@@ -358,67 +362,67 @@ impl Node {
             }
         }
         if head.seq > applied.seq {
-            self.want(set, replica, self.expected_at(replica, now));
+            self.want(set, incarnation_id, self.expected_at(incarnation_id, now));
         } else if is_owner
             && head.seq == applied.seq
             && head.hash != applied.hash
-            && self.sets[usize::from(set.0)].copy_mut(replica).is_some_and(|lane| lane.doubt())
+            && self.sets[usize::from(set.0)].copy_mut(incarnation_id).is_some_and(|lane| lane.doubt())
         {
-            self.diverged(set, replica, now);
+            self.diverged(set, incarnation_id, now);
         }
     }
 
     /// Returns the last incarnation of each name that has left for good, the latest departure first.
-    pub fn left(&self) -> impl Iterator<Item = ReplicaId> {
+    pub fn left(&self) -> impl Iterator<Item = IncarnationId> {
         self.departed.left()
     }
 
     /// Restores the result of [`Node::left`] from an earlier start. Call this before any other input.
-    pub fn restore_left(&mut self, left: &[ReplicaId]) {
-        for replica in left.iter().rev().filter(|replica| replica.name != self.me.name) {
-            self.departed.insert(replica, DropReason::Left);
+    pub fn restore_left(&mut self, left: &[IncarnationId]) {
+        for incarnation_id in left.iter().rev().filter(|incarnation_id| incarnation_id.name != self.me.name) {
+            self.departed.insert(incarnation_id, DropReason::Left);
         }
     }
 
     /// Handles the news that an incarnation has left for good.
-    pub(super) fn handle_left(&mut self, replica: &ReplicaId, now: Instant) {
-        if !self.is_credible(replica) {
+    pub(super) fn handle_left(&mut self, incarnation_id: &IncarnationId, now: Instant) {
+        if !self.is_credible(incarnation_id) {
             return;
         }
-        if replica.name == self.me.name && *replica >= self.me {
+        if incarnation_id.name == self.me.name && *incarnation_id >= self.me {
             // This node is running, but others accept only lanes that are later than the one that has left.
-            self.ask_restart(RestartReason::Outdone, replica.incarnation);
+            self.ask_restart(RestartReason::Outdone, incarnation_id.incarnation);
             return;
         }
         // The incarnation may have returned after it was forgotten, and have left before it began a new lane.
-        if self.departed.is_forgotten(replica) {
-            self.revoked.remove_name(&replica.name);
+        if self.departed.is_forgotten(incarnation_id) {
+            self.revoked.remove_name(&incarnation_id.name);
         }
-        if self.departed.has_left(replica) && !self.members.contains_key(replica) {
+        if self.departed.has_left(incarnation_id) && !self.members.contains_key(incarnation_id) {
             return;
         }
-        self.drop_in_turns(replica, Ending::Left, now);
+        self.drop_in_turns(incarnation_id, Ending::Left, now);
     }
 
     /// Drops an incarnation at once, and remembers why.
-    pub(super) fn end_member(&mut self, replica: &ReplicaId, ending: Ending, now: Instant) {
+    pub(super) fn end_member(&mut self, incarnation_id: &IncarnationId, ending: Ending, now: Instant) {
         match ending {
             Ending::Superseded => self.counters.superseded += 1,
             Ending::Forgotten => {
                 self.counters.forgotten += 1;
-                self.departed.insert(replica, DropReason::Forgotten);
+                self.departed.insert(incarnation_id, DropReason::Forgotten);
             }
-            Ending::Left => return self.drop_left(replica, now),
+            Ending::Left => return self.drop_left(incarnation_id, now),
         }
-        self.drop_member(replica, None, now);
+        self.drop_member(incarnation_id, None, now);
     }
 
     /// Drops an incarnation that has left, and the earlier incarnations of its node.
-    fn drop_left(&mut self, replica: &ReplicaId, now: Instant) {
-        self.departed.insert(replica, DropReason::Left);
-        self.drop_member(replica, Some(MemberState::Left), now);
-        let earlier = self.incarnations(&replica.name).map(|(other, _)| other);
-        let earlier: Vec<ReplicaId> =
+    fn drop_left(&mut self, incarnation_id: &IncarnationId, now: Instant) {
+        self.departed.insert(incarnation_id, DropReason::Left);
+        self.drop_member(incarnation_id, Some(MemberState::Left), now);
+        let earlier = self.incarnations(&incarnation_id.name).map(|(other, _)| other);
+        let earlier: Vec<IncarnationId> =
             earlier.filter(|other| self.has_departed_successor(other, now)).cloned().collect();
         for earlier in earlier {
             self.counters.superseded += 1;
@@ -428,22 +432,22 @@ impl Node {
 
     /// Returns whether a member is not alive and a later start of its node has left. Nodes do not accept elements of
     /// earlier starts once a later one has left, so the elements of a dead earlier one must go everywhere.
-    fn has_departed_successor(&self, replica: &ReplicaId, now: Instant) -> bool {
-        self.departed.has_left(replica)
-            && self.members.get(replica).is_some_and(|member| !member.is_live())
-            && !self.vouches_for(replica, now)
+    fn has_departed_successor(&self, incarnation_id: &IncarnationId, now: Instant) -> bool {
+        self.departed.has_left(incarnation_id)
+            && self.members.get(incarnation_id).is_some_and(|member| !member.is_live())
+            && !self.vouches_for(incarnation_id, now)
     }
 
-    pub(super) fn live_members(&self) -> impl Iterator<Item = (&ReplicaId, &Member)> {
+    pub(super) fn live_members(&self) -> impl Iterator<Item = (&IncarnationId, &Member)> {
         self.members.iter().filter(|(_, member)| member.is_live())
     }
 
-    pub(super) fn review_member(&mut self, replica: &ReplicaId, now: Instant) {
-        let Some(member) = self.members.get(replica) else { return };
+    pub(super) fn review_member(&mut self, incarnation_id: &IncarnationId, now: Instant) {
+        let Some(member) = self.members.get(incarnation_id) else { return };
         let vouched = match member.is_suspected {
             // The next verdict follows a new link within a moment.
-            Some(_) => self.graph.answers(replica, now),
-            None => !member.is_beyond_doubt() && self.vouches_for(replica, now),
+            Some(_) => self.graph.answers(incarnation_id, now),
+            None => !member.is_beyond_doubt() && self.vouches_for(incarnation_id, now),
         };
         let just_unlinked = member
             .unlinked_at
@@ -452,11 +456,11 @@ impl Node {
         let awaits_verdict =
             member.is_live() && now < member.first_seen + VERDICT_ROUND_TRIPS * self.round_trip;
         let state = member.state_now(vouched, just_unlinked || awaits_verdict);
-        self.set_state(replica, state, now);
+        self.set_state(incarnation_id, state, now);
     }
 
-    fn set_state(&mut self, replica: &ReplicaId, to: Option<MemberState>, now: Instant) {
-        let Some(member) = self.members.get_mut(replica) else { return };
+    fn set_state(&mut self, incarnation_id: &IncarnationId, to: Option<MemberState>, now: Instant) {
+        let Some(member) = self.members.get_mut(incarnation_id) else { return };
         let from = std::mem::replace(&mut member.state, to);
         if from == to {
             return;
@@ -468,7 +472,7 @@ impl Node {
         } else {
             member.down_since.get_or_insert(now);
         }
-        self.events.push_back(Event::Member { replica: replica.clone(), from, to });
+        self.events.push_back(Event::Member { replica: incarnation_id.clone(), from, to });
         self.settle_all(now);
     }
 
@@ -476,35 +480,38 @@ impl Node {
     pub(super) fn review(&mut self, now: Instant) {
         let mut before = &self.me.name;
         let mut concerned = Vec::new();
-        for (replica, member) in &self.members {
+        for (incarnation_id, member) in &self.members {
             // For most members, time alone changes nothing.
-            if *before == replica.name
+            if *before == incarnation_id.name
                 || !member.is_beyond_doubt()
                 || member.state != Some(MemberState::Alive)
             {
-                concerned.push(replica.clone());
+                concerned.push(incarnation_id.clone());
             }
-            before = &replica.name;
+            before = &incarnation_id.name;
         }
-        concerned.extend(self.incarnations(&self.me.name).map(|(replica, _)| replica.clone()));
-        for replica in concerned {
-            self.review_member(&replica, now);
-            let Some(member) = self.members.get(&replica) else { continue };
+        concerned.extend(self.incarnations(&self.me.name).map(|(incarnation_id, _)| incarnation_id.clone()));
+        for incarnation_id in concerned {
+            self.review_member(&incarnation_id, now);
+            let Some(member) = self.members.get(&incarnation_id) else { continue };
             if self.forgets && member.down_for(now).is_some_and(|time| time >= self.config.forget_after) {
-                self.forget(&replica, now);
-            } else if self.has_departed_successor(&replica, now) {
+                self.forget(&incarnation_id, now);
+            } else if self.has_departed_successor(&incarnation_id, now) {
                 self.counters.superseded += 1;
-                self.drop_member(&replica, None, now);
+                self.drop_member(&incarnation_id, None, now);
             } else {
-                self.supersede(&replica.name, now);
+                self.supersede(&incarnation_id.name, now);
             }
         }
         let mut revoked = std::mem::take(&mut self.revoked);
         revoked.retain(|forgotten, beats| {
-            let is_meant = |replica: &ReplicaId| replica.name == forgotten.name && replica <= forgotten;
+            let is_meant = |incarnation_id: &IncarnationId| {
+                incarnation_id.name == forgotten.name && incarnation_id <= forgotten
+            };
             let returned = self.departed.is_forgotten(forgotten)
                 && (beats || self.links.keys().chain(self.lines.keys()).any(is_meant));
-            let is_known = || self.incarnations(&forgotten.name).any(|(replica, _)| is_meant(replica));
+            let is_known =
+                || self.incarnations(&forgotten.name).any(|(incarnation_id, _)| is_meant(incarnation_id));
             self.newer_than(forgotten).is_none() && (returned || is_known())
         });
         self.revoked = revoked;
@@ -515,12 +522,13 @@ impl Node {
     /// is kept: then two nodes were given the same name.
     pub(super) fn supersede(&mut self, name: &NodeName, now: Instant) {
         let own = (self.me.name == *name).then_some(&self.me);
-        let known: Vec<&ReplicaId> = self.incarnations(name).map(|(replica, _)| replica).chain(own).collect();
+        let known: Vec<&IncarnationId> =
+            self.incarnations(name).map(|(incarnation_id, _)| incarnation_id).chain(own).collect();
         if known.len() < 2 {
             return;
         }
         let Some(newest) = known.iter().max().map(|newest| (*newest).clone()) else { return };
-        let older: Vec<ReplicaId> = known.into_iter().filter(|older| **older < newest).cloned().collect();
+        let older: Vec<IncarnationId> = known.into_iter().filter(|older| **older < newest).cloned().collect();
         let (complete, is_held) = (self.has_all_of(&newest), self.holds_for(&newest, now));
         // For a while after a restart, other nodes still have answers of the previous incarnation, even if its number
         // is the higher one.
@@ -564,26 +572,27 @@ impl Node {
 
     /// Returns whether the incarnation's elements can take the place of those of earlier incarnations. For this node
     /// itself that is true.
-    pub(super) fn has_all_of(&self, replica: &ReplicaId) -> bool {
-        let applied = |set| self.lane(set, replica).map_or(0, |lane| lane.head().seq);
-        self.members.get(replica).is_none_or(|member| member.is_restored(self.awaited_sets(), applied))
+    pub(super) fn has_all_of(&self, incarnation_id: &IncarnationId) -> bool {
+        let applied = |set| self.lane(set, incarnation_id).map_or(0, |lane| lane.head().seq);
+        self.members.get(incarnation_id).is_none_or(|member| member.is_restored(self.awaited_sets(), applied))
     }
 
     /// Returns whether the incarnation still needs the elements of its node's earlier incarnations.
-    fn holds_for(&self, replica: &ReplicaId, now: Instant) -> bool {
+    fn holds_for(&self, incarnation_id: &IncarnationId, now: Instant) -> bool {
         let holds = |member: &Member| {
             !member.has_settled && now.saturating_duration_since(member.first_seen) < self.hold
         };
-        self.members.get(replica).is_some_and(holds)
+        self.members.get(incarnation_id).is_some_and(holds)
     }
 
     /// Returns whether this node has entries that it cannot give an incarnation which has just started: orphans, and
     /// those of its node's earlier incarnations.
-    pub fn withholds_from(&self, replica: &ReplicaId) -> bool {
+    pub fn withholds_from(&self, incarnation_id: &IncarnationId) -> bool {
         let adopts = |(set, registers): (&ReplicatedSet, &Option<Registers>)| {
             let Some(registers) = registers.as_ref().filter(|it| it.adopts()) else { return false };
-            let mut earlier =
-                self.incarnations(&replica.name).filter(|(it, member)| *it < replica && !member.is_orphaned);
+            let mut earlier = self
+                .incarnations(&incarnation_id.name)
+                .filter(|(it, member)| *it < incarnation_id && !member.is_orphaned);
             registers.orphans() > 0
                 || earlier.any(|(it, _)| set.lane(it).is_some_and(|lane| lane.elements().len() > 0))
         };
@@ -604,26 +613,29 @@ impl Node {
 
     /// Returns the incarnations that have not been live for [`Config::forget_after`](crate::Config::forget_after), each
     /// with the time for which that has been so.
-    pub fn overdue(&self, now: Instant) -> impl Iterator<Item = (&ReplicaId, Duration)> {
-        let down = self.members.iter().filter_map(move |(replica, it)| Some((replica, it.down_for(now)?)));
+    pub fn overdue(&self, now: Instant) -> impl Iterator<Item = (&IncarnationId, Duration)> {
+        let down = self
+            .members
+            .iter()
+            .filter_map(move |(incarnation_id, it)| Some((incarnation_id, it.down_for(now)?)));
         down.filter(|(_, time)| *time >= self.config.forget_after)
     }
 
     /// Drops an incarnation that has been down or unreachable for too long. If it returns, it must begin a new lane.
-    pub fn forget(&mut self, replica: &ReplicaId, now: Instant) {
-        if self.members.contains_key(replica) {
-            self.drop_in_turns(replica, Ending::Forgotten, now);
+    pub fn forget(&mut self, incarnation_id: &IncarnationId, now: Instant) {
+        if self.members.contains_key(incarnation_id) {
+            self.drop_in_turns(incarnation_id, Ending::Forgotten, now);
         }
     }
 
     /// Handles the news that an incarnation needs the elements of its node's earlier incarnations no longer.
-    pub fn handle_settled(&mut self, replica: &ReplicaId, now: Instant) {
+    pub fn handle_settled(&mut self, incarnation_id: &IncarnationId, now: Instant) {
         if self
             .members
-            .get_mut(replica)
+            .get_mut(incarnation_id)
             .is_some_and(|member| !std::mem::replace(&mut member.has_settled, true))
         {
-            self.supersede(&replica.name, now);
+            self.supersede(&incarnation_id.name, now);
         }
     }
 
@@ -647,15 +659,15 @@ impl Node {
 
     /// Returns whether the incarnation has been known for so long that the end of an earlier or a later incarnation
     /// would have been noticed.
-    fn is_established(&self, replica: &ReplicaId, now: Instant) -> bool {
-        let since = self.members.get(replica).map_or(self.started, |member| member.first_seen);
+    fn is_established(&self, incarnation_id: &IncarnationId, now: Instant) -> bool {
+        let since = self.members.get(incarnation_id).map_or(self.started, |member| member.first_seen);
         now.saturating_duration_since(since) > 6 * self.config.evidence_window
     }
 
-    fn report_conflict(&mut self, older: &ReplicaId, newer: &ReplicaId) {
+    fn report_conflict(&mut self, older: &IncarnationId, newer: &IncarnationId) {
         let mut news = false;
-        for replica in [older, newer] {
-            if let Some(member) = self.members.get_mut(replica) {
+        for incarnation_id in [older, newer] {
+            if let Some(member) = self.members.get_mut(incarnation_id) {
                 news |= !std::mem::replace(&mut member.conflict_reported, true);
             }
         }
@@ -666,25 +678,36 @@ impl Node {
 
     /// Drops an incarnation with its lanes. The application is told of this even if the incarnation's state was never
     /// known, because it may have seen changes of its lanes.
-    pub(super) fn drop_member(&mut self, replica: &ReplicaId, to: Option<MemberState>, now: Instant) {
+    pub(super) fn drop_member(
+        &mut self,
+        incarnation_id: &IncarnationId,
+        to: Option<MemberState>,
+        now: Instant,
+    ) {
         self.stir(now);
-        self.withdrawals.iter_mut().for_each(|it| _ = it.remove(replica));
-        let Some(member) = self.members.remove(replica) else { return };
+        self.withdrawals.iter_mut().for_each(|it| _ = it.remove(incarnation_id));
+        let Some(member) = self.members.remove(incarnation_id) else { return };
         self.mesh_stale = true;
-        self.events.push_back(Event::Member { replica: replica.clone(), from: member.state, to });
+        self.events.push_back(Event::Member { replica: incarnation_id.clone(), from: member.state, to });
         for set in self.set_ids() {
-            self.repairs.remove(&(set, replica.clone()));
-            self.early_deltas.drop_lane(set, replica);
+            self.repairs.remove(&(set, incarnation_id.clone()));
+            self.early_deltas.drop_lane(set, incarnation_id);
             let index = usize::from(set.0);
-            let Some(lane) = self.sets[index].drop_lane(replica) else { continue };
+            let Some(lane) = self.sets[index].drop_lane(incarnation_id) else { continue };
             if let Some(registers) = &mut self.registers[index] {
-                registers.drop_lane(&self.sets[index], replica, lane, now, &mut tell(&mut self.events, set));
+                registers.drop_lane(
+                    &self.sets[index],
+                    incarnation_id,
+                    lane,
+                    now,
+                    &mut tell(&mut self.events, set),
+                );
                 continue;
             }
             let removed: Vec<_> = lane.into_elements().collect();
             if !removed.is_empty() {
                 let change = Change { added: Vec::new(), removed };
-                self.events.push_back(Event::Changed { set, replica: replica.clone(), change });
+                self.events.push_back(Event::Changed { set, replica: incarnation_id.clone(), change });
             }
         }
         for link in self.links.values_mut() {

@@ -7,14 +7,14 @@ use super::registers::tell;
 use super::{Node, Outgoing};
 use crate::delta::{Delta, SetId};
 use crate::event::{Event, RestartReason};
+use crate::incarnation_id::IncarnationId;
 use crate::lane::{Change, Outcome};
 use crate::message::{Ack, Message, MessageError, Pull};
-use crate::replica::ReplicaId;
 
 impl Node {
     pub(super) fn handle_delta(
         &mut self,
-        from: &ReplicaId,
+        from: &IncarnationId,
         delta: Delta,
         now: Instant,
     ) -> Result<(), MessageError> {
@@ -30,95 +30,101 @@ impl Node {
             self.counters.delta_duplicate += 1;
             return Ok(());
         }
-        let (set, replica) = (delta.set, delta.replica.clone());
-        let applied = self.lane(set, &replica).map_or(0, |lane| lane.head().seq);
-        if let Some(member) = self.members.get_mut(&replica) {
+        let (set, incarnation_id) = (delta.set, delta.replica.clone());
+        let applied = self.lane(set, &incarnation_id).map_or(0, |lane| lane.head().seq);
+        if let Some(member) = self.members.get_mut(&incarnation_id) {
             member.heard(set, delta.interval.to.version, applied, now);
         }
         // On a quiet link no digest repeats what the delta shows.
-        if let Some((slot, link)) = self.slot(&replica).zip(self.links.get_mut(from))
+        if let Some((slot, link)) = self.slot(&incarnation_id).zip(self.links.get_mut(from))
             && link.told.is_some()
         {
             link.has_applied(set, slot, delta.interval.to.version);
         }
-        self.note_answer(set, &replica, from, &delta.interval);
+        self.note_answer(set, &incarnation_id, from, &delta.interval);
         self.merge_delta(from, delta, now);
-        while let Some((from, delta)) = self.next_early_delta(set, &replica) {
+        while let Some((from, delta)) = self.next_early_delta(set, &incarnation_id) {
             self.merge_delta(&from, delta, now);
         }
         Ok(())
     }
 
-    fn merge_delta(&mut self, from: &ReplicaId, delta: Delta, now: Instant) {
+    fn merge_delta(&mut self, from: &IncarnationId, delta: Delta, now: Instant) {
         let outcome = self.sets[usize::from(delta.set.0)].merge_delta(&delta);
-        let Delta { set, replica, .. } = &delta;
+        let Delta { set, replica: incarnation_id, .. } = &delta;
         if matches!(outcome, Outcome::Diverged | Outcome::TooLarge) {
-            self.report_transfer(*set, replica, Change::default(), now);
+            self.report_transfer(*set, incarnation_id, Change::default(), now);
         }
         match outcome {
             Outcome::Applied(change) => {
                 self.counters.delta_applied += 1;
-                self.moved(*set, replica, change, now);
-                self.acknowledge(*set, replica, from, now);
-                self.offer_copy(*set, replica, from, now);
-                self.finish_repair(*set, replica, from, now);
+                self.moved(*set, incarnation_id, change, now);
+                self.acknowledge(*set, incarnation_id, from, now);
+                self.offer_copy(*set, incarnation_id, from, now);
+                self.finish_repair(*set, incarnation_id, from, now);
             }
             Outcome::Staged => {
                 self.counters.delta_staged += 1;
                 self.report_piece(&delta, now);
-                self.continue_repair(*set, replica, from, now);
+                self.continue_repair(*set, incarnation_id, from, now);
             }
             Outcome::Duplicate => {
                 self.counters.delta_duplicate += 1;
                 // The sender may have missed the acknowledgement.
-                self.acknowledge(*set, replica, from, now);
+                self.acknowledge(*set, incarnation_id, from, now);
             }
             Outcome::Gap => {
                 self.counters.delta_gap += 1;
                 let due = now + self.config.gap_wait + self.pause;
-                self.want(*set, replica, due);
+                self.want(*set, incarnation_id, due);
                 if !self.early_deltas.hold(from.clone(), delta) {
                     self.counters.delta_waiting_dropped += 1;
                 }
             }
-            Outcome::Diverged => self.diverged(*set, replica, now),
+            Outcome::Diverged => self.diverged(*set, incarnation_id, now),
             Outcome::TooLarge => self.counters.delta_too_large += 1,
         }
     }
 
     /// Reports a change of the elements of a copy that count.
-    pub(super) fn report(&mut self, set: SetId, replica: &ReplicaId, change: Change, now: Instant) {
+    pub(super) fn report(
+        &mut self,
+        set: SetId,
+        incarnation_id: &IncarnationId,
+        change: Change,
+        now: Instant,
+    ) {
         let index = usize::from(set.0);
         match &mut self.registers[index] {
             Some(registers) => {
                 let prune_at = now + self.config.prune_after;
                 let sink = &mut tell(&mut self.events, set);
-                registers.merge(&self.sets[index], replica, &change, &mut self.clock, prune_at, sink);
+                registers.merge(&self.sets[index], incarnation_id, &change, &mut self.clock, prune_at, sink);
             }
             None if change == Change::default() => {}
-            None => self.events.push_back(Event::Changed { set, replica: replica.clone(), change }),
+            None => self.events.push_back(Event::Changed { set, replica: incarnation_id.clone(), change }),
         }
     }
 
     /// Reports the change of a copy that has come to a new sequence number, and updates what depends on it.
-    pub(super) fn moved(&mut self, set: SetId, replica: &ReplicaId, change: Change, now: Instant) {
-        self.report_transfer(set, replica, change, now);
-        let seq = self.lane(set, replica).map_or(0, |lane| lane.head().seq);
-        if let Some(member) = self.members.get_mut(replica) {
+    pub(super) fn moved(&mut self, set: SetId, incarnation_id: &IncarnationId, change: Change, now: Instant) {
+        self.report_transfer(set, incarnation_id, change, now);
+        let seq = self.lane(set, incarnation_id).map_or(0, |lane| lane.head().seq);
+        if let Some(member) = self.members.get_mut(incarnation_id) {
             member.applied(set, seq, self.digest_round, now);
         }
-        self.answer_far(set, replica);
-        self.count_pending_acks(replica, set, seq, now);
-        self.supersede(&replica.name.clone(), now);
+        self.answer_far(set, incarnation_id);
+        self.count_pending_acks(incarnation_id, set, seq, now);
+        self.supersede(&incarnation_id.name.clone(), now);
     }
 
-    pub(super) fn diverged(&mut self, set: SetId, replica: &ReplicaId, now: Instant) {
+    pub(super) fn diverged(&mut self, set: SetId, incarnation_id: &IncarnationId, now: Instant) {
         self.counters.divergence_detected += 1;
-        self.events.push_back(Event::Diverged { set, replica: replica.clone() });
-        self.want(set, replica, now);
+        self.events.push_back(Event::Diverged { set, replica: incarnation_id.clone() });
+        self.want(set, incarnation_id, now);
     }
 
-    pub(super) fn handle_pull(&mut self, from: &ReplicaId, pull: Pull) -> Result<(), MessageError> {
+    pub(super) fn handle_pull(&mut self, from: &IncarnationId, pull: Pull) -> Result<(), MessageError> {
         if pull.from.covered > pull.from.version {
             return Err(MessageError::MalformedPull(from.clone()));
         }
@@ -140,54 +146,65 @@ impl Node {
 
     pub(super) fn make_answer(
         &mut self,
-        peer: &ReplicaId,
+        peer: &IncarnationId,
         set: SetId,
-        replica: ReplicaId,
+        incarnation_id: IncarnationId,
     ) -> Option<Message> {
-        let (from, held) = self.links.get_mut(peer)?.asked.remove(&(set, replica.clone()))?;
-        let interval = self.lane(set, &replica)?.interval(from, held, self.config.max_delta_bytes)?;
-        Some(Message::Delta(Delta { set, replica, interval }))
+        let (from, held) = self.links.get_mut(peer)?.asked.remove(&(set, incarnation_id.clone()))?;
+        let interval = self.lane(set, &incarnation_id)?.interval(from, held, self.config.max_delta_bytes)?;
+        Some(Message::Delta(Delta { set, replica: incarnation_id, interval }))
     }
 
     /// Tells a lane's owner, and the peer that passed the delta on, how far the lane has been applied.
-    fn acknowledge(&mut self, set: SetId, replica: &ReplicaId, from: &ReplicaId, now: Instant) {
+    fn acknowledge(
+        &mut self,
+        set: SetId,
+        incarnation_id: &IncarnationId,
+        from: &IncarnationId,
+        now: Instant,
+    ) {
         // Nothing waits for the link set, and its changes come when the network can least afford answers.
         if !self.paths.is_awaited(set) && self.is_quiet(from) {
             return;
         }
         // The peer that passed the delta on passes the acknowledgement back.
-        let has_path = self.paths.lead_to(replica);
-        let to_owner = match self.links.contains_key(replica) {
-            true if !has_path || self.graph.answers(replica, now) => Some(replica),
-            _ if self.graph.passes_on(from, replica, now) => None,
+        let has_path = self.paths.lead_to(incarnation_id);
+        let to_owner = match self.links.contains_key(incarnation_id) {
+            true if !has_path || self.graph.answers(incarnation_id, now) => Some(incarnation_id),
+            _ if self.graph.passes_on(from, incarnation_id, now) => None,
             _ if has_path => {
-                self.acknowledge_on_path(set, replica);
+                self.acknowledge_on_path(set, incarnation_id);
                 None
             }
-            _ => self.graph.next_hop(replica, now),
+            _ => self.graph.next_hop(incarnation_id, now),
         };
-        let to: BTreeSet<ReplicaId> = to_owner.into_iter().chain([from]).cloned().collect();
+        let to: BTreeSet<IncarnationId> = to_owner.into_iter().chain([from]).cloned().collect();
         for peer in to {
             let Some(link) = self.links.get_mut(&peer) else { continue };
-            if link.acks.insert((set, replica.clone())) {
-                self.outbox.push_back((peer, Outgoing::Ack(set, replica.clone())));
+            if link.acks.insert((set, incarnation_id.clone())) {
+                self.outbox.push_back((peer, Outgoing::Ack(set, incarnation_id.clone())));
             }
         }
     }
 
-    pub(super) fn make_ack(&mut self, peer: &ReplicaId, set: SetId, replica: ReplicaId) -> Option<Message> {
-        self.links.get_mut(peer)?.acks.remove(&(set, replica.clone()));
-        let seq = self.lane(set, &replica)?.head().seq;
-        Some(Message::Ack(self.ack_of(set, replica, seq)))
+    pub(super) fn make_ack(
+        &mut self,
+        peer: &IncarnationId,
+        set: SetId,
+        incarnation_id: IncarnationId,
+    ) -> Option<Message> {
+        self.links.get_mut(peer)?.acks.remove(&(set, incarnation_id.clone()));
+        let seq = self.lane(set, &incarnation_id)?.head().seq;
+        Some(Message::Ack(self.ack_of(set, incarnation_id, seq)))
     }
 
-    pub(super) fn ack_of(&self, set: SetId, replica: ReplicaId, seq: u64) -> Ack {
+    pub(super) fn ack_of(&self, set: SetId, incarnation_id: IncarnationId, seq: u64) -> Ack {
         let heads =
             self.heads().into_iter().map(|(set, head)| (set, head.seq)).filter(|it| it.1 > 0).collect();
-        Ack { set, replica, seq, by: self.me.clone(), heads }
+        Ack { set, replica: incarnation_id, seq, by: self.me.clone(), heads }
     }
 
-    pub(super) fn handle_ack(&mut self, from: &ReplicaId, ack: Ack, now: Instant) {
+    pub(super) fn handle_ack(&mut self, from: &IncarnationId, ack: Ack, now: Instant) {
         if usize::from(ack.set.0) >= self.sets.len() {
             self.counters.unknown_set += 1;
             return;
@@ -210,21 +227,21 @@ impl Node {
     /// Notes that a linked peer has applied a lane up to `seq`, at a time when its own lanes were at `heads`.
     pub(super) fn peer_applied(
         &mut self,
-        peer: &ReplicaId,
+        peer: &IncarnationId,
         set: SetId,
-        replica: &ReplicaId,
+        incarnation_id: &IncarnationId,
         seq: u64,
         heads: &[(SetId, u64)],
         now: Instant,
     ) {
         // Nothing is noted about unknown incarnations: a peer could name any number of them.
-        let Some(lane) = self.slot(replica) else { return };
+        let Some(lane) = self.slot(incarnation_id) else { return };
         let is_pushed = self.links.get_mut(peer).is_some_and(|link| link.has_applied(set, lane, seq));
-        if *replica == self.me {
+        if *incarnation_id == self.me {
             self.member_applied(peer, set, seq, heads, now);
         }
         if is_pushed {
-            self.push_if_ready(peer, set, replica, now);
+            self.push_if_ready(peer, set, incarnation_id, now);
         }
     }
 
@@ -232,7 +249,7 @@ impl Node {
     /// at `heads`. The acknowledgement counts once this node has the lanes up to there.
     pub(super) fn member_applied(
         &mut self,
-        replica: &ReplicaId,
+        incarnation_id: &IncarnationId,
         set: SetId,
         seq: u64,
         heads: &[(SetId, u64)],
@@ -249,14 +266,14 @@ impl Node {
         }
         let missing: Vec<(SetId, u64)> = heads
             .iter()
-            .filter(|(set, head)| self.lane(*set, replica).is_none_or(|lane| lane.head().seq < *head))
+            .filter(|(set, head)| self.lane(*set, incarnation_id).is_none_or(|lane| lane.head().seq < *head))
             .filter(|(set, head)| {
                 *head > 0 && usize::from(set.0) < self.sets.len() && self.paths.is_awaited(*set)
             })
             .take(self.sets.len())
             .copied()
             .collect();
-        let Some(member) = self.members.get_mut(replica) else { return };
+        let Some(member) = self.members.get_mut(incarnation_id) else { return };
         if !missing.is_empty() {
             member.pending_acks.add(set, seq, missing);
         } else if member.acknowledged(set, seq) && self.settlement[usize::from(set.0)].concerns(seq) {
@@ -265,10 +282,10 @@ impl Node {
     }
 
     /// A lane of a member has come to `seq`: counts the acknowledgements that waited for that.
-    fn count_pending_acks(&mut self, replica: &ReplicaId, set: SetId, seq: u64, now: Instant) {
-        let Some(member) = self.members.get_mut(replica) else { return };
+    fn count_pending_acks(&mut self, incarnation_id: &IncarnationId, set: SetId, seq: u64, now: Instant) {
+        let Some(member) = self.members.get_mut(incarnation_id) else { return };
         for (set, seq) in member.pending_acks.take_complete(set, seq) {
-            let Some(member) = self.members.get_mut(replica) else { return };
+            let Some(member) = self.members.get_mut(incarnation_id) else { return };
             if member.acknowledged(set, seq) && self.settlement[usize::from(set.0)].concerns(seq) {
                 self.settle(set, now);
             }

@@ -5,7 +5,7 @@ use std::time::Instant;
 
 use super::{Member, Node};
 use crate::config::Config;
-use crate::replica::{NodeName, ReplicaId};
+use crate::incarnation_id::{IncarnationId, NodeName};
 
 /// Whether the ends of a link need it.
 #[derive(Debug, Default)]
@@ -37,17 +37,17 @@ impl Node {
     }
 
     /// Returns the live members to which a link is needed and missing.
-    pub fn missing_links(&self) -> Vec<ReplicaId> {
-        let wanted: Vec<(&ReplicaId, &Member)> = match self.mesh.neighbours() {
+    pub fn missing_links(&self) -> Vec<IncarnationId> {
+        let wanted: Vec<(&IncarnationId, &Member)> = match self.mesh.neighbours() {
             Some(neighbours) if !self.line_holders.contains(&self.me.name) => {
                 neighbours.union(&self.line_holders).flat_map(|name| self.incarnations(name)).collect()
             }
             _ => self.members.iter().collect(),
         };
-        let missing = wanted.into_iter().filter(|(replica, member)| {
-            member.is_live() && member.far.is_none() && !self.links.contains_key(*replica)
+        let missing = wanted.into_iter().filter(|(incarnation_id, member)| {
+            member.is_live() && member.far.is_none() && !self.links.contains_key(*incarnation_id)
         });
-        missing.map(|(replica, _)| replica.clone()).collect()
+        missing.map(|(incarnation_id, _)| incarnation_id.clone()).collect()
     }
 
     /// Returns whether every node links to every other.
@@ -56,7 +56,7 @@ impl Node {
     }
 
     /// Notes whether the application uses the link to this peer.
-    pub fn use_link(&mut self, peer: &ReplicaId, in_use: bool) {
+    pub fn use_link(&mut self, peer: &IncarnationId, in_use: bool) {
         if let Some(link) = self.links.get_mut(peer) {
             link.need.in_use = in_use;
         }
@@ -64,7 +64,7 @@ impl Node {
 
     /// Returns whether neither end needs the link to `peer`. Then either end may close it. A link that is the only way
     /// to a live member is never spare.
-    pub fn is_spare(&self, peer: &ReplicaId, now: Instant) -> bool {
+    pub fn is_spare(&self, peer: &IncarnationId, now: Instant) -> bool {
         let Some(link) = self.links.get(peer) else { return false };
         let is_live = self.members.get(peer).is_some_and(Member::is_live);
         link.need.is_spare(&self.config, now)
@@ -76,7 +76,7 @@ impl Node {
     pub fn review_links(&mut self, now: Instant) {
         if std::mem::take(&mut self.mesh_stale) {
             let live = self.members.iter().filter(|(_, member)| member.is_live() && member.far.is_none());
-            self.mesh.handle_members(&self.me.name, live.map(|(replica, _)| &replica.name));
+            self.mesh.handle_members(&self.me.name, live.map(|(incarnation_id, _)| &incarnation_id.name));
         }
         for (peer, link) in &mut self.links {
             let holds_line =

@@ -10,12 +10,12 @@ use std::time::Instant;
 use super::{FarMessage, Node};
 use crate::delta::SetId;
 use crate::head::Head;
-use crate::replica::ReplicaId;
+use crate::incarnation_id::IncarnationId;
 
 /// The members to which the application has a working path.
 #[derive(Debug, Default)]
 pub(super) struct Paths {
-    members: BTreeSet<ReplicaId>,
+    members: BTreeSet<IncarnationId>,
     /// The set with which the application finds paths.
     set: Option<SetId>,
     /// By set: the sequence number of this node's lane at the last review.
@@ -23,8 +23,8 @@ pub(super) struct Paths {
 }
 
 impl Paths {
-    pub fn lead_to(&self, replica: &ReplicaId) -> bool {
-        self.members.contains(replica)
+    pub fn lead_to(&self, incarnation_id: &IncarnationId) -> bool {
+        self.members.contains(incarnation_id)
     }
 
     /// Returns whether the application finds paths at all.
@@ -46,11 +46,11 @@ impl Node {
     }
 
     /// Handles a change of the members to which the application has a working path, linked ones included.
-    pub fn handle_paths(&mut self, members: BTreeSet<ReplicaId>, now: Instant) {
+    pub fn handle_paths(&mut self, members: BTreeSet<IncarnationId>, now: Instant) {
         self.stir(now);
         let former = std::mem::replace(&mut self.paths.members, members);
-        for replica in &former ^ &self.paths.members {
-            self.review_member(&replica, now);
+        for incarnation_id in &former ^ &self.paths.members {
+            self.review_member(&incarnation_id, now);
         }
         self.settle_all(now);
     }
@@ -61,7 +61,7 @@ impl Node {
     }
 
     /// Sends an acknowledgement of a lane on the path to its owner.
-    pub(super) fn acknowledge_on_path(&mut self, set: SetId, owner: &ReplicaId) {
+    pub(super) fn acknowledge_on_path(&mut self, set: SetId, owner: &IncarnationId) {
         if self.paths.is_awaited(set) {
             let ack =
                 self.ack_of(set, owner.clone(), self.lane(set, owner).map_or(0, |lane| lane.head().seq));
@@ -74,21 +74,25 @@ impl Node {
     pub(super) fn review_paths(&mut self, now: Instant) {
         let heads = self.set_ids().map(|set| self.head(set).seq).collect();
         let reviewed = std::mem::replace(&mut self.paths.reviewed, heads);
-        for replica in self.paths.members.iter().filter(|replica| !self.graph.answers(replica, now)) {
-            let Some(member) = self.members.get(replica).filter(|member| member.is_live()) else { continue };
+        for incarnation_id in
+            self.paths.members.iter().filter(|incarnation_id| !self.graph.answers(incarnation_id, now))
+        {
+            let Some(member) = self.members.get(incarnation_id).filter(|member| member.is_live()) else {
+                continue;
+            };
             for (set, seq) in self.set_ids().zip(&reviewed) {
                 if member.acked(set) < *seq && self.paths.is_awaited(set) {
-                    self.far_outbox.push_back((replica.clone(), FarMessage::Ask(set, *seq)));
+                    self.far_outbox.push_back((incarnation_id.clone(), FarMessage::Ask(set, *seq)));
                 }
             }
             // Only its peers are told which of its lanes are empty.
-            let unknown = self.awaited_sets().next().filter(|_| !self.has_all_of(replica));
-            self.far_outbox.extend(unknown.map(|set| (replica.clone(), FarMessage::Ask(set, 0))));
+            let unknown = self.awaited_sets().next().filter(|_| !self.has_all_of(incarnation_id));
+            self.far_outbox.extend(unknown.map(|set| (incarnation_id.clone(), FarMessage::Ask(set, 0))));
         }
     }
 
     /// Handles a message that has come on a path within the site.
-    pub(super) fn handle_path_message(&mut self, from: &ReplicaId, message: FarMessage, now: Instant) {
+    pub(super) fn handle_path_message(&mut self, from: &IncarnationId, message: FarMessage, now: Instant) {
         match message {
             FarMessage::Ask(set, seq) if self.lane(set, from).map_or(0, |lane| lane.head().seq) >= seq => {
                 self.acknowledge_on_path(set, from);

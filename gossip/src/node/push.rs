@@ -10,8 +10,8 @@ use super::beat::is_complete;
 use super::slot::Slot;
 use super::{Link, Node, Outgoing};
 use crate::delta::{Delta, Frontier, SetId};
+use crate::incarnation_id::IncarnationId;
 use crate::message::{Hello, Message};
-use crate::replica::ReplicaId;
 
 /// A node with at most this many links passes on changes of an owner that it is not linked to, without knowing whether
 /// another node does.
@@ -20,7 +20,7 @@ const FEW_LINKS: usize = 8;
 /// An incarnation's lanes, as they are pushed to one peer.
 #[derive(Debug)]
 pub(super) struct Pushes {
-    replica: ReplicaId,
+    incarnation_id: IncarnationId,
     by_set: Vec<Push>,
 }
 
@@ -95,10 +95,13 @@ impl Link {
     }
 
     /// Returns the state of a lane's push. A new push begins at the state that the peer has.
-    fn push_or_begin(&mut self, set: SetId, replica: &ReplicaId, lane: Slot) -> Option<&mut Push> {
+    fn push_or_begin(&mut self, set: SetId, incarnation_id: &IncarnationId, lane: Slot) -> Option<&mut Push> {
         let pushes = self.pushes.entry(lane).or_insert_with(|| {
             let begin = |set| Push { sent: self.applied.get(set, lane), ..Push::default() };
-            Pushes { replica: replica.clone(), by_set: self.applied.sets().map(begin).collect() }
+            Pushes {
+                incarnation_id: incarnation_id.clone(),
+                by_set: self.applied.sets().map(begin).collect(),
+            }
         });
         pushes.by_set.get_mut(usize::from(set.0))
     }
@@ -124,42 +127,51 @@ impl Node {
     /// If this node has no link to the owner either, it passes the change on to the peers that the sender does not reach. In a
     /// large cluster every such node would send it to all others, so there a node that is more than two links from the owner
     /// mostly has to request it.
-    pub(super) fn offer_copy(&mut self, set: SetId, replica: &ReplicaId, from: &ReplicaId, now: Instant) {
-        self.offer_on_lines(set, replica, from, now);
-        let others = self.links.keys().filter(|peer| *peer != from && *peer != replica);
+    pub(super) fn offer_copy(
+        &mut self,
+        set: SetId,
+        incarnation_id: &IncarnationId,
+        from: &IncarnationId,
+        now: Instant,
+    ) {
+        self.offer_on_lines(set, incarnation_id, from, now);
+        let others = self.links.keys().filter(|peer| *peer != from && *peer != incarnation_id);
         let is_from_line = self.lines.contains_key(from);
-        let is_beyond =
-            |peer: &&ReplicaId| [from, replica].iter().all(|it| !self.graph.is_reported(peer, it, now));
-        let peers: Vec<ReplicaId> = if is_from_line {
+        let is_beyond = |peer: &&IncarnationId| {
+            [from, incarnation_id].iter().all(|it| !self.graph.is_reported(peer, it, now))
+        };
+        let peers: Vec<IncarnationId> = if is_from_line {
             others.cloned().collect()
-        } else if self.is_far(replica) && self.line_holders.contains(&from.name) {
+        } else if self.is_far(incarnation_id) && self.line_holders.contains(&from.name) {
             others.filter(is_beyond).cloned().collect()
-        } else if self.links.contains_key(replica) {
-            let change_relay = self.graph.change_relay(replica, now);
+        } else if self.links.contains_key(incarnation_id) {
+            let change_relay = self.graph.change_relay(incarnation_id, now);
             others.filter(|peer| change_relay.passes_on_to(peer)).cloned().collect()
         } else if self.links.len() <= FEW_LINKS {
-            others.filter(|peer| !self.graph.is_reported(peer, replica, now)).cloned().collect()
+            others.filter(|peer| !self.graph.is_reported(peer, incarnation_id, now)).cloned().collect()
         } else if self.mesh.is_full() {
             others.filter(is_beyond).cloned().collect()
         } else {
             return;
         };
-        let Some(lane) = self.slot(replica) else { return };
+        let Some(lane) = self.slot(incarnation_id) else { return };
         for peer in peers {
-            let push = self.links.get_mut(&peer).and_then(|link| link.push_or_begin(set, replica, lane));
+            let push =
+                self.links.get_mut(&peer).and_then(|link| link.push_or_begin(set, incarnation_id, lane));
             // The WAN link has collected the changes already, and data that follows them there must not overtake them.
             if let Some(push) = push.filter(|_| is_from_line) {
                 push.in_flight = 0;
             }
-            self.push_if_ready(&peer, set, replica, now);
+            self.push_if_ready(&peer, set, incarnation_id, now);
         }
     }
 
     /// Begins the pushes over a new link. The peer gets the first piece of what it lacks without a request. A peer
     /// whose greeting leaves out lanes, as in a large cluster, probably has everything, and requests what it lacks.
-    pub(super) fn begin_pushes(&mut self, peer: &ReplicaId, hello: &Hello, now: Instant) {
+    pub(super) fn begin_pushes(&mut self, peer: &IncarnationId, hello: &Hello, now: Instant) {
         let me = self.me.clone();
-        let says = is_complete(hello) || hello.applied.iter().any(|(replica, _)| *replica == me);
+        let says =
+            is_complete(hello) || hello.applied.iter().any(|(incarnation_id, _)| *incarnation_id == me);
         for set in self.set_ids() {
             let seq = self.sets[usize::from(set.0)].head().seq;
             let link = self.links.get_mut(peer);
@@ -176,7 +188,7 @@ impl Node {
 
     /// Offers the lanes of a peer that has just reported its links. If the peer is new, its lanes may have arrived here
     /// before any node could know which one is to pass them on.
-    pub(super) fn pass_on_newcomer(&mut self, peer: &ReplicaId, now: Instant) {
+    pub(super) fn pass_on_newcomer(&mut self, peer: &IncarnationId, now: Instant) {
         let is_new = self.members.get(peer).is_some_and(|member| member.is_new(now));
         if self.mesh.is_full() || !is_new {
             return;
@@ -193,26 +205,38 @@ impl Node {
         for (peer, link) in &self.links {
             for pushes in link.pushes.values() {
                 let sets = (0u8..).zip(&pushes.by_set).filter(|(_, push)| push.collecting);
-                collecting.extend(sets.map(|(set, _)| (peer.clone(), SetId(set), pushes.replica.clone())));
+                collecting
+                    .extend(sets.map(|(set, _)| (peer.clone(), SetId(set), pushes.incarnation_id.clone())));
             }
         }
-        for (peer, set, replica) in collecting {
-            self.push_if_ready(&peer, set, &replica, now);
+        for (peer, set, incarnation_id) in collecting {
+            self.push_if_ready(&peer, set, &incarnation_id, now);
         }
     }
 
-    pub(super) fn push_if_ready(&mut self, peer: &ReplicaId, set: SetId, replica: &ReplicaId, now: Instant) {
-        let Some(lane) = self.slot(replica) else { return };
-        let Some(seq) = self.lane(set, replica).map(|lane| lane.head().seq) else { return };
+    pub(super) fn push_if_ready(
+        &mut self,
+        peer: &IncarnationId,
+        set: SetId,
+        incarnation_id: &IncarnationId,
+        now: Instant,
+    ) {
+        let Some(lane) = self.slot(incarnation_id) else { return };
+        let Some(seq) = self.lane(set, incarnation_id).map(|lane| lane.head().seq) else { return };
         let Some(push) = self.links.get_mut(peer).and_then(|link| link.push_mut(set, lane)) else { return };
         if push.is_ready(seq, now, &self.config, &mut self.next_flush) {
-            self.outbox.push_back((peer.clone(), Outgoing::Push(set, replica.clone())));
+            self.outbox.push_back((peer.clone(), Outgoing::Push(set, incarnation_id.clone())));
         }
     }
 
-    pub(super) fn make_push(&mut self, peer: &ReplicaId, set: SetId, replica: ReplicaId) -> Option<Message> {
-        let slot = self.slot(&replica)?;
-        let lane = self.sets.get(usize::from(set.0))?.lane(&replica)?;
+    pub(super) fn make_push(
+        &mut self,
+        peer: &IncarnationId,
+        set: SetId,
+        incarnation_id: IncarnationId,
+    ) -> Option<Message> {
+        let slot = self.slot(&incarnation_id)?;
+        let lane = self.sets.get(usize::from(set.0))?.lane(&incarnation_id)?;
         let push = self.links.get_mut(peer)?.push_mut(set, slot)?;
         push.queued = false;
         let from = Frontier::complete(push.sent);
@@ -223,7 +247,7 @@ impl Node {
             // The peer requests the other pieces itself.
             push.suspended_until = Some(interval.to.version);
         }
-        Some(Message::Delta(Delta { set, replica, interval }))
+        Some(Message::Delta(Delta { set, replica: incarnation_id, interval }))
     }
 }
 

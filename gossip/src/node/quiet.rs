@@ -17,8 +17,8 @@ use super::beat::beat_between;
 use super::slot::{Slot, Versions};
 use super::{Node, Outgoing};
 use crate::delta::SetId;
+use crate::incarnation_id::IncarnationId;
 use crate::message::{Ask, Beat, Digest, Hello, Message};
-use crate::replica::ReplicaId;
 
 /// After a change, reviews go on for so many evidence windows. By then a new incarnation counts as established.
 const WAKEFUL_WINDOWS: u32 = 7;
@@ -30,7 +30,7 @@ const ANSWER_ROUNDS: u64 = 6;
 /// The state that the peer of a quiet link has been told.
 pub(super) struct Told {
     pub lanes: Versions,
-    pub links: Arc<BTreeMap<ReplicaId, bool>>,
+    pub links: Arc<BTreeMap<IncarnationId, bool>>,
     is_spare: bool,
     /// Whether the peer has stopped answering. A new link that has no answer yet is not silent.
     pub is_silent: bool,
@@ -42,13 +42,13 @@ pub(super) struct Told {
 }
 
 /// The incarnations that have left, and those that are forgotten and back.
-type Departures = (Vec<ReplicaId>, Vec<ReplicaId>);
+type Departures = (Vec<IncarnationId>, Vec<IncarnationId>);
 
 impl Node {
     /// Like [`Node::handle_link_up`], for a link that loses nothing while it is up. Both ends must use this method.
     ///
     /// Observations need no heads if all links of the cluster are quiet, or if the application has [paths](Node::handle_paths).
-    pub fn handle_quiet_link_up(&mut self, peer: ReplicaId, hello: Hello, now: Instant) -> bool {
+    pub fn handle_quiet_link_up(&mut self, peer: IncarnationId, hello: Hello, now: Instant) -> bool {
         let told = Told {
             lanes: Versions::new(self.sets.len(), &self.slots),
             links: Arc::default(),
@@ -62,7 +62,7 @@ impl Node {
     }
 
     /// Handles that the peer of a quiet link has stopped answering. [`Node::handle_pong`] reverses this.
-    pub fn handle_silence(&mut self, peer: &ReplicaId, now: Instant) {
+    pub fn handle_silence(&mut self, peer: &IncarnationId, now: Instant) {
         if self.graph.handle_silence(peer) {
             self.stir(now);
             self.review_member(peer, now);
@@ -73,7 +73,7 @@ impl Node {
         }
     }
 
-    pub(super) fn note_silent(&mut self, peer: &ReplicaId, is_silent: bool) {
+    pub(super) fn note_silent(&mut self, peer: &IncarnationId, is_silent: bool) {
         if let Some(told) = self.links.get_mut(peer).and_then(|link| link.told.as_mut()) {
             told.is_silent = is_silent;
         }
@@ -94,7 +94,7 @@ impl Node {
     }
 
     /// Exchanges full digests with a linked peer, whose [summary](Node::summary) has differed for a while.
-    pub fn compare_with(&mut self, peer: &ReplicaId, now: Instant) {
+    pub fn compare_with(&mut self, peer: &IncarnationId, now: Instant) {
         self.stir(now);
         self.handle_ask(peer, &Ask { everything: true }, now);
         self.ask_everything(peer);
@@ -126,14 +126,14 @@ impl Node {
     }
 
     /// Notes that the greetings have told a new peer of the lanes, and tells it the rest.
-    pub(super) fn greet_quietly(&mut self, peer: &ReplicaId, now: Instant) {
+    pub(super) fn greet_quietly(&mut self, peer: &IncarnationId, now: Instant) {
         let lanes = self.written_lanes();
         let Some(link) = self.links.get_mut(peer) else { return };
         let Some(told) = &mut link.told else { return };
-        for (replica, slot, heads) in &lanes {
+        for (incarnation_id, slot, heads) in &lanes {
             // The greeting may be older than these heads. That matters where the peer has less, and where it waits for them.
             let is_exact = self.mesh.is_full() || *slot == Slot::OWN;
-            for (set, seq) in heads.iter().copied().filter(|_| replica != peer) {
+            for (set, seq) in heads.iter().copied().filter(|_| incarnation_id != peer) {
                 told.lanes.raise(
                     set,
                     *slot,
@@ -156,7 +156,7 @@ impl Node {
         }
     }
 
-    pub(super) fn tell_changes_to(&mut self, peers: Vec<ReplicaId>, now: Instant) {
+    pub(super) fn tell_changes_to(&mut self, peers: Vec<IncarnationId>, now: Instant) {
         let links = Arc::new(self.graph.report(now).into_iter().map(|it| (it.peer, it.mutual)).collect());
         let (departures, lanes) = (Arc::new(self.departures()), self.written_lanes());
         for (turn, peer) in peers.into_iter().enumerate() {
@@ -172,8 +172,8 @@ impl Node {
 
     fn changed_links(
         &mut self,
-        peer: &ReplicaId,
-        links: &Arc<BTreeMap<ReplicaId, bool>>,
+        peer: &IncarnationId,
+        links: &Arc<BTreeMap<IncarnationId, bool>>,
         now: Instant,
     ) -> Option<Beat> {
         let link = self.links.get_mut(peer)?;
@@ -185,7 +185,7 @@ impl Node {
 
     fn changed_lanes(
         &mut self,
-        peer: &ReplicaId,
+        peer: &IncarnationId,
         lanes: &[WrittenLanes],
         has_turn: bool,
         departures: &Arc<Departures>,
@@ -194,16 +194,18 @@ impl Node {
         let peer_slot = self.slot(peer);
         let super::Link { told: Some(told), applied, .. } = self.links.get_mut(peer)? else { return None };
         let mut changed = Vec::new();
-        for (replica, slot, heads) in lanes {
+        for (incarnation_id, slot, heads) in lanes {
             let is_wanted = told.wants_all || *slot == Slot::OWN || Some(*slot) == peer_slot;
-            let is_pushed = || self.graph.answers(replica, now) && self.graph.is_reported(peer, replica, now);
+            let is_pushed = || {
+                self.graph.answers(incarnation_id, now) && self.graph.is_reported(peer, incarnation_id, now)
+            };
             let is_news = |&(set, seq): &(SetId, u64)| {
                 seq > told.lanes.get(set, *slot)
-                    && (self.paths.is_awaited(set) || replica != peer && seq > applied.get(set, *slot))
+                    && (self.paths.is_awaited(set) || incarnation_id != peer && seq > applied.get(set, *slot))
             };
             if (is_wanted || has_turn) && heads.iter().any(is_news) && (is_wanted || !is_pushed()) {
                 heads.iter().for_each(|(set, seq)| told.lanes.raise(*set, *slot, *seq));
-                changed.push(replica);
+                changed.push(incarnation_id);
             }
         }
         let before = std::mem::replace(&mut told.departures, departures.clone());
@@ -215,7 +217,9 @@ impl Node {
         told.wants_all = false;
         // A digest acknowledges, and that counts only with the sender's own heads.
         let named = [&self.me].into_iter().chain(changed.into_iter().filter(|it| **it != self.me));
-        let applied = named.map(|replica| (replica.clone(), self.heads_of(replica, true))).collect();
+        let applied = named
+            .map(|incarnation_id| (incarnation_id.clone(), self.heads_of(incarnation_id, true)))
+            .collect();
         Some(Digest { applied, links: Vec::new(), left, forgotten: departures.1.clone() })
     }
 
@@ -223,21 +227,22 @@ impl Node {
         let all = self
             .members
             .iter()
-            .map(|(replica, member)| (replica, member.slot))
+            .map(|(incarnation_id, member)| (incarnation_id, member.slot))
             .chain([(&self.me, Slot::OWN)]);
-        let seqs =
-            |replica| self.heads_of(replica, false).into_iter().map(|(set, head)| (set, head.seq)).collect();
-        all.map(|(replica, slot)| (replica.clone(), slot, seqs(replica))).collect()
+        let seqs = |incarnation_id| {
+            self.heads_of(incarnation_id, false).into_iter().map(|(set, head)| (set, head.seq)).collect()
+        };
+        all.map(|(incarnation_id, slot)| (incarnation_id.clone(), slot, seqs(incarnation_id))).collect()
     }
 
     /// Notes that a delta or an acknowledgement tells the peer of a quiet link how far this node has a lane.
-    pub(super) fn note_told(&mut self, peer: &ReplicaId, message: &Message) -> Option<()> {
-        let (set, replica, seq) = match message {
+    pub(super) fn note_told(&mut self, peer: &IncarnationId, message: &Message) -> Option<()> {
+        let (set, incarnation_id, seq) = match message {
             Message::Delta(delta) => (delta.set, &delta.replica, delta.interval.to.version),
             Message::Ack(ack) if ack.by == self.me => (ack.set, &ack.replica, ack.seq),
             _ => return None,
         };
-        let slot = self.slot(replica)?;
+        let slot = self.slot(incarnation_id)?;
         let link = self.links.get_mut(peer)?;
         link.told.as_mut()?.lanes.raise(set, slot, seq);
         if !self.paths.is_awaited(set) {
@@ -248,7 +253,7 @@ impl Node {
 
     /// Asks the peer of a quiet link how far it has the lanes of third nodes. Returns `false` for another link, and if the
     /// answer is overdue.
-    pub(super) fn ask_quietly(&mut self, peer: &ReplicaId) -> bool {
+    pub(super) fn ask_quietly(&mut self, peer: &IncarnationId) -> bool {
         let Some(told) = self.links.get_mut(peer).and_then(|link| link.told.as_mut()) else { return false };
         if told.asked_round.is_none() {
             self.outbox.push_back((peer.clone(), Outgoing::Message(Message::Ask(Ask { everything: false }))));
@@ -256,10 +261,10 @@ impl Node {
         self.digest_round < *told.asked_round.get_or_insert(self.digest_round) + ANSWER_ROUNDS
     }
 
-    pub(super) fn is_quiet(&self, peer: &ReplicaId) -> bool {
+    pub(super) fn is_quiet(&self, peer: &IncarnationId) -> bool {
         self.links.get(peer).is_some_and(|link| link.told.is_some())
     }
 }
 
 /// An incarnation with the sequence numbers of its lanes that are not empty.
-type WrittenLanes = (ReplicaId, Slot, Vec<(SetId, u64)>);
+type WrittenLanes = (IncarnationId, Slot, Vec<(SetId, u64)>);

@@ -10,8 +10,8 @@ use crate::delta::SetId;
 use crate::element::Element;
 use crate::entry::Entry;
 use crate::event::Event;
+use crate::incarnation_id::{IncarnationId, NodeName};
 use crate::registers::{Expiry, Registers, Winner};
-use crate::replica::{NodeName, ReplicaId};
 use crate::set::ReplicatedSet;
 use crate::stamp::Stamp;
 
@@ -22,7 +22,7 @@ pub struct Written {
     pub seq: u64,
     /// The stamp of the write. It is above the stamps of all earlier writes to the key that are known here.
     pub stamp: Stamp,
-    /// The previous value; its field `replica` is the writer.
+    /// The previous value; its field `incarnation_id` is the writer.
     pub replaced: Option<Winner>,
 }
 
@@ -335,7 +335,7 @@ impl Node {
             let others: Vec<NodeName> = self
                 .live_members()
                 .filter(|(_, it)| has_set(it))
-                .map(|(replica, _)| replica.name.clone())
+                .map(|(incarnation_id, _)| incarnation_id.name.clone())
                 .collect();
             let config = &self.config;
             let (lanes, Some(registers)) = (&mut self.sets[index], &mut self.registers[index]) else {
@@ -343,7 +343,7 @@ impl Node {
             };
             let before = lanes.head().seq;
             let silent = RefCell::new(BTreeSet::new());
-            let is_everywhere = |owner: &ReplicaId, dot: u64| {
+            let is_everywhere = |owner: &IncarnationId, dot: u64| {
                 let (slot, changed) = match self.members.get(owner) {
                     _ if *owner == self.me => (Some(Slot::OWN), 0),
                     Some(member) => (Some(member.slot), member.changed_round()),

@@ -7,15 +7,15 @@ use std::time::{Duration, Instant};
 use super::lines::PULL_TIMEOUT;
 use super::{Node, Outgoing};
 use crate::delta::{Delta, Frontier, Interval, SetId};
+use crate::incarnation_id::IncarnationId;
 use crate::message::{Message, Pull};
-use crate::replica::ReplicaId;
 
 /// The repair of a lane that is behind or in doubt.
 #[derive(Clone, Debug)]
 pub(super) struct Repair {
     /// The time of the next request.
     pub due: Instant,
-    asked: Option<ReplicaId>,
+    asked: Option<IncarnationId>,
     attempts: usize,
     /// The kind of answer that has arrived.
     answered: Option<Answer>,
@@ -28,7 +28,7 @@ enum Answer {
 }
 
 impl Repair {
-    pub fn forget_asked(&mut self, peer: &ReplicaId, now: Instant) {
+    pub fn forget_asked(&mut self, peer: &IncarnationId, now: Instant) {
         if self.asked.as_ref() == Some(peer) {
             self.asked = None;
             self.due = now;
@@ -39,7 +39,7 @@ impl Repair {
 /// Deltas that arrived before the one they follow.
 #[derive(Debug)]
 pub(super) struct EarlyDeltas {
-    by_lane: BTreeMap<(SetId, ReplicaId), Vec<(ReplicaId, Delta)>>,
+    by_lane: BTreeMap<(SetId, IncarnationId), Vec<(IncarnationId, Delta)>>,
     bytes: usize,
     max_bytes: usize,
 }
@@ -54,7 +54,7 @@ impl EarlyDeltas {
     }
 
     /// Keeps a delta with its sender. Returns false if there is no room.
-    pub fn hold(&mut self, from: ReplicaId, delta: Delta) -> bool {
+    pub fn hold(&mut self, from: IncarnationId, delta: Delta) -> bool {
         let weight = delta.interval.weight();
         let key = (delta.set, delta.replica.clone());
         let held = self.by_lane.get(&key).map_or(0, Vec::len);
@@ -66,19 +66,19 @@ impl EarlyDeltas {
         true
     }
 
-    fn is_empty(&self, set: SetId, replica: &ReplicaId) -> bool {
-        !self.by_lane.contains_key(&(set, replica.clone()))
+    fn is_empty(&self, set: SetId, incarnation_id: &IncarnationId) -> bool {
+        !self.by_lane.contains_key(&(set, incarnation_id.clone()))
     }
 
     /// Removes and returns a delta that a copy at `frontier` can apply.
     fn take_fitting(
         &mut self,
         set: SetId,
-        replica: &ReplicaId,
+        incarnation_id: &IncarnationId,
         frontier: Frontier,
         held: u64,
-    ) -> Option<(ReplicaId, Delta)> {
-        let key = (set, replica.clone());
+    ) -> Option<(IncarnationId, Delta)> {
+        let key = (set, incarnation_id.clone());
         let lane = self.by_lane.get_mut(&key)?;
         let fits = lane.iter().position(|(_, delta)| delta.interval.fits(frontier, held));
         let taken = fits.map(|index| lane.swap_remove(index));
@@ -91,8 +91,8 @@ impl EarlyDeltas {
         taken
     }
 
-    pub fn drop_lane(&mut self, set: SetId, replica: &ReplicaId) {
-        for (_, delta) in self.by_lane.remove(&(set, replica.clone())).into_iter().flatten() {
+    pub fn drop_lane(&mut self, set: SetId, incarnation_id: &IncarnationId) {
+        for (_, delta) in self.by_lane.remove(&(set, incarnation_id.clone())).into_iter().flatten() {
             self.bytes -= delta.interval.weight();
         }
     }
@@ -100,8 +100,8 @@ impl EarlyDeltas {
 
 impl Node {
     /// Schedules a request for a lane at `due`, in case it is still behind then.
-    pub(super) fn want(&mut self, set: SetId, replica: &ReplicaId, due: Instant) {
-        let key = (set, replica.clone());
+    pub(super) fn want(&mut self, set: SetId, incarnation_id: &IncarnationId, due: Instant) {
+        let key = (set, incarnation_id.clone());
         let new = Repair { due, asked: None, attempts: 0, answered: None };
         let repair = self.repairs.entry(key).or_insert(new);
         if repair.asked.is_none() && repair.due > due {
@@ -110,62 +110,63 @@ impl Node {
     }
 
     /// Handles that the answers of a peer wait behind other data on its link. To repeat a request would only add to that.
-    pub fn handle_full_link(&mut self, peer: &ReplicaId, now: Instant) {
+    pub fn handle_full_link(&mut self, peer: &IncarnationId, now: Instant) {
         for repair in self.repairs.values_mut().filter(|repair| repair.asked.as_ref() == Some(peer)) {
             repair.due = repair.due.max(now + self.config.pull_timeout);
         }
     }
 
     /// Returns whether a lane is known to be behind or wrong.
-    fn needs_repair(&self, set: SetId, replica: &ReplicaId) -> bool {
-        let known = self.members.get(replica).map_or(0, |member| member.known_seq(set));
-        match self.lane(set, replica) {
+    fn needs_repair(&self, set: SetId, incarnation_id: &IncarnationId) -> bool {
+        let known = self.members.get(incarnation_id).map_or(0, |member| member.known_seq(set));
+        match self.lane(set, incarnation_id) {
             None => known > 0,
             Some(lane) => {
                 known > lane.head().seq
                     || lane.in_doubt()
                     || lane.is_staging()
-                    || !self.early_deltas.is_empty(set, replica)
+                    || !self.early_deltas.is_empty(set, incarnation_id)
             }
         }
     }
 
     pub(super) fn run_repairs(&mut self, now: Instant) {
-        let due: Vec<(SetId, ReplicaId)> = self
+        let due: Vec<(SetId, IncarnationId)> = self
             .repairs
             .iter()
             .filter(|(_, repair)| repair.due <= now)
             .map(|(lane, _)| lane.clone())
             .collect();
-        for (set, replica) in due {
-            self.ask(set, &replica, now);
+        for (set, incarnation_id) in due {
+            self.ask(set, &incarnation_id, now);
         }
     }
 
     /// Requests a lane from the next peer that may have it.
-    fn ask(&mut self, set: SetId, replica: &ReplicaId, now: Instant) {
-        if !self.members.contains_key(replica) || !self.needs_repair(set, replica) {
-            self.repairs.remove(&(set, replica.clone()));
+    fn ask(&mut self, set: SetId, incarnation_id: &IncarnationId, now: Instant) {
+        if !self.members.contains_key(incarnation_id) || !self.needs_repair(set, incarnation_id) {
+            self.repairs.remove(&(set, incarnation_id.clone()));
             return;
         }
-        let attempts = self.repairs.get(&(set, replica.clone())).map_or(0, |repair| repair.attempts);
-        let mut source = self.source(set, replica, attempts);
-        if source.is_none() && self.lane(set, replica).is_some_and(|lane| lane.is_staging()) {
-            if let Some(lane) = self.sets[usize::from(set.0)].copy_mut(replica) {
+        let attempts = self.repairs.get(&(set, incarnation_id.clone())).map_or(0, |repair| repair.attempts);
+        let mut source = self.source(set, incarnation_id, attempts);
+        if source.is_none() && self.lane(set, incarnation_id).is_some_and(|lane| lane.is_staging()) {
+            if let Some(lane) = self.sets[usize::from(set.0)].copy_mut(incarnation_id) {
                 lane.abandon_staged();
             }
-            self.report_transfer(set, replica, Default::default(), now);
-            source = self.source(set, replica, attempts);
+            self.report_transfer(set, incarnation_id, Default::default(), now);
+            source = self.source(set, incarnation_id, attempts);
         }
-        let busy = |peer: &ReplicaId| {
+        let busy = |peer: &IncarnationId| {
             let asked = self.repairs.values().filter(|repair| repair.asked.as_ref() == Some(peer));
             asked.count() >= self.config.max_pulls_per_peer
         };
         let busy = source.as_ref().is_some_and(busy);
         let timeout =
             source.as_ref().map_or(self.config.pull_timeout, |peer| self.pull_timeout(peer, attempts));
-        let (from, held) = self.lane(set, replica).map_or((Frontier::START, 0), |lane| lane.wanted_from());
-        let Some(repair) = self.repairs.get_mut(&(set, replica.clone())) else { return };
+        let (from, held) =
+            self.lane(set, incarnation_id).map_or((Frontier::START, 0), |lane| lane.wanted_from());
+        let Some(repair) = self.repairs.get_mut(&(set, incarnation_id.clone())) else { return };
         match source {
             None => {
                 repair.asked = None;
@@ -180,14 +181,14 @@ impl Node {
                 repair.attempts += 1;
                 repair.due = now + timeout;
                 self.counters.pulls_sent += 1;
-                let pull = Pull { set, replica: replica.clone(), from, held };
+                let pull = Pull { set, replica: incarnation_id.clone(), from, held };
                 self.outbox.push_back((peer, Outgoing::Message(Message::Pull(pull))));
             }
         }
     }
 
     /// Returns how long to wait for the answer to a request. A quiet link has not lost the earlier `attempts`, but is slow.
-    fn pull_timeout(&self, peer: &ReplicaId, attempts: usize) -> Duration {
+    fn pull_timeout(&self, peer: &IncarnationId, attempts: usize) -> Duration {
         let doublings = if self.is_quiet(peer) { (attempts / 2).min(4) } else { 0 };
         if self.lines.contains_key(peer) {
             PULL_TIMEOUT
@@ -198,19 +199,19 @@ impl Node {
 
     /// Returns the peer to ask. The owner comes first, and then every other time. In between the other peers take
     /// turns. A silent peer is not asked.
-    fn source(&self, set: SetId, replica: &ReplicaId, attempts: usize) -> Option<ReplicaId> {
-        let wanted = self.lane(set, replica).map_or(1, |lane| lane.wanted_version());
-        let slot = self.slot(replica)?;
+    fn source(&self, set: SetId, incarnation_id: &IncarnationId, attempts: usize) -> Option<IncarnationId> {
+        let wanted = self.lane(set, incarnation_id).map_or(1, |lane| lane.wanted_version());
+        let slot = self.slot(incarnation_id)?;
         let works = |link: &super::Link| link.told.as_ref().is_none_or(|told| !told.is_silent);
-        let owner_has = self.links.get(replica).is_some_and(works)
-            && self.members.get(replica).is_some_and(|member| member.known_seq(set) >= wanted);
+        let owner_has = self.links.get(incarnation_id).is_some_and(works)
+            && self.members.get(incarnation_id).is_some_and(|member| member.known_seq(set) >= wanted);
         let others = self
             .links
             .iter()
-            .filter(|(peer, link)| *peer != replica && works(link) && link.has(set, slot) >= wanted);
-        let others: Vec<&ReplicaId> = others.map(|(peer, _)| peer).collect();
+            .filter(|(peer, link)| *peer != incarnation_id && works(link) && link.has(set, slot) >= wanted);
+        let others: Vec<&IncarnationId> = others.map(|(peer, _)| peer).collect();
         if owner_has && (attempts.is_multiple_of(2) || others.is_empty()) {
-            return Some(replica.clone());
+            return Some(incarnation_id.clone());
         }
         let mut lines =
             self.lines.iter().filter(|(_, line)| line.has.get(set, slot) >= wanted).map(|(peer, _)| peer);
@@ -227,11 +228,11 @@ impl Node {
     pub(super) fn note_answer(
         &mut self,
         set: SetId,
-        replica: &ReplicaId,
-        from: &ReplicaId,
+        incarnation_id: &IncarnationId,
+        from: &IncarnationId,
         interval: &Interval,
     ) {
-        if let Some(repair) = self.repairs.get_mut(&(set, replica.clone()))
+        if let Some(repair) = self.repairs.get_mut(&(set, incarnation_id.clone()))
             && repair.asked.as_ref() == Some(from)
         {
             let is_snapshot = interval.from == Frontier::START && interval.held > 0;
@@ -246,31 +247,38 @@ impl Node {
     pub(super) fn continue_repair(
         &mut self,
         set: SetId,
-        replica: &ReplicaId,
-        from: &ReplicaId,
+        incarnation_id: &IncarnationId,
+        from: &IncarnationId,
         now: Instant,
     ) {
-        self.want(set, replica, now);
-        let Some(repair) = self.repairs.get(&(set, replica.clone())) else { return };
+        self.want(set, incarnation_id, now);
+        let Some(repair) = self.repairs.get(&(set, incarnation_id.clone())) else { return };
         if repair.asked.as_ref().is_some_and(|asked| asked != from) {
             return;
         }
         let timeout = self.pull_timeout(from, 0);
-        let (at, held) = self.lane(set, replica).map_or((Frontier::START, 0), |lane| lane.wanted_from());
-        if let Some(repair) = self.repairs.get_mut(&(set, replica.clone())) {
+        let (at, held) =
+            self.lane(set, incarnation_id).map_or((Frontier::START, 0), |lane| lane.wanted_from());
+        if let Some(repair) = self.repairs.get_mut(&(set, incarnation_id.clone())) {
             repair.asked = Some(from.clone());
             repair.due = now + timeout;
         }
         self.counters.pulls_sent += 1;
-        let pull = Pull { set, replica: replica.clone(), from: at, held };
+        let pull = Pull { set, replica: incarnation_id.clone(), from: at, held };
         self.outbox.push_back((from.clone(), Outgoing::Message(Message::Pull(pull))));
     }
 
     /// Ends the repair of a lane that has come to a new sequence number. If the lane is still behind, requests more.
-    pub(super) fn finish_repair(&mut self, set: SetId, replica: &ReplicaId, from: &ReplicaId, now: Instant) {
-        let Some(repair) = self.repairs.remove(&(set, replica.clone())) else { return };
+    pub(super) fn finish_repair(
+        &mut self,
+        set: SetId,
+        incarnation_id: &IncarnationId,
+        from: &IncarnationId,
+        now: Instant,
+    ) {
+        let Some(repair) = self.repairs.remove(&(set, incarnation_id.clone())) else { return };
         if let Some(answer) = repair.answered {
-            let counter = match (answer, from == replica) {
+            let counter = match (answer, from == incarnation_id) {
                 (Answer::Range, true) => &mut self.counters.repair_range_origin,
                 (Answer::Range, false) => &mut self.counters.repair_range_peer,
                 (Answer::Snapshot, true) => &mut self.counters.repair_snapshot_origin,
@@ -278,8 +286,8 @@ impl Node {
             };
             *counter += 1;
         }
-        if self.needs_repair(set, replica) {
-            self.want(set, replica, self.expected_at(replica, now));
+        if self.needs_repair(set, incarnation_id) {
+            self.want(set, incarnation_id, self.expected_at(incarnation_id, now));
         }
         // With one request less on its way there is room for another one.
         if repair.asked.is_some() && !self.repairs.is_empty() {
@@ -289,14 +297,19 @@ impl Node {
 
     /// Returns when to request a lane that is found to be behind. A linked owner pushes by itself, and in a large
     /// cluster a peer passes changes on, so these get some time.
-    pub(super) fn expected_at(&self, replica: &ReplicaId, now: Instant) -> Instant {
-        let is_pushed = self.links.contains_key(replica) || !self.mesh.is_full() || self.is_far(replica);
+    pub(super) fn expected_at(&self, incarnation_id: &IncarnationId, now: Instant) -> Instant {
+        let is_pushed =
+            self.links.contains_key(incarnation_id) || !self.mesh.is_full() || self.is_far(incarnation_id);
         if is_pushed { now + self.config.push_grace + self.pause } else { now }
     }
 
     /// Removes and returns an early delta of the lane that can be applied now.
-    pub(super) fn next_early_delta(&mut self, set: SetId, replica: &ReplicaId) -> Option<(ReplicaId, Delta)> {
-        let (frontier, held) = self.lane(set, replica)?.wanted_from();
-        self.early_deltas.take_fitting(set, replica, frontier, held)
+    pub(super) fn next_early_delta(
+        &mut self,
+        set: SetId,
+        incarnation_id: &IncarnationId,
+    ) -> Option<(IncarnationId, Delta)> {
+        let (frontier, held) = self.lane(set, incarnation_id)?.wanted_from();
+        self.early_deltas.take_fitting(set, incarnation_id, frontier, held)
     }
 }

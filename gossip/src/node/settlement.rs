@@ -8,7 +8,7 @@ use super::Node;
 use super::members::Member;
 use crate::delta::SetId;
 use crate::event::Event;
-use crate::replica::ReplicaId;
+use crate::incarnation_id::IncarnationId;
 
 /// A member that answers gets this many times the part of the round trip beyond that of a LAN in addition, up to a limit. On a slow
 /// network, TCP can take longer than the usual timeout to repeat one packet.
@@ -22,7 +22,7 @@ pub(super) struct Settlement {
     awaited: VecDeque<Awaited>,
     checked: Option<Instant>,
     /// A member that had not acknowledged the first awaited change at the last check.
-    holdout: Option<ReplicaId>,
+    holdout: Option<IncarnationId>,
     /// Changes whose propagation time is measured.
     samples: VecDeque<(u64, Instant)>,
 }
@@ -82,7 +82,7 @@ impl Settlement {
 
 impl Node {
     /// Returns how far a member has acknowledged this node's changes of a set.
-    pub fn acknowledged_by(&self, set: SetId, member: &ReplicaId) -> u64 {
+    pub fn acknowledged_by(&self, set: SetId, member: &IncarnationId) -> u64 {
         self.members.get(member).map_or(0, |member| member.acked(set))
     }
 
@@ -104,39 +104,39 @@ impl Node {
             return;
         }
         self.settlement[index].checked = Some(now);
-        let mut waited_for: Vec<(ReplicaId, u64)> = Vec::new();
-        let mut lagging: Vec<(ReplicaId, u64)> = Vec::new();
-        for (replica, member) in self.live_members() {
+        let mut waited_for: Vec<(IncarnationId, u64)> = Vec::new();
+        let mut lagging: Vec<(IncarnationId, u64)> = Vec::new();
+        for (incarnation_id, member) in self.live_members() {
             if member.acked(set) >= last || member.far.is_some() && !self.waits_afar(set) {
                 continue;
             } else if member.is_lagging(set) {
-                lagging.push((replica.clone(), member.acked(set)));
-            } else if self.can_reach(replica, member, now) {
-                waited_for.push((replica.clone(), member.acked(set)));
+                lagging.push((incarnation_id.clone(), member.acked(set)));
+            } else if self.can_reach(incarnation_id, member, now) {
+                waited_for.push((incarnation_id.clone(), member.acked(set)));
             }
         }
         while let Some(front) = self.settlement[index].awaited.front() {
             let (seq, since) = (front.seq, front.since);
-            let late: Vec<ReplicaId> = waited_for
+            let late: Vec<IncarnationId> = waited_for
                 .iter()
-                .filter(|(replica, acked)| *acked < seq && self.has_missed(replica, since, now))
-                .map(|(replica, _)| replica.clone())
+                .filter(|(incarnation_id, acked)| *acked < seq && self.has_missed(incarnation_id, since, now))
+                .map(|(incarnation_id, _)| incarnation_id.clone())
                 .collect();
             let until = self.sets[index].head().seq;
-            for replica in late {
+            for incarnation_id in late {
                 self.counters.settle_timeouts += 1;
-                if let Some(member) = self.members.get_mut(&replica) {
+                if let Some(member) = self.members.get_mut(&incarnation_id) {
                     member.missed(set, until);
-                    lagging.push((replica.clone(), member.acked(set)));
+                    lagging.push((incarnation_id.clone(), member.acked(set)));
                 }
-                waited_for.retain(|(waited, _)| *waited != replica);
+                waited_for.retain(|(waited, _)| *waited != incarnation_id);
             }
             if waited_for.iter().any(|(_, acked)| *acked < seq) {
                 break;
             }
             self.settlement[index].awaited.pop_front();
             let missed = lagging.iter().filter(|(_, acked)| *acked < seq);
-            let missed = missed.map(|(replica, _)| replica.clone()).collect();
+            let missed = missed.map(|(incarnation_id, _)| incarnation_id.clone()).collect();
             self.events.push_back(Event::Settled { set, seq, missed });
         }
     }
@@ -146,19 +146,20 @@ impl Node {
     fn is_waited_for(&mut self, set: SetId, now: Instant) -> bool {
         let settlement = &self.settlement[usize::from(set.0)];
         let first = settlement.awaited.front().map_or(0, |awaited| awaited.seq);
-        let holds_out = |replica: &ReplicaId, member: &Member| {
+        let holds_out = |incarnation_id: &IncarnationId, member: &Member| {
             member.is_live()
                 && !member.is_lagging(set)
                 && member.acked(set) < first
                 && (member.far.is_none() || self.waits_afar(set))
-                && self.can_reach(replica, member, now)
+                && self.can_reach(incarnation_id, member, now)
         };
-        let known = settlement.holdout.as_ref().and_then(|replica| self.members.get_key_value(replica));
-        if known.is_some_and(|(replica, member)| holds_out(replica, member)) {
+        let known =
+            settlement.holdout.as_ref().and_then(|incarnation_id| self.members.get_key_value(incarnation_id));
+        if known.is_some_and(|(incarnation_id, member)| holds_out(incarnation_id, member)) {
             return true;
         }
-        let holdout = self.members.iter().find(|(replica, member)| holds_out(replica, member));
-        let holdout = holdout.map(|(replica, _)| replica.clone());
+        let holdout = self.members.iter().find(|(incarnation_id, member)| holds_out(incarnation_id, member));
+        let holdout = holdout.map(|(incarnation_id, _)| incarnation_id.clone());
         let is_waited_for = holdout.is_some();
         self.settlement[usize::from(set.0)].holdout = holdout;
         is_waited_for
@@ -166,19 +167,19 @@ impl Node {
 
     /// Returns whether a member can be reached over a link, through one peer or on a path. A link that was just lost may be back
     /// in a moment. Its peer is silent until then, and changes wait for it no longer than for a silent one.
-    fn can_reach(&self, replica: &ReplicaId, member: &Member, now: Instant) -> bool {
+    fn can_reach(&self, incarnation_id: &IncarnationId, member: &Member, now: Instant) -> bool {
         let lost = member.unlinked_at.map(|at| now.saturating_duration_since(at));
-        self.links.contains_key(replica)
+        self.links.contains_key(incarnation_id)
             || member.far.is_some()
-            || self.paths.lead_to(replica)
-            || self.graph.next_hop(replica, now).is_some()
+            || self.paths.lead_to(incarnation_id)
+            || self.graph.next_hop(incarnation_id, now).is_some()
             || lost.is_some_and(|time| time <= self.config.evidence_window)
     }
 
     /// Returns whether a member has used up its time for a change that has been awaited since `since`.
-    fn has_missed(&self, replica: &ReplicaId, since: Instant, now: Instant) -> bool {
+    fn has_missed(&self, incarnation_id: &IncarnationId, since: Instant, now: Instant) -> bool {
         let waited = now.saturating_duration_since(since + 2 * self.round_trip);
-        let answers = self.vouches_for(replica, now) || self.is_far(replica);
+        let answers = self.vouches_for(incarnation_id, now) || self.is_far(incarnation_id);
         let slack = (SLOW_FACTOR * self.round_trip.saturating_sub(LAN_ROUND_TRIP)).min(SLOW_MAX);
         waited >= self.config.settle_timeout + slack
             || (!answers && waited >= self.config.settle_timeout_silent)

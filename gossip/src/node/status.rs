@@ -7,8 +7,8 @@ use super::Node;
 use crate::delta::SetId;
 use crate::element::Element;
 use crate::head::Head;
+use crate::incarnation_id::{IncarnationId, NodeName};
 use crate::membership::MemberState;
-use crate::replica::{NodeName, ReplicaId};
 
 /// How a member can be reached.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -16,7 +16,7 @@ pub enum LinkState {
     /// Over a link.
     Direct,
     /// Through the given peer.
-    Relayed(ReplicaId),
+    Relayed(IncarnationId),
     /// It cannot be reached.
     None,
 }
@@ -47,7 +47,7 @@ impl LaneStatus {
 #[derive(Clone, Debug, PartialEq)]
 pub struct MemberStatus {
     /// The node and its incarnation.
-    pub replica: ReplicaId,
+    pub replica: IncarnationId,
     /// `None` if only third nodes have mentioned it.
     pub state: Option<MemberState>,
     /// Whether its elements count.
@@ -63,8 +63,8 @@ pub struct MemberStatus {
 impl Node {
     /// Returns all other known incarnations, by name and number.
     pub fn members(&self, now: Instant) -> Vec<MemberStatus> {
-        let lane = |replica: &ReplicaId, member: &super::Member, set: SetId| {
-            let applied = self.lane(set, replica).map_or(Head::default(), |lane| lane.head());
+        let lane = |incarnation_id: &IncarnationId, member: &super::Member, set: SetId| {
+            let applied = self.lane(set, incarnation_id).map_or(Head::default(), |lane| lane.head());
             LaneStatus {
                 set,
                 known: member.known_head(set, applied),
@@ -73,54 +73,63 @@ impl Node {
                 acked_seq: member.acked(set),
             }
         };
-        let status = |(replica, member): (&ReplicaId, &super::Member)| MemberStatus {
-            replica: replica.clone(),
+        let status = |(incarnation_id, member): (&IncarnationId, &super::Member)| MemberStatus {
+            replica: incarnation_id.clone(),
             state: member.state,
-            visible: self.is_visible(replica),
-            link: match self.graph.next_hop(replica, now) {
-                _ if self.links.contains_key(replica) => LinkState::Direct,
+            visible: self.is_visible(incarnation_id),
+            link: match self.graph.next_hop(incarnation_id, now) {
+                _ if self.links.contains_key(incarnation_id) => LinkState::Direct,
                 Some(through) => LinkState::Relayed(through.clone()),
                 None => LinkState::None,
             },
             rtt: member.rtt,
-            lanes: self.awaited_sets().map(|set| lane(replica, member, set)).collect(),
+            lanes: self.awaited_sets().map(|set| lane(incarnation_id, member, set)).collect(),
         };
         self.members.iter().map(status).collect()
     }
 
     /// Returns whether an incarnation, or a later one of its node, is known to have left for good.
-    pub fn has_left(&self, replica: &ReplicaId) -> bool {
-        self.departed.has_left(replica)
+    pub fn has_left(&self, incarnation_id: &IncarnationId) -> bool {
+        self.departed.has_left(incarnation_id)
     }
 
     /// Returns the other incarnations in a state that `is_wanted` accepts, by name and number.
-    pub fn members_in(&self, is_wanted: impl Fn(MemberState) -> bool) -> impl Iterator<Item = &ReplicaId> {
+    pub fn members_in(
+        &self,
+        is_wanted: impl Fn(MemberState) -> bool,
+    ) -> impl Iterator<Item = &IncarnationId> {
         let wanted = move |member: &super::Member| member.state.is_some_and(&is_wanted);
-        self.members.iter().filter(move |(_, member)| wanted(member)).map(|(replica, _)| replica)
+        self.members
+            .iter()
+            .filter(move |(_, member)| wanted(member))
+            .map(|(incarnation_id, _)| incarnation_id)
     }
 
     /// Returns the other incarnations that have not left, by name and number. Some of them may be known only from
     /// other nodes, which have their lanes.
-    pub fn replicas(&self) -> impl Iterator<Item = &ReplicaId> {
+    pub fn replicas(&self) -> impl Iterator<Item = &IncarnationId> {
         let has_left = |member: &super::Member| member.state == Some(MemberState::Left);
-        self.members.iter().filter(move |(_, member)| !has_left(member)).map(|(replica, _)| replica)
+        self.members
+            .iter()
+            .filter(move |(_, member)| !has_left(member))
+            .map(|(incarnation_id, _)| incarnation_id)
     }
 
     /// Returns whether lanes of this incarnation are merged.
-    pub fn is_member(&self, replica: &ReplicaId) -> bool {
-        self.members.contains_key(replica)
+    pub fn is_member(&self, incarnation_id: &IncarnationId) -> bool {
+        self.members.contains_key(incarnation_id)
     }
 
     /// Returns the state of a member.
-    pub fn member_state(&self, replica: &ReplicaId) -> Option<MemberState> {
-        self.members.get(replica)?.state
+    pub fn member_state(&self, incarnation_id: &IncarnationId) -> Option<MemberState> {
+        self.members.get(incarnation_id)?.state
     }
 
     /// Returns the number of names that more than one live node has, this one included. These are the conflicts of
     /// [`Event::Conflict`](crate::Event::Conflict), for as long as they last.
     pub fn name_conflicts(&self) -> usize {
         let reported = self.live_members().filter(|(_, member)| member.conflict_reported());
-        let names: BTreeSet<_> = reported.map(|(replica, _)| &replica.name).collect();
+        let names: BTreeSet<_> = reported.map(|(incarnation_id, _)| &incarnation_id.name).collect();
         let count = |name: &NodeName| {
             let others = self.incarnations(name).filter(|(_, member)| member.is_live()).count();
             others + usize::from(self.me.name == *name)
@@ -130,11 +139,11 @@ impl Node {
 
     /// Returns whether an incarnation's elements count: it is live, or a newer incarnation of its node is live and has
     /// not restored everything yet.
-    pub fn is_visible(&self, replica: &ReplicaId) -> bool {
-        *replica == self.me
+    pub fn is_visible(&self, incarnation_id: &IncarnationId) -> bool {
+        *incarnation_id == self.me
             || self
-                .incarnations(&replica.name)
-                .any(|(same_name, member)| same_name >= replica && member.is_live())
+                .incarnations(&incarnation_id.name)
+                .any(|(same_name, member)| same_name >= incarnation_id && member.is_live())
     }
 
     /// Returns whether this node has applied the newest known state of every live member in every set, all hashes
@@ -149,16 +158,19 @@ impl Node {
             }
             Some(_) => member.known_seq(set),
         };
-        let up_to_date = |replica: &ReplicaId, member: &super::Member| {
-            self.awaited_sets().all(|set| match self.lane(set, replica) {
+        let up_to_date = |incarnation_id: &IncarnationId, member: &super::Member| {
+            self.awaited_sets().all(|set| match self.lane(set, incarnation_id) {
                 Some(lane) => lane.head().seq >= expected(member, set) && !lane.in_doubt(),
                 None => expected(member, set) == 0,
             })
         };
         let counts = |member: &super::Member| member.state.is_none_or(MemberState::is_live);
-        !self.revoked.iter().any(|replica| self.departed.contains(replica))
+        !self.revoked.iter().any(|incarnation_id| self.departed.contains(incarnation_id))
             && !self.restart_asked
-            && self.members.iter().all(|(replica, member)| !counts(member) || up_to_date(replica, member))
+            && self
+                .members
+                .iter()
+                .all(|(incarnation_id, member)| !counts(member) || up_to_date(incarnation_id, member))
     }
 
     /// Returns the elements of all lanes of a set, by incarnation. `also_hidden` includes those of members that are not
@@ -166,28 +178,42 @@ impl Node {
     ///
     /// # Panics
     /// If there is no such set.
-    pub fn elements(&self, set: SetId, also_hidden: bool) -> impl Iterator<Item = (&ReplicaId, &Element)> {
+    pub fn elements(
+        &self,
+        set: SetId,
+        also_hidden: bool,
+    ) -> impl Iterator<Item = (&IncarnationId, &Element)> {
         let lanes = self.sets[usize::from(set.0)].lanes();
-        let shown = lanes.filter(move |(replica, _)| also_hidden || self.is_visible(replica));
-        shown.flat_map(|(replica, lane)| lane.all_counting().map(move |(_, element)| (replica, element)))
+        let shown = lanes.filter(move |(incarnation_id, _)| also_hidden || self.is_visible(incarnation_id));
+        shown.flat_map(|(incarnation_id, lane)| {
+            lane.all_counting().map(move |(_, element)| (incarnation_id, element))
+        })
     }
 
     /// Returns the elements of one incarnation's lane.
     ///
     /// # Panics
     /// If there is no such set.
-    pub fn elements_of(&self, set: SetId, replica: &ReplicaId) -> impl Iterator<Item = &Element> + use<'_> {
-        self.lane(set, replica).into_iter().flat_map(|lane| lane.all_counting().map(|(_, element)| element))
+    pub fn elements_of(
+        &self,
+        set: SetId,
+        incarnation_id: &IncarnationId,
+    ) -> impl Iterator<Item = &Element> + use<'_> {
+        self.lane(set, incarnation_id)
+            .into_iter()
+            .flat_map(|lane| lane.all_counting().map(|(_, element)| element))
     }
 
     /// Returns the state of an incarnation's lane on this node.
-    pub fn applied(&self, set: SetId, replica: &ReplicaId) -> Option<Head> {
-        Some(self.lane(set, replica)?.head())
+    pub fn applied(&self, set: SetId, incarnation_id: &IncarnationId) -> Option<Head> {
+        Some(self.lane(set, incarnation_id)?.head())
     }
 
     /// Returns the dot up to which the pieces of an unfinished transfer of an incarnation's lane have arrived, if there
     /// is one.
-    pub fn staged(&self, set: SetId, replica: &ReplicaId) -> Option<u64> {
-        self.lane(set, replica).filter(|lane| lane.is_staging()).map(|lane| lane.wanted_from().0.covered)
+    pub fn staged(&self, set: SetId, incarnation_id: &IncarnationId) -> Option<u64> {
+        self.lane(set, incarnation_id)
+            .filter(|lane| lane.is_staging())
+            .map(|lane| lane.wanted_from().0.covered)
     }
 }

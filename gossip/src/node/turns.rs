@@ -5,8 +5,8 @@ use std::time::{Duration, Instant};
 
 use super::Node;
 use crate::delta::{Delta, SetId};
+use crate::incarnation_id::{IncarnationId, NodeName};
 use crate::lane::Change;
-use crate::replica::{NodeName, ReplicaId};
 
 /// The time between two turns.
 const PAUSE: Duration = Duration::from_millis(10);
@@ -15,7 +15,7 @@ const PAUSE: Duration = Duration::from_millis(10);
 const ELEMENT_BYTES: usize = 256;
 
 /// The incarnations whose elements are being withdrawn, each with the time of its next turn.
-pub(super) type Withdrawals = BTreeMap<ReplicaId, (Instant, Ending)>;
+pub(super) type Withdrawals = BTreeMap<IncarnationId, (Instant, Ending)>;
 
 /// The reason why an incarnation is dropped. Of two reasons, the greater one counts.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -44,51 +44,66 @@ impl Node {
     }
 
     /// Reports a piece that was staged, if it counts already.
-    pub(super) fn report_piece(&mut self, Delta { set, replica, interval }: &Delta, now: Instant) {
+    pub(super) fn report_piece(
+        &mut self,
+        Delta { set, replica: incarnation_id, interval }: &Delta,
+        now: Instant,
+    ) {
         if self.has_turns(*set)
-            && let Some(lane) = self.sets[usize::from(set.0)].copy_mut(replica)
+            && let Some(lane) = self.sets[usize::from(set.0)].copy_mut(incarnation_id)
         {
             let change = lane.count_piece(interval);
-            self.report(*set, replica, change, now);
+            self.report(*set, incarnation_id, change, now);
         }
     }
 
     /// Reports the end of a transfer, which has made this change of the state, if any.
-    pub(super) fn report_transfer(&mut self, set: SetId, replica: &ReplicaId, change: Change, now: Instant) {
-        if let Some(lane) = self.sets[usize::from(set.0)].copy_mut(replica) {
+    pub(super) fn report_transfer(
+        &mut self,
+        set: SetId,
+        incarnation_id: &IncarnationId,
+        change: Change,
+        now: Instant,
+    ) {
+        if let Some(lane) = self.sets[usize::from(set.0)].copy_mut(incarnation_id) {
             let change = lane.count_change(change);
-            self.report(set, replica, change, now);
+            self.report(set, incarnation_id, change, now);
         }
     }
 
     /// Drops an incarnation, or takes the next step towards that if one is due.
-    pub(super) fn drop_in_turns(&mut self, replica: &ReplicaId, ending: Ending, now: Instant) {
-        let begun = self.withdrawals.as_ref().and_then(|it| it.get(replica));
+    pub(super) fn drop_in_turns(&mut self, incarnation_id: &IncarnationId, ending: Ending, now: Instant) {
+        let begun = self.withdrawals.as_ref().and_then(|it| it.get(incarnation_id));
         let (due, ending) = begun.map_or((now, ending), |(due, earlier)| (*due, ending.max(*earlier)));
-        let has_more = (ending == Ending::Superseded || self.is_alone_away(replica))
-            && (now < due || self.withdraw_some(replica, now));
+        let has_more = (ending == Ending::Superseded || self.is_alone_away(incarnation_id))
+            && (now < due || self.withdraw_some(incarnation_id, now));
         match self.withdrawals.as_mut().filter(|_| has_more) {
-            Some(all) => _ = all.insert(replica.clone(), (if now < due { due } else { now + PAUSE }, ending)),
-            None => self.end_member(replica, ending, now),
+            Some(all) => {
+                _ = all.insert(incarnation_id.clone(), (if now < due { due } else { now + PAUSE }, ending))
+            }
+            None => self.end_member(incarnation_id, ending, now),
         }
     }
 
     /// Returns whether an incarnation is not live, and all other nodes are. Another node that is down may have the
     /// elements that replace the incarnation's, so the application must learn at once that these go.
-    fn is_alone_away(&self, replica: &ReplicaId) -> bool {
-        self.members.get(replica).is_some_and(|member| !member.is_live())
-            && self.members.iter().all(|(other, member)| other.name == replica.name || member.is_live())
+    fn is_alone_away(&self, incarnation_id: &IncarnationId) -> bool {
+        self.members.get(incarnation_id).is_some_and(|member| !member.is_live())
+            && self
+                .members
+                .iter()
+                .all(|(other, member)| other.name == incarnation_id.name || member.is_live())
     }
 
     /// Withdraws a turn's elements from each lane that has more. Returns whether there is such a lane.
-    fn withdraw_some(&mut self, replica: &ReplicaId, now: Instant) -> bool {
+    fn withdraw_some(&mut self, incarnation_id: &IncarnationId, now: Instant) -> bool {
         let (max, mut has_more) = (self.config.max_delta_bytes.div_ceil(ELEMENT_BYTES), false);
         for set in self.set_ids() {
             if self.has_turns(set)
                 && let Some(change) =
-                    self.sets[usize::from(set.0)].copy_mut(replica).and_then(|it| it.withdraw(max))
+                    self.sets[usize::from(set.0)].copy_mut(incarnation_id).and_then(|it| it.withdraw(max))
             {
-                self.report(set, replica, change, now);
+                self.report(set, incarnation_id, change, now);
                 has_more = true;
             }
         }
@@ -97,13 +112,13 @@ impl Node {
 
     /// Returns whether an incarnation of this node is being dropped [in turns](Node::work_in_turns).
     pub fn withdraws(&self, name: &NodeName) -> bool {
-        self.withdrawals.iter().flat_map(BTreeMap::keys).any(|replica| replica.name == *name)
+        self.withdrawals.iter().flat_map(BTreeMap::keys).any(|incarnation_id| incarnation_id.name == *name)
     }
 
     /// Takes the turns that are due.
     pub(super) fn take_turns(&mut self, now: Instant) {
-        for (replica, (_, ending)) in self.withdrawals.clone().unwrap_or_default() {
-            self.drop_in_turns(&replica, ending, now);
+        for (incarnation_id, (_, ending)) in self.withdrawals.clone().unwrap_or_default() {
+            self.drop_in_turns(&incarnation_id, ending, now);
         }
     }
 

@@ -5,7 +5,7 @@ use std::hash::Hasher;
 use serde::{Deserialize, Serialize};
 use siphasher::sip::SipHasher13;
 
-use crate::ReplicaId;
+use crate::IncarnationId;
 
 /// A hash that stands for one start of one node. The order of these hashes is the ring of watchers.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
@@ -65,9 +65,9 @@ pub(super) struct Rumour {
 
 impl MemberId {
     /// Returns the id of an incarnation, which is the same on every machine.
-    pub fn of(replica: &ReplicaId) -> MemberId {
-        let mut hasher = SipHasher13::new_with_keys(replica.incarnation.0, 0);
-        hasher.write(replica.name.as_str().as_bytes());
+    pub fn of(incarnation_id: &IncarnationId) -> MemberId {
+        let mut hasher = SipHasher13::new_with_keys(incarnation_id.incarnation.0, 0);
+        hasher.write(incarnation_id.name.as_str().as_bytes());
         MemberId::from_number(hasher.finish())
     }
 

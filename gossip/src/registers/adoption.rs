@@ -12,16 +12,16 @@ use siphasher::sip::SipHasher13;
 use super::{EntryLocation, MAX_AT_ONCE, ORPHAN, Orphans, PAUSE, Registers, Version};
 use crate::element::Element;
 use crate::entry::Entry;
-use crate::replica::{NodeName, ReplicaId};
+use crate::incarnation_id::{IncarnationId, NodeName};
 use crate::set::ReplicatedSet;
 
 /// An entry whose lane was dropped.
 #[derive(Clone, Debug)]
 pub(super) struct Orphan {
     pub element: Element,
-    pub writer: ReplicaId,
+    pub writer: IncarnationId,
     /// The owner of that lane.
-    pub lane: ReplicaId,
+    pub lane: IncarnationId,
     pub since: Instant,
 }
 
@@ -39,21 +39,21 @@ impl Registers {
     }
 
     /// Makes orphans of the winners that only this lane has. The lane stays for now, but not all nodes get it.
-    pub fn orphan_lane(&mut self, set: &ReplicatedSet, replica: &ReplicaId, now: Instant) {
-        let lane = set.lane(replica).filter(|_| self.adopts());
-        let Some((lane, slot)) = lane.zip(self.slot_of(set, replica)) else { return };
+    pub fn orphan_lane(&mut self, set: &ReplicatedSet, incarnation_id: &IncarnationId, now: Instant) {
+        let lane = set.lane(incarnation_id).filter(|_| self.adopts());
+        let Some((lane, slot)) = lane.zip(self.slot_of(set, incarnation_id)) else { return };
         for (dot, element) in lane.elements() {
             let hash = self.hash(element.key());
             let location = EntryLocation { hash, slot, dot };
-            let Some(own) = Version::in_lane(location, replica, element) else { continue };
+            let Some(own) = Version::in_lane(location, incarnation_id, element) else { continue };
             if self
                 .versions(set, hash, element.key())
                 .all(|it| it.location == location || it.write() < own.write())
             {
-                let writer = own.header.writer(replica);
+                let writer = own.header.writer(incarnation_id);
                 self.orphan(
                     hash,
-                    Orphan { element: element.clone(), writer, lane: replica.clone(), since: now },
+                    Orphan { element: element.clone(), writer, lane: incarnation_id.clone(), since: now },
                 );
             }
         }

@@ -6,20 +6,20 @@ use proptest::prelude::*;
 
 use super::*;
 use crate::delta::{Delta, Frontier, SetId};
+use crate::incarnation_id::NodeName;
 use crate::lane::{LaneLimits, Outcome};
-use crate::replica::NodeName;
 
-const REPLICAS: usize = 4;
+const INCARNATIONS: usize = 4;
 
-fn replica(number: usize) -> ReplicaId {
+fn incarnation_id(number: usize) -> IncarnationId {
     let name = NodeName::parse(&format!("node{number}@host")).expect("is a name");
-    ReplicaId { name, incarnation: Incarnation(1) }
+    IncarnationId { name, incarnation: Incarnation(1) }
 }
 
 /// The latest write by key: stamp, writer and value.
-type Content = BTreeMap<Vec<u8>, (Stamp, ReplicaId, Option<Vec<u8>>)>;
+type Content = BTreeMap<Vec<u8>, (Stamp, IncarnationId, Option<Vec<u8>>)>;
 
-fn write_of(winner: &Winner) -> (Stamp, ReplicaId, Option<Vec<u8>>) {
+fn write_of(winner: &Winner) -> (Stamp, IncarnationId, Option<Vec<u8>>) {
     (winner.entry.stamp(), winner.replica.clone(), winner.entry.value().map(<[u8]>::to_vec))
 }
 
@@ -38,7 +38,7 @@ struct Copy {
 impl Copy {
     fn new(number: usize, policy: Orphans) -> Copy {
         let limits = LaneLimits { remove_window: 4, ..LaneLimits::default() };
-        let set = ReplicatedSet::unindexed(SetId(0), "retained", replica(number), limits);
+        let set = ReplicatedSet::unindexed(SetId(0), "retained", incarnation_id(number), limits);
         Copy {
             registers: Registers::new(&set, policy),
             set,
@@ -52,14 +52,14 @@ impl Copy {
 
     /// Computes the winners from nothing but the lanes.
     fn oracle(&self) -> Content {
-        let mut best: BTreeMap<Vec<u8>, (Stamp, ReplicaId, ReplicaId, Element)> = BTreeMap::new();
+        let mut best: BTreeMap<Vec<u8>, (Stamp, IncarnationId, IncarnationId, Element)> = BTreeMap::new();
         let in_lanes = self.set.lanes().flat_map(|(owner, lane)| {
             lane.elements().filter_map(move |(_, element)| {
                 let writer = Header::read(element)?.writer(owner);
                 Some((writer, owner.clone(), element.clone()))
             })
         });
-        let lowest = ReplicaId { name: NodeName::parse("!@!").unwrap(), incarnation: Incarnation(0) };
+        let lowest = IncarnationId { name: NodeName::parse("!@!").unwrap(), incarnation: Incarnation(0) };
         let orphans = self.registers.orphans.values();
         let orphans = orphans.map(|orphan| (orphan.writer.clone(), lowest.clone(), orphan.element.clone()));
         for (writer, owner, element) in in_lanes.chain(orphans) {
@@ -70,7 +70,10 @@ impl Copy {
                 *known = entry;
             }
         }
-        let read = |(key, (stamp, writer, _, element)): (Vec<u8>, (Stamp, ReplicaId, ReplicaId, Element))| {
+        let read = |(key, (stamp, writer, _, element)): (
+            Vec<u8>,
+            (Stamp, IncarnationId, IncarnationId, Element),
+        )| {
             let value = Entry::read(&element).unwrap().value().map(<[u8]>::to_vec);
             (key, (stamp, writer, value))
         };
@@ -141,7 +144,7 @@ enum Step {
 }
 
 fn history(deaths: bool) -> impl Strategy<Value = Vec<Step>> {
-    let at = 0..REPLICAS;
+    let at = 0..INCARNATIONS;
     let deaths = u32::from(deaths);
     let step = prop_oneof![
         4 => (at.clone(), 0u8..4, 0u64..50).prop_map(|(at, key, skew)| Step::Write { at, key, skew }),
@@ -158,7 +161,7 @@ fn history(deaths: bool) -> impl Strategy<Value = Vec<Step>> {
 
 impl World {
     fn new(policy: Orphans) -> World {
-        let copies = (0..REPLICAS).map(|number| Copy::new(number, policy)).collect();
+        let copies = (0..INCARNATIONS).map(|number| Copy::new(number, policy)).collect();
         World { copies, now: Instant::now(), wall_ms: 1000, written: Content::new() }
     }
 
@@ -194,7 +197,7 @@ impl World {
         let value = is_value.then(|| stamp.0.to_le_bytes().to_vec());
         let element = Entry::write(&[key], value.as_deref(), stamp, None);
         let (_, replaced) = copy.registers.write(&mut copy.set, element, now + Duration::from_secs(1));
-        let written = (stamp, replica(at), value.clone());
+        let written = (stamp, incarnation_id(at), value.clone());
         let known = match value {
             Some(_) => copy.seen.insert(vec![key], written.clone()),
             None => copy.seen.remove(&vec![key]),
@@ -212,7 +215,7 @@ impl World {
         if from == into || into == of || self.copies[into].dropped.contains(&of) {
             return false;
         }
-        let (owner, target) = (replica(of), &self.copies[into]);
+        let (owner, target) = (incarnation_id(of), &self.copies[into]);
         if target.is_dead || self.copies[from].is_dead {
             return false;
         }
@@ -235,20 +238,20 @@ impl World {
             .iter()
             .enumerate()
             .filter(|(number, copy)| *number != at && !copy.is_dead)
-            .map(|(number, _)| replica(number).name)
+            .map(|(number, _)| incarnation_id(number).name)
             .collect();
         let now = self.now;
         if self.copies[at].is_dead {
             return;
         }
         // The state of the other nodes, as links and digests tell.
-        let mut applied: BTreeMap<ReplicaId, u64> = BTreeMap::new();
-        for of in (0..REPLICAS).map(replica) {
+        let mut applied: BTreeMap<IncarnationId, u64> = BTreeMap::new();
+        for of in (0..INCARNATIONS).map(incarnation_id) {
             let has = |copy: &Copy| copy.set.lane(&of).map_or(0, |lane| lane.head().seq);
             let living = self.copies.iter().filter(|copy| !copy.is_dead);
             applied.insert(of.clone(), living.map(has).min().unwrap_or_default());
         }
-        let is_everywhere = |owner: &ReplicaId, dot: u64| applied[owner] >= dot;
+        let is_everywhere = |owner: &IncarnationId, dot: u64| applied[owner] >= dot;
         let copy = &mut self.copies[at];
         copy.registers.prune(&mut copy.set, is_everywhere, now, &mut note(&mut copy.seen));
         let (patience, ttl) = (Duration::from_secs(2), Duration::from_secs(3600));
@@ -262,24 +265,24 @@ impl World {
         }
         let copy = &mut self.copies[at];
         copy.dropped.push(of);
-        if let Some(lane) = copy.set.drop_lane(&replica(of)) {
+        if let Some(lane) = copy.set.drop_lane(&incarnation_id(of)) {
             let sink = &mut note(&mut copy.seen);
-            copy.registers.drop_lane(&copy.set, &replica(of), lane, now, sink);
+            copy.registers.drop_lane(&copy.set, &incarnation_id(of), lane, now, sink);
         }
     }
 
     /// Exchanges everything between live nodes until nothing changes any more.
     fn converge(&mut self) -> Result<(), TestCaseError> {
-        for at in 0..REPLICAS {
-            for of in 0..REPLICAS {
+        for at in 0..INCARNATIONS {
+            for of in 0..INCARNATIONS {
                 self.drop_lane(at, of);
             }
         }
         for _ in 0..100 {
             let mut quiet = true;
-            for into in 0..REPLICAS {
-                for of in 0..REPLICAS {
-                    for from in 0..REPLICAS {
+            for into in 0..INCARNATIONS {
+                for of in 0..INCARNATIONS {
+                    for from in 0..INCARNATIONS {
                         while self.merge(from, into, of, 1000) {
                             quiet = false;
                         }
@@ -359,7 +362,7 @@ fn one_of_two_copies_stays_when_the_writer_restarts() {
     let mut world = World::new(Orphans::Adopted);
     world.write(0, 7, true, 0);
     world.merge(0, 3, 0, 1000);
-    let owner = replica(0);
+    let owner = incarnation_id(0);
     let copy = &mut world.copies[3];
     let lane = copy.set.drop_lane(&owner).expect("was merged");
     copy.registers.drop_lane(&copy.set, &owner, lane, world.now, &mut note(&mut copy.seen));
@@ -368,7 +371,7 @@ fn one_of_two_copies_stays_when_the_writer_restarts() {
     let returned = &mut world.copies[0];
     assert_eq!(returned.registers.losers.len(), 1, "the other copy is the higher one");
 
-    let again = ReplicaId { incarnation: Incarnation(2), ..owner };
+    let again = IncarnationId { incarnation: Incarnation(2), ..owner };
     returned.registers.restart(&mut returned.set, again.clone());
     let later = world.now + Duration::from_secs(10);
     returned.registers.prune(&mut returned.set, |_, _| true, later, &mut note(&mut returned.seen));
@@ -379,7 +382,7 @@ fn one_of_two_copies_stays_when_the_writer_restarts() {
 #[test]
 fn malformed_entries_are_ignored() {
     let mut copy = Copy::new(0, Orphans::Adopted);
-    let stranger = replica(1);
+    let stranger = incarnation_id(1);
     let writer = [&[0; 8][..], &[2, 200, b'x']].concat();
     let nonsense: Vec<&[u8]> = vec![b"", b"1234567", b"12345678", &writer];
     let added = nonsense.iter().map(|value| Element::new(b"key", value));

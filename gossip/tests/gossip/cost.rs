@@ -4,14 +4,14 @@
 use std::time::{Duration, Instant};
 
 use rumormq_gossip::{
-    Config, Incarnation, Node, NodeName, Observation, Orphans, ReplicaId, SetId, SetSpec, Status,
+    Config, Incarnation, IncarnationId, Node, NodeName, Observation, Orphans, SetId, SetSpec, Status,
 };
 
 const ROUTES: SetId = SetId(0);
 const RETAINED: SetId = SetId(1);
 
 fn node(name: &str) -> Node {
-    let me = ReplicaId { name: NodeName::parse(name).expect("is a name"), incarnation: Incarnation(1) };
+    let me = IncarnationId { name: NodeName::parse(name).expect("is a name"), incarnation: Incarnation(1) };
     Node::new(
         Config::default(),
         me,
@@ -157,8 +157,8 @@ fn long_a_million_retained_topics() {
     println!("a page of 100: {:?}", started.elapsed());
 
     let now = Instant::now();
-    let replica = owner.me().clone();
-    let left = Observation { replica, alive: false, status: Status::Left, heads: Vec::new() };
+    let incarnation_id = owner.me().clone();
+    let left = Observation { replica: incarnation_id, alive: false, status: Status::Left, heads: Vec::new() };
     copy.handle_observation(left, now);
     println!("the lane dropped: {:?}", now.elapsed());
     let (started, mut now) = (Instant::now(), now);

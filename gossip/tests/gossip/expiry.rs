@@ -3,7 +3,7 @@
 use std::time::{Duration, Instant};
 
 use rumormq_gossip::{
-    Config, Event, Incarnation, Node, NodeName, Observation, Orphans, ReplicaId, SetId, SetSpec, Stamp,
+    Config, Event, Incarnation, IncarnationId, Node, NodeName, Observation, Orphans, SetId, SetSpec, Stamp,
     Status,
 };
 
@@ -12,7 +12,7 @@ const KEY: &[u8] = b"key";
 
 fn node(name: &str, now: Instant) -> Node {
     let name = NodeName::parse(&format!("{name}@host")).expect("a name");
-    let me = ReplicaId { name, incarnation: Incarnation(1) };
+    let me = IncarnationId { name, incarnation: Incarnation(1) };
     Node::new(Config::default(), me, &[SetSpec::stamped("retained", Orphans::Adopted)], now)
 }
 
@@ -20,8 +20,11 @@ fn link(one: &mut Node, other: &mut Node, now: Instant) {
     let (from_one, from_other) = (one.hello(now), other.hello(now));
     let ids = (one.me().clone(), other.me().clone());
     for (node, peer, hello) in [(&mut *one, ids.1, from_other), (&mut *other, ids.0, from_one)] {
-        let (replica, heads) = (peer.clone(), Vec::new());
-        node.handle_observation(Observation { replica, alive: true, status: Status::Running, heads }, now);
+        let (incarnation_id, heads) = (peer.clone(), Vec::new());
+        node.handle_observation(
+            Observation { replica: incarnation_id, alive: true, status: Status::Running, heads },
+            now,
+        );
         assert!(node.handle_link_up(peer, hello, now));
     }
     pump(one, other, now);

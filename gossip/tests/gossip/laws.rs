@@ -5,19 +5,19 @@ use std::collections::BTreeMap;
 use crdts::{CmRDT, CvRDT, VClock};
 use proptest::prelude::*;
 use rumormq_gossip::{
-    Delta, Element, Frontier, Incarnation, LaneLimits, NodeName, ReplicaId, ReplicatedSet, SetHash, SetId,
+    Delta, Element, Frontier, Incarnation, IncarnationId, LaneLimits, NodeName, ReplicatedSet, SetHash, SetId,
 };
 
-const REPLICAS: usize = 3;
+const INCARNATIONS: usize = 3;
 
-fn replica(number: usize) -> ReplicaId {
+fn incarnation_id(number: usize) -> IncarnationId {
     let name = NodeName::parse(&format!("node{number}@host")).expect("is a name");
-    ReplicaId { name, incarnation: Incarnation(1) }
+    IncarnationId { name, incarnation: Incarnation(1) }
 }
 
 fn empty_set(number: usize) -> ReplicatedSet {
     let limits = LaneLimits { remove_window: 4, ..LaneLimits::default() };
-    ReplicatedSet::new(SetId(0), "routes", replica(number), limits)
+    ReplicatedSet::new(SetId(0), "routes", incarnation_id(number), limits)
 }
 
 #[derive(Clone, Debug)]
@@ -29,7 +29,7 @@ enum Step {
 }
 
 fn history() -> impl Strategy<Value = Vec<Step>> {
-    let at = 0..REPLICAS;
+    let at = 0..INCARNATIONS;
     let step = prop_oneof![
         4 => (at.clone(), 0u8..6, any::<u8>()).prop_map(|(at, key, value)| Step::Insert { at, key, value }),
         3 => (at.clone(), 0u8..6).prop_map(|(at, key)| Step::Remove { at, key }),
@@ -40,14 +40,14 @@ fn history() -> impl Strategy<Value = Vec<Step>> {
     proptest::collection::vec(step, 0..80)
 }
 
-fn delta(from: &ReplicatedSet, into: &ReplicatedSet, of: &ReplicaId, max_bytes: usize) -> Option<Delta> {
+fn delta(from: &ReplicatedSet, into: &ReplicatedSet, of: &IncarnationId, max_bytes: usize) -> Option<Delta> {
     let (frontier, held) = into.lane(of).map_or((Frontier::START, 0), |lane| lane.wanted_from());
     let interval = from.lane(of)?.interval(frontier, held, max_bytes)?;
     Some(Delta { set: SetId(0), replica: of.clone(), interval })
 }
 
 fn run(history: &[Step]) -> Vec<ReplicatedSet> {
-    let mut sets: Vec<ReplicatedSet> = (0..REPLICAS).map(empty_set).collect();
+    let mut sets: Vec<ReplicatedSet> = (0..INCARNATIONS).map(empty_set).collect();
     for step in history {
         match *step {
             Step::Insert { at, key, value } => {
@@ -61,7 +61,7 @@ fn run(history: &[Step]) -> Vec<ReplicatedSet> {
                 sets[into].merge(other);
             }
             Step::Delta { from, into, of, max_bytes } => {
-                if let Some(delta) = delta(&sets[from], &sets[into], &replica(of), max_bytes) {
+                if let Some(delta) = delta(&sets[from], &sets[into], &incarnation_id(of), max_bytes) {
                     sets[into].apply(delta);
                 }
             }
@@ -71,14 +71,14 @@ fn run(history: &[Step]) -> Vec<ReplicatedSet> {
 }
 
 /// The content of a set: for every replica with a lane, its sequence number, hash and live dots.
-type Content = BTreeMap<ReplicaId, (u64, SetHash, Vec<(u64, Element)>)>;
+type Content = BTreeMap<IncarnationId, (u64, SetHash, Vec<(u64, Element)>)>;
 
 fn content(set: &ReplicatedSet) -> Content {
     let known = set.lanes().filter(|(_, lane)| lane.head().seq > 0);
     known
-        .map(|(replica, lane)| {
+        .map(|(incarnation_id, lane)| {
             let elements = lane.elements().map(|(dot, element)| (dot, element.clone())).collect();
-            (replica.clone(), (lane.head().seq, lane.head().hash, elements))
+            (incarnation_id.clone(), (lane.head().seq, lane.head().hash, elements))
         })
         .collect()
 }
@@ -105,7 +105,7 @@ proptest! {
     #[test]
     fn merge_is_the_least_upper_bound(history in history()) {
         let sets = run(&history);
-        let mut bound: VClock<ReplicaId> = sets[0].clock();
+        let mut bound: VClock<IncarnationId> = sets[0].clock();
         bound.merge(sets[1].clock());
         prop_assert_eq!(merged(&sets[0], &sets[1]).clock(), bound);
     }
@@ -117,9 +117,9 @@ proptest! {
         let sets = run(&history);
         let expected = merged(&merged(&sets[0], &sets[1]), &sets[2]);
         let mut by_deltas = sets[0].clone();
-        for of in 1..REPLICAS {
+        for of in 1..INCARNATIONS {
             for from in &sets[1..] {
-                while let Some(delta) = delta(from, &by_deltas, &replica(of), max_bytes) {
+                while let Some(delta) = delta(from, &by_deltas, &incarnation_id(of), max_bytes) {
                     prop_assert_eq!(by_deltas.validate_op(&delta), Ok(()));
                     by_deltas.apply(delta.clone());
                     let once = content(&by_deltas);

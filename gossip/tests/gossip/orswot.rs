@@ -6,11 +6,11 @@ use std::collections::BTreeSet;
 
 use crdts::{CmRDT, CvRDT, Dot, Orswot, VClock, orswot::Op};
 use proptest::prelude::*;
-use rumormq_gossip::{Incarnation, LaneLimits, NodeName, ReplicaId, ReplicatedSet, SetId};
+use rumormq_gossip::{Incarnation, IncarnationId, LaneLimits, NodeName, ReplicatedSet, SetId};
 
-const REPLICAS: usize = 4;
+const INCARNATIONS: usize = 4;
 
-type Oracle = Orswot<Vec<u8>, ReplicaId>;
+type Oracle = Orswot<Vec<u8>, IncarnationId>;
 
 #[derive(Clone, Debug)]
 enum Step {
@@ -21,16 +21,16 @@ enum Step {
 
 fn history() -> impl Strategy<Value = Vec<Step>> {
     let step = prop_oneof![
-        3 => (0..REPLICAS, 0u8..8).prop_map(|(at, key)| Step::Add { at, key }),
-        2 => (0..REPLICAS, 0u8..8).prop_map(|(at, key)| Step::Remove { at, key }),
-        2 => (0..REPLICAS, 0..REPLICAS).prop_map(|(from, into)| Step::Merge { from, into }),
+        3 => (0..INCARNATIONS, 0u8..8).prop_map(|(at, key)| Step::Add { at, key }),
+        2 => (0..INCARNATIONS, 0u8..8).prop_map(|(at, key)| Step::Remove { at, key }),
+        2 => (0..INCARNATIONS, 0..INCARNATIONS).prop_map(|(from, into)| Step::Merge { from, into }),
     ];
     proptest::collection::vec(step, 0..120)
 }
 
-fn replica(number: usize) -> ReplicaId {
+fn incarnation_id(number: usize) -> IncarnationId {
     let name = NodeName::parse(&format!("node{number}@host")).expect("is a name");
-    ReplicaId { name, incarnation: Incarnation(number as u64) }
+    IncarnationId { name, incarnation: Incarnation(number as u64) }
 }
 
 fn keys(set: &ReplicatedSet) -> BTreeSet<Vec<u8>> {
@@ -47,21 +47,21 @@ proptest! {
 
     #[test]
     fn holds_what_orswot_holds(history in history()) {
-        let mut sets: Vec<ReplicatedSet> = (0..REPLICAS)
-            .map(|number| ReplicatedSet::new(SetId(0), "routes", replica(number), LaneLimits::default()))
+        let mut sets: Vec<ReplicatedSet> = (0..INCARNATIONS)
+            .map(|number| ReplicatedSet::new(SetId(0), "routes", incarnation_id(number), LaneLimits::default()))
             .collect();
-        let mut oracles: Vec<Oracle> = vec![Oracle::new(); REPLICAS];
+        let mut oracles: Vec<Oracle> = vec![Oracle::new(); INCARNATIONS];
         for step in history {
             match step {
                 Step::Add { at, key } => {
-                    let dot = Dot::new(replica(at), sets[at].insert(&[key], b""));
+                    let dot = Dot::new(incarnation_id(at), sets[at].insert(&[key], b""));
                     oracles[at].apply(Op::Add { dot, members: vec![vec![key]] });
                 }
                 Step::Remove { at, key } => {
                     let dot = sets[at].dot(&[key]);
                     prop_assert_eq!(sets[at].remove(&[key]).is_some(), dot.is_some());
                     if let Some(dot) = dot {
-                        let clock = VClock::from(Dot::new(replica(at), dot));
+                        let clock = VClock::from(Dot::new(incarnation_id(at), dot));
                         oracles[at].apply(Op::Rm { clock, members: vec![vec![key]] });
                     }
                 }

@@ -15,7 +15,7 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use parking_lot::Mutex;
-use rumormq_gossip::{ReplicaId, Winner};
+use rumormq_gossip::{IncarnationId, Winner};
 use tokio::sync::oneshot::{self, error::TryRecvError};
 
 use super::Deliverer;
@@ -51,8 +51,8 @@ pub struct Corrector {
 #[derive(Default)]
 struct Steps {
     waiting: VecDeque<(Instant, LapseId)>,
-    unfenced: BTreeMap<ReplicaId, Judged>,
-    fences: BTreeMap<ReplicaId, (oneshot::Receiver<()>, Judged)>,
+    unfenced: BTreeMap<IncarnationId, Judged>,
+    fences: BTreeMap<IncarnationId, (oneshot::Receiver<()>, Judged)>,
     fenced: VecDeque<(LapseId, u64)>,
 }
 

@@ -5,7 +5,7 @@ use std::sync::atomic::Ordering;
 use std::sync::{Arc, Weak};
 
 use parking_lot::Mutex;
-use rumormq_gossip::{ReplicaId, Stamp};
+use rumormq_gossip::{IncarnationId, Stamp};
 
 use crate::backlog::{BlockRef, EndReason, Exit, LossReason, Publishes, Receiver, Run};
 use crate::broker::client::Client;
@@ -82,7 +82,7 @@ impl Departures {
         } else {
             state.detach();
             // Drop shared messages whose origins know that this node stops: those origins give them to other members.
-            let is_told = |origin: &ReplicaId| told.contains(&origin_of(origin));
+            let is_told = |origin: &IncarnationId| told.contains(&origin_of(origin));
             if !told.is_empty() {
                 state
                     .session

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
-use rumormq_gossip::{ReplicaId, Stamp};
+use rumormq_gossip::{IncarnationId, Stamp};
 
 use super::ClusterHost;
 use crate::broker::Broker;
@@ -33,7 +33,7 @@ impl ClusterHost {
 impl CopyHost for ClusterHost {
     fn take_copy(
         &self,
-        of: &ReplicaId,
+        of: &IncarnationId,
         series: u64,
         is_first: bool,
         changes: &[u8],
@@ -41,7 +41,7 @@ impl CopyHost for ClusterHost {
         self.with_copies(|kept| Some(kept.apply(of, series, is_first, changes))).unwrap_or(Ok(false))
     }
 
-    fn lacks_blocks(&self, of: &ReplicaId, series: u64) -> bool {
+    fn lacks_blocks(&self, of: &IncarnationId, series: u64) -> bool {
         self.with_copies(|kept| kept.lacks_blocks(of, series))
     }
 
@@ -91,7 +91,7 @@ impl CopyHost for ClusterHost {
         revived
     }
 
-    fn copied_positions(&self, copy: CopyId) -> BTreeMap<ReplicaId, StreamPosition> {
+    fn copied_positions(&self, copy: CopyId) -> BTreeMap<IncarnationId, StreamPosition> {
         self.with_copies(|kept| kept.get(copy).map(|copy| copy.positions()).unwrap_or_default())
     }
 
@@ -99,7 +99,7 @@ impl CopyHost for ClusterHost {
         self.with_copies(|kept| kept.remove_session(copy, client));
     }
 
-    fn outdates(&self, copy: CopyId, last: Option<&(ReplicaId, u64)>) -> Option<Outdated> {
+    fn outdates(&self, copy: CopyId, last: Option<&(IncarnationId, u64)>) -> Option<Outdated> {
         self.with_copies(|kept| kept.get(copy).map(|copy| copy.outdates(last)))
     }
 
@@ -123,7 +123,7 @@ impl CopyHost for ClusterHost {
         self.with_copies(|kept| kept.forget(copy));
     }
 
-    fn restored_batches(&self) -> Vec<(ReplicaId, u64)> {
+    fn restored_batches(&self) -> Vec<(IncarnationId, u64)> {
         self.with_broker(|broker| broker.storage.restored_batches())
     }
 

@@ -9,7 +9,7 @@ mod readers;
 use std::sync::{Arc, Weak};
 use std::time::Instant;
 
-use rumormq_gossip::{Entry, ReplicaId, Stamp};
+use rumormq_gossip::{Entry, IncarnationId, Stamp};
 
 use crate::broker::Broker;
 use crate::broker::client::Handled;
@@ -121,7 +121,7 @@ impl ForwardHost for ClusterHost {
         ))
     }
 
-    fn share_again(&self, kept: Vec<SharedMessage>, except: Option<&ReplicaId>, now: Instant) {
+    fn share_again(&self, kept: Vec<SharedMessage>, except: Option<&IncarnationId>, now: Instant) {
         let Some(broker) = self.0.upgrade() else { return };
         let mut batch = Batch::new(now);
         for kept in kept {
@@ -130,13 +130,13 @@ impl ForwardHost for ClusterHost {
         batch.finish(&broker.context.metrics);
     }
 
-    fn handle_lease_reports(&self, from: &ReplicaId, reports: Vec<(LeaseId, ShareOutcome)>) {
+    fn handle_lease_reports(&self, from: &IncarnationId, reports: Vec<(LeaseId, ShareOutcome)>) {
         if let Some(broker) = self.0.upgrade() {
             broker.queues.handle_reports(from, reports);
         }
     }
 
-    fn handle_rebalance(&self, from: &ReplicaId, rebalance: Rebalance, now: Instant) {
+    fn handle_rebalance(&self, from: &IncarnationId, rebalance: Rebalance, now: Instant) {
         let Some(broker) = self.0.upgrade() else { return };
         match rebalance.share.queue() {
             Some(_) => broker.queues.handle_rebalance(from, rebalance),

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use parking_lot::Mutex;
-use rumormq_gossip::{Incarnation, ReplicaId};
+use rumormq_gossip::{Incarnation, IncarnationId};
 
 use super::entries::{for_each, write};
 use crate::store::{Changes, StateFile, StoreError, Table};
@@ -21,7 +21,7 @@ pub(super) struct Batches(Mutex<Numbers>);
 #[derive(Debug, Default)]
 struct Numbers {
     /// The number of the last batch that each earlier incarnation has saved on the disk.
-    restored: BTreeMap<ReplicaId, u64>,
+    restored: BTreeMap<IncarnationId, u64>,
     last: u64,
     /// The incarnation of this node that numbered the last batch.
     start: Option<Incarnation>,
@@ -36,7 +36,7 @@ impl Batches {
         &self,
         state: &StateFile,
         unreadable: &mut usize,
-    ) -> Result<Option<ReplicaId>, StoreError> {
+    ) -> Result<Option<IncarnationId>, StoreError> {
         let Numbers { restored, resends, .. } = &mut *self.0.lock();
         // A damaged disk may lack any batch. Its batch numbers are reset to 0, so that every replica counts as newer.
         *resends = !state.damage().is_empty();
@@ -48,7 +48,7 @@ impl Batches {
     }
 
     /// Returns the last batch of each earlier incarnation.
-    pub fn restored(&self) -> Vec<(ReplicaId, u64)> {
+    pub fn restored(&self) -> Vec<(IncarnationId, u64)> {
         self.0.lock().restored.clone().into_iter().collect()
     }
 
@@ -59,13 +59,13 @@ impl Batches {
 
     /// Returns whether the next batch needs a number even if it is empty. The state of an incarnation that has no batch
     /// number on the disk counts as lost.
-    pub fn is_due(&self, me: &ReplicaId) -> bool {
+    pub fn is_due(&self, me: &IncarnationId) -> bool {
         let numbers = self.0.lock();
         numbers.resends || numbers.start != Some(me.incarnation)
     }
 
     /// Gives a batch of the incarnation `me` its number.
-    pub fn number(&self, me: &ReplicaId, changes: &mut Changes) {
+    pub fn number(&self, me: &IncarnationId, changes: &mut Changes) {
         let mut numbers = self.0.lock();
         (numbers.last, numbers.start) = (numbers.last + 1, Some(me.incarnation));
         changes.put(BATCHES, &write(me), write(&numbers.last));

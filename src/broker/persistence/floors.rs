@@ -1,7 +1,7 @@
 //! Saves and restores the pins of this node's [floors](crate::custody::Floors). A pin marks the position from which an
 //! origin has to keep its forwarded messages for a session.
 
-use rumormq_gossip::ReplicaId;
+use rumormq_gossip::IncarnationId;
 
 use super::Storage;
 use super::entries::{for_each_raw, read_both, write};
@@ -54,7 +54,7 @@ fn read_pins(bytes: &[u8]) -> Option<(Vec<Pin>, Vec<TopicFilter>)> {
     if let [0, pins @ ..] = bytes {
         return read_both(pins);
     }
-    let pins: Vec<(u64, u64, ReplicaId, u64)> = postcard::from_bytes(bytes).ok()?;
+    let pins: Vec<(u64, u64, IncarnationId, u64)> = postcard::from_bytes(bytes).ok()?;
     let pins = pins.into_iter().map(|(claim, origin, _, position)| Pin { claim, origin, position });
     Some((pins.collect(), Vec::new()))
 }
@@ -67,10 +67,13 @@ mod tests {
 
     #[test]
     fn pins_are_read_in_both_forms() {
-        let replica =
-            ReplicaId { name: NodeName::parse("a@b").expect("a name"), incarnation: Incarnation(5) };
+        let incarnation_id =
+            IncarnationId { name: NodeName::parse("a@b").expect("a name"), incarnation: Incarnation(5) };
         let pins = vec![Pin { claim: 1, origin: 2, position: 3 }];
-        assert_eq!(read_pins(&write(&vec![(1u64, 2u64, replica, 3u64)])), Some((pins.clone(), Vec::new())));
+        assert_eq!(
+            read_pins(&write(&vec![(1u64, 2u64, incarnation_id, 3u64)])),
+            Some((pins.clone(), Vec::new()))
+        );
         let routes = vec![TopicFilter::parse("t/#").expect("a filter")];
         assert_eq!(read_pins(&write(&(0u8, &pins, &routes))), Some((pins, routes)));
     }

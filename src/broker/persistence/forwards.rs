@@ -3,7 +3,7 @@
 use std::collections::HashMap;
 use std::sync::Arc;
 
-use rumormq_gossip::{NodeName, ReplicaId, Stamp};
+use rumormq_gossip::{IncarnationId, NodeName, Stamp};
 use serde::{Deserialize, Serialize};
 
 use super::Storage;
@@ -93,7 +93,7 @@ impl Storage {
     pub(super) fn restore_forwards(
         &self,
         state: &StateFile,
-        last_start: Option<&ReplicaId>,
+        last_start: Option<&IncarnationId>,
         messages: &HashMap<u64, Arc<Message>>,
         unreadable: &mut usize,
     ) -> Result<(), StoreError> {

@@ -40,7 +40,7 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use parking_lot::{Mutex, RwLock, RwLockReadGuard};
-use rumormq_gossip::{Entry, ReplicaId};
+use rumormq_gossip::{Entry, IncarnationId};
 
 use crate::broker::client::{DurabilityGate, Sleepers, Subscriber};
 use crate::broker::context::BrokerContext;
@@ -188,7 +188,7 @@ pub struct Saving {
 #[derive(Default)]
 pub struct Stored {
     /// For each origin, the position in its stream of forwarded messages that the saved sessions have reached.
-    positions: BTreeMap<ReplicaId, StreamPosition>,
+    positions: BTreeMap<IncarnationId, StreamPosition>,
     /// The number of changes in the batch.
     count: usize,
     /// The callbacks to run when the batch is stored.

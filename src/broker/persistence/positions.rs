@@ -4,7 +4,7 @@
 use std::collections::BTreeMap;
 
 use parking_lot::Mutex;
-use rumormq_gossip::ReplicaId;
+use rumormq_gossip::IncarnationId;
 
 use super::Storage;
 use super::entries::{for_each, write};
@@ -16,11 +16,11 @@ pub(super) const POSITIONS: Table = Table("positions");
 
 /// The positions that are on disk or about to be written. `None` stands for a position that must be written again.
 #[derive(Debug, Default)]
-pub(super) struct SavedPositions(Mutex<BTreeMap<ReplicaId, Option<StreamPosition>>>);
+pub(super) struct SavedPositions(Mutex<BTreeMap<IncarnationId, Option<StreamPosition>>>);
 
 impl SavedPositions {
     /// Adds to `changes` the positions that have changed since the last call.
-    pub(super) fn take(&self, positions: &BTreeMap<ReplicaId, StreamPosition>, changes: &mut Changes) {
+    pub(super) fn take(&self, positions: &BTreeMap<IncarnationId, StreamPosition>, changes: &mut Changes) {
         let mut saved = self.0.lock();
         for origin in saved.keys().filter(|origin| !positions.contains_key(origin)) {
             changes.remove(POSITIONS, &write(origin));
@@ -39,7 +39,9 @@ impl SavedPositions {
     }
 }
 
-fn with_some(positions: &BTreeMap<ReplicaId, StreamPosition>) -> BTreeMap<ReplicaId, Option<StreamPosition>> {
+fn with_some(
+    positions: &BTreeMap<IncarnationId, StreamPosition>,
+) -> BTreeMap<IncarnationId, Option<StreamPosition>> {
     positions.iter().map(|(origin, position)| (origin.clone(), Some(*position))).collect()
 }
 

@@ -10,7 +10,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 
 use parking_lot::{Mutex, RwLockWriteGuard};
-use rumormq_gossip::ReplicaId;
+use rumormq_gossip::IncarnationId;
 
 use super::Storage;
 use super::bundles::{Addition, Bundles};
@@ -67,7 +67,7 @@ pub(in crate::broker) struct UnsavedSessions {
 }
 
 /// For each origin, how far its stream of forwarded messages has been applied to this node's sessions.
-type Positions = BTreeMap<ReplicaId, StreamPosition>;
+type Positions = BTreeMap<IncarnationId, StreamPosition>;
 
 /// The parameters of the batch for which the changes of sessions are being collected.
 #[derive(Clone, Copy)]

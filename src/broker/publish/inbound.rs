@@ -43,7 +43,11 @@ impl Inbound for LinkInbound {
         self.batch.sequence = addressees.sequence;
         let matches = self.matches.look_up(&publishing.router, application.topic);
         let traced = publishing.context.tracer.is_on_topics().then(|| {
-            publishing.context.trace_forwarded(application, self.origin.replica().name.as_str(), &self.batch)
+            publishing.context.trace_forwarded(
+                application,
+                self.origin.incarnation_id().name.as_str(),
+                &self.batch,
+            )
         });
         if addressees.plain {
             publishing.delivery.deliver(application, Some(publish), matches, &mut self.batch);

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, HashMap, HashSet};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use rumormq_gossip::ReplicaId;
+use rumormq_gossip::IncarnationId;
 
 use super::Queues;
 use super::inbox::{Offered, Sending};
@@ -150,7 +150,7 @@ impl Queues {
                 table.workers.remove(id);
             }
         }
-        let is_me = |node: &ReplicaId| node.name == *cluster.context.name_of_node();
+        let is_me = |node: &IncarnationId| node.name == *cluster.context.name_of_node();
         for Queue { group, inbox, .. } in &mut table.queues {
             inbox.handle_tick(
                 |it| !is_me(it) && cluster.sets.is_gone(it),
@@ -167,7 +167,7 @@ impl Queues {
     pub(super) fn rebalance(
         &self,
         table: &mut Table,
-        from: &ReplicaId,
+        from: &IncarnationId,
         rebalance: Rebalance,
         cluster: &Cluster,
         now: Instant,

@@ -5,7 +5,7 @@ use std::collections::VecDeque;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use rumormq_gossip::ReplicaId;
+use rumormq_gossip::IncarnationId;
 
 use super::attempts::Attempts;
 use super::table::QueueId;
@@ -98,18 +98,23 @@ impl Inbox {
     }
 
     pub fn handle_offer(&mut self, job: Offered) {
-        let (replica, round) = (job.origin.replica(), job.lease.round());
-        let at = self.lenders.iter().position(|it| it.origin.replica() == replica).unwrap_or_else(|| {
-            let is_former = |it: &ReplicaId| it.name == replica.name && it.incarnation < replica.incarnation;
-            self.lenders.retain(|it| !is_former(it.origin.replica()));
-            self.lenders.push(Lender {
-                origin: job.origin.clone(),
-                accepted: job.lease,
-                round: round.max(1),
-                told: None,
-            });
-            self.lenders.len() - 1
-        });
+        let (incarnation_id, round) = (job.origin.incarnation_id(), job.lease.round());
+        let at =
+            self.lenders.iter().position(|it| it.origin.incarnation_id() == incarnation_id).unwrap_or_else(
+                || {
+                    let is_former = |it: &IncarnationId| {
+                        it.name == incarnation_id.name && it.incarnation < incarnation_id.incarnation
+                    };
+                    self.lenders.retain(|it| !is_former(it.origin.incarnation_id()));
+                    self.lenders.push(Lender {
+                        origin: job.origin.clone(),
+                        accepted: job.lease,
+                        round: round.max(1),
+                        told: None,
+                    });
+                    self.lenders.len() - 1
+                },
+            );
         let lender = &mut self.lenders[at];
         if round != lender.round {
             (lender.origin, lender.told) = (job.origin.clone(), None);
@@ -146,13 +151,13 @@ impl Inbox {
     /// Drops the jobs of the origins that are gone, and forgets the origins that the cluster has forgotten.
     pub fn handle_tick(
         &mut self,
-        is_gone: impl Fn(&ReplicaId) -> bool,
-        is_known: impl Fn(&ReplicaId) -> bool,
+        is_gone: impl Fn(&IncarnationId) -> bool,
+        is_known: impl Fn(&IncarnationId) -> bool,
     ) {
-        if self.jobs.front().is_some_and(|job| is_gone(job.origin.replica())) {
+        if self.jobs.front().is_some_and(|job| is_gone(job.origin.incarnation_id())) {
             self.begin_round();
         }
-        self.lenders.retain(|it| is_known(it.origin.replica()));
+        self.lenders.retain(|it| is_known(it.origin.incarnation_id()));
     }
 
     /// Drops all jobs for good, and returns their messages.

@@ -4,7 +4,7 @@
 use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
 
-use rumormq_gossip::ReplicaId;
+use rumormq_gossip::IncarnationId;
 
 use super::table::QueueId;
 use crate::backoff::Backoff;
@@ -31,7 +31,7 @@ pub(super) struct Ledger {
     queue: QueueId,
     serial: u64,
     /// The incarnation of this node to which the workers' nodes report the outcomes of jobs.
-    lender: Option<ReplicaId>,
+    lender: Option<IncarnationId>,
     borrowers: Vec<Borrower>,
     /// The failed jobs that wait for a retry, by the time of the retry and their position in the backlog.
     paused: BTreeMap<(Instant, u64), PausedJob>,
@@ -54,7 +54,7 @@ pub(super) struct Ledger {
 #[derive(Default)]
 pub(super) struct Borrower {
     /// The node that has the workers; `None` for this node.
-    node: Option<ReplicaId>,
+    node: Option<IncarnationId>,
     /// The backlog position and the size of each unfinished job that was sent to the node.
     leases: BTreeMap<LeaseId, (u64, usize)>,
     bytes: usize,
@@ -70,7 +70,7 @@ pub(super) struct PausedJob {
     pub place: u64,
     pub bytes: usize,
     /// The node on which the job has failed; `None` for this node.
-    pub node: Option<ReplicaId>,
+    pub node: Option<IncarnationId>,
     /// Whether the job has failed because the access rules do not let the workers read it.
     pub is_denied: bool,
 }
@@ -104,7 +104,7 @@ impl Ledger {
 
     /// Returns the index of a workers' node in `borrowers`, and adds the node if it is new. The index is valid until
     /// the next tick.
-    pub fn index_of(&mut self, node: Option<&ReplicaId>) -> usize {
+    pub fn index_of(&mut self, node: Option<&IncarnationId>) -> usize {
         self.borrowers.iter().position(|it| it.node.as_ref() == node).unwrap_or_else(|| {
             self.borrowers.push(Borrower { node: node.cloned(), ..Borrower::default() });
             self.borrowers.len() - 1
@@ -127,7 +127,7 @@ impl Ledger {
     /// Applies a node's reports on the jobs that it was sent. A report on an attempt that has already ended is ignored.
     pub fn handle_reports(
         &mut self,
-        from: Option<&ReplicaId>,
+        from: Option<&IncarnationId>,
         reports: &[(LeaseId, ShareOutcome)],
         now: Instant,
     ) -> EndedLeases {
@@ -164,10 +164,10 @@ impl Ledger {
     /// attempts), which the caller has to end.
     pub fn handle_tick(
         &mut self,
-        me: &ReplicaId,
-        is_gone: impl Fn(&ReplicaId) -> bool,
+        me: &IncarnationId,
+        is_gone: impl Fn(&IncarnationId) -> bool,
         now: Instant,
-    ) -> Vec<(ReplicaId, Vec<LeaseId>)> {
+    ) -> Vec<(IncarnationId, Vec<LeaseId>)> {
         if now >= self.period_began + RATE_PERIOD {
             debug_assert!(
                 self.borrowers.iter().all(|it| it.bytes == 0 || !it.leases.is_empty()),

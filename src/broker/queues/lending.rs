@@ -4,7 +4,7 @@
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use rumormq_gossip::ReplicaId;
+use rumormq_gossip::IncarnationId;
 
 use super::attempts::{Attempts, Ruling};
 use super::inbox::Offered;
@@ -28,7 +28,7 @@ pub(super) const TURN: usize = 1000;
 struct Candidate {
     target: ShareTarget,
     /// The node that has the workers; `None` for this node.
-    peer: Option<(ReplicaId, Arc<Peer>)>,
+    peer: Option<(IncarnationId, Arc<Peer>)>,
     /// The node's index in the ledger, which records the jobs that each node has.
     borrower: usize,
     workers: usize,
@@ -196,7 +196,7 @@ impl Queues {
     pub(super) fn apply_reports(
         &self,
         queue: &mut Queue,
-        from: Option<&ReplicaId>,
+        from: Option<&IncarnationId>,
         reports: &[(LeaseId, ShareOutcome)],
         cluster: &Cluster,
         now: Instant,
@@ -261,7 +261,7 @@ fn candidates(Queue { group, ledger, .. }: &mut Queue, cluster: &Cluster) -> Vec
     let others = group.peers().iter().filter_map(|it| {
         Some((ShareTarget::Peer(it.peer), it.members.connected as usize, Some(context.reached(it.peer)?)))
     });
-    let candidate = |(target, workers, peer): (_, usize, Option<(ReplicaId, Arc<Peer>)>)| {
+    let candidate = |(target, workers, peer): (_, usize, Option<(IncarnationId, Arc<Peer>)>)| {
         let (is_near, round_trip) = match &peer {
             Some((_, peer)) => (!context.has_sites() || peer.is_near(), peer.round_trip()),
             None => (true, Duration::ZERO),

@@ -5,7 +5,7 @@
 use std::sync::Arc;
 
 use parking_lot::Mutex;
-use rumormq_gossip::ReplicaId;
+use rumormq_gossip::IncarnationId;
 use tokio::sync::Notify;
 
 use super::inbox::Offered;
@@ -28,10 +28,10 @@ pub(super) enum Event {
     /// Deliveries to a worker have ended.
     Answers(WorkerId, Vec<(LeaseId, ShareOutcome)>),
     /// A workers' node reports the outcomes of jobs that this node has sent it. `None` stands for this node.
-    Reports(Option<ReplicaId>, Vec<(LeaseId, ShareOutcome)>),
+    Reports(Option<IncarnationId>, Vec<(LeaseId, ShareOutcome)>),
     /// The connection with this epoch ends, because its client has missed its Keep Alive.
     KeepAliveMissed(Arc<Client>, u64),
-    Rebalance(ReplicaId, Rebalance),
+    Rebalance(IncarnationId, Rebalance),
     Tick,
 }
 
@@ -46,7 +46,7 @@ pub(super) struct Mailbox {
 pub(super) struct Reporter {
     pub mailbox: Arc<Mailbox>,
     pub worker: Option<WorkerId>,
-    pub me: ReplicaId,
+    pub me: IncarnationId,
 }
 
 impl Mailbox {
@@ -120,7 +120,7 @@ impl TokenOrigin for Reporter {
         });
     }
 
-    fn replica(&self) -> &ReplicaId {
+    fn incarnation_id(&self) -> &IncarnationId {
         &self.me
     }
 }

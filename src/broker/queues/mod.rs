@@ -42,7 +42,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Instant;
 
 use parking_lot::Mutex;
-use rumormq_gossip::ReplicaId;
+use rumormq_gossip::IncarnationId;
 
 use crate::backlog::Run;
 use crate::broker::auth::Permissions;
@@ -142,12 +142,12 @@ impl Queues {
     }
 
     /// Handles another node's reports on the jobs that this node has sent to its workers.
-    pub(crate) fn handle_reports(&self, from: &ReplicaId, reports: Vec<(LeaseId, ShareOutcome)>) {
+    pub(crate) fn handle_reports(&self, from: &IncarnationId, reports: Vec<(LeaseId, ShareOutcome)>) {
         self.mailbox.post(Event::Reports(Some(from.clone()), reports));
     }
 
     /// Handles another node's question whether this node has free workers, or its answer to such a question.
-    pub(crate) fn handle_rebalance(&self, from: &ReplicaId, rebalance: Rebalance) {
+    pub(crate) fn handle_rebalance(&self, from: &IncarnationId, rebalance: Rebalance) {
         self.mailbox.post(Event::Rebalance(from.clone(), rebalance));
     }
 

@@ -8,7 +8,7 @@ use std::collections::HashSet;
 use std::sync::Arc;
 use std::time::Instant;
 
-use rumormq_gossip::ReplicaId;
+use rumormq_gossip::IncarnationId;
 
 use super::ShareGroups;
 use super::offer::Offer;
@@ -33,7 +33,7 @@ enum Outcome {
     /// A session on this node has the message.
     Delivered,
     /// This other node is to choose a member.
-    Forward(ReplicaId, Arc<Peer>),
+    Forward(IncarnationId, Arc<Peer>),
     /// There are members, but none of them can be reached and has room now.
     Waits,
     /// No member may read the message.
@@ -122,7 +122,7 @@ impl ShareGroups {
                 let room = self.room(group, application.qos);
                 self.offer(group, &mut Offer::new(self, &mut frames, key, &group.token, room, batch), None)
             };
-            let mut keep = |holder: Option<&ReplicaId>| {
+            let mut keep = |holder: Option<&IncarnationId>| {
                 self.keep(SharedMessage::new(frames.message().clone(), group.share.clone(), key), holder)
             };
             match outcome {
@@ -140,8 +140,9 @@ impl ShareGroups {
                     self.context.cluster().inspect(|cluster| cluster.shared.note_room(&group.share));
                     batch.note_change(&self.storage.gate, true);
                 }
-                Outcome::Forward(replica, peer) => {
-                    let copy = if application.qos == QoS::AtMostOnce { 0 } else { keep(Some(&replica)).copy };
+                Outcome::Forward(incarnation_id, peer) => {
+                    let copy =
+                        if application.qos == QoS::AtMostOnce { 0 } else { keep(Some(&incarnation_id)).copy };
                     shares.push((peer, Share { share: group.share.clone(), key, copy }));
                 }
                 Outcome::Waits => {
@@ -156,7 +157,7 @@ impl ShareGroups {
     }
 
     /// Chooses another member for a message that has come back undelivered, but none on the node `except`.
-    pub(crate) fn share(&self, kept: SharedMessage, except: Option<&ReplicaId>, batch: &mut Batch) {
+    pub(crate) fn share(&self, kept: SharedMessage, except: Option<&IncarnationId>, batch: &mut Batch) {
         let left = match self.group(&kept.share) {
             Some(group) if group.is_queue() => Some(kept),
             // Ignore the members' room: returned messages have fitted into a member's queue before, so they are few.
@@ -176,7 +177,7 @@ impl ShareGroups {
         group: &ShareGroup<Subscriber>,
         kept: SharedMessage,
         room: Room,
-        except: Option<&ReplicaId>,
+        except: Option<&IncarnationId>,
         batch: &mut Batch,
     ) -> Option<SharedMessage> {
         let (message, key) = (kept.entry.message.clone(), kept.entry.key);
@@ -194,7 +195,9 @@ impl ShareGroups {
             }
             Outcome::Delivered | Outcome::Denied => {}
             Outcome::Dropped(reason) => batch.count_delivered(Delivered::Dropped(reason), message.qos),
-            Outcome::Forward(replica, peer) => self.forward_kept(kept, &replica, peer, batch.now),
+            Outcome::Forward(incarnation_id, peer) => {
+                self.forward_kept(kept, &incarnation_id, peer, batch.now)
+            }
         }
         None
     }
@@ -203,7 +206,7 @@ impl ShareGroups {
     pub(super) fn forward_kept(
         &self,
         mut kept: SharedMessage,
-        to: &ReplicaId,
+        to: &IncarnationId,
         peer: Arc<Peer>,
         now: Instant,
     ) {
@@ -298,13 +301,13 @@ impl ShareGroups {
         &self,
         group: &ShareGroup<Subscriber>,
         offer: &mut Offer<'_, '_>,
-        except: Option<&ReplicaId>,
+        except: Option<&IncarnationId>,
     ) -> Outcome {
         let cluster = self.context.cluster();
         let reached = |index| {
             cluster
                 .and_then(|cluster| cluster.context.reached(index))
-                .filter(|(replica, _)| Some(replica) != except)
+                .filter(|(incarnation_id, _)| Some(incarnation_id) != except)
         };
         let admits = |target| match (target, except) {
             (ShareTarget::Here, _) => true,
@@ -364,9 +367,9 @@ impl ShareGroups {
                 chosen = group.choose_node(choice, count, elsewhere);
             }
             if let Some(ShareTarget::Peer(index)) = chosen.filter(|target| !offer.room.is_full(*target))
-                && let Some((replica, peer)) = reached(index)
+                && let Some((incarnation_id, peer)) = reached(index)
             {
-                return Outcome::Forward(replica, peer);
+                return Outcome::Forward(incarnation_id, peer);
             }
             let is_full =
                 |it: &PeerMembers| count(&it.members) > 0 && offer.room.is_full(ShareTarget::Peer(it.peer));

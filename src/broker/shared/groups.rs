@@ -3,7 +3,7 @@
 use std::sync::Arc;
 use std::time::Instant;
 
-use rumormq_gossip::ReplicaId;
+use rumormq_gossip::IncarnationId;
 
 use super::ShareGroups;
 use crate::broker::client::{Client, ClientGuard, Subscriber};
@@ -64,7 +64,7 @@ impl ShareGroups {
 
     /// Keeps a message that is sent to the node `holder`, in case it comes back undelivered. Without a holder, adds the
     /// message to its group's backlog.
-    pub(super) fn keep(&self, kept: SharedMessage, holder: Option<&ReplicaId>) -> KeptShare {
+    pub(super) fn keep(&self, kept: SharedMessage, holder: Option<&IncarnationId>) -> KeptShare {
         let kept =
             self.context.cluster().map(|cluster| cluster.shared.keep(kept, holder)).unwrap_or_default();
         if kept.dropped > 0 {

@@ -4,7 +4,7 @@
 use std::process::Command;
 
 use rumormq_gossip::{
-    Delta, Frontier, Incarnation, LaneLimits, NodeName, Outcome, ReplicaId, ReplicatedSet, SetId,
+    Delta, Frontier, Incarnation, IncarnationId, LaneLimits, NodeName, Outcome, ReplicatedSet, SetId,
 };
 
 use base64::prelude::{BASE64_STANDARD, Engine};
@@ -271,17 +271,18 @@ fn find_match() -> Round {
 }
 
 fn replicate() -> Round {
-    let replica =
-        |name| ReplicaId { name: NodeName::parse(name).expect("a name"), incarnation: Incarnation(1) };
-    let set = |name| ReplicatedSet::new(SetId(0), "routes", replica(name), LaneLimits::default());
+    let incarnation_id =
+        |name| IncarnationId { name: NodeName::parse(name).expect("a name"), incarnation: Incarnation(1) };
+    let set = |name| ReplicatedSet::new(SetId(0), "routes", incarnation_id(name), LaneLimits::default());
     let (mut writer, mut other) = (set("a@h"), set("b@h"));
     let mut number = 0_u32;
     Box::new(move || {
         number += 1;
         writer.insert(format!("site/{number}/+").as_bytes(), &[1]);
-        let (at, held) = other.lane(&replica("a@h")).map_or((Frontier::START, 0), |lane| lane.wanted_from());
+        let (at, held) =
+            other.lane(&incarnation_id("a@h")).map_or((Frontier::START, 0), |lane| lane.wanted_from());
         let interval = writer.own().interval(at, held, 1 << 20).expect("a change");
-        let merged = other.merge_delta(&Delta { set: SetId(0), replica: replica("a@h"), interval });
+        let merged = other.merge_delta(&Delta { set: SetId(0), replica: incarnation_id("a@h"), interval });
         assert!(matches!(merged, Outcome::Applied(_)));
     })
 }

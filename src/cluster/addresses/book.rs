@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::net::SocketAddr;
 use std::time::Instant;
 
-use rumormq_gossip::{Incarnation, NodeName, ReplicaId};
+use rumormq_gossip::{Incarnation, IncarnationId, NodeName};
 
 use super::ADDRESSES_MAX;
 use crate::thin::ThinSort;
@@ -52,7 +52,7 @@ impl AddressBook {
     }
 
     /// Handles the addresses that a member announces by gossip.
-    pub fn handle_announced(&mut self, of: &ReplicaId, addresses: Vec<SocketAddr>, now: Instant) {
+    pub fn handle_announced(&mut self, of: &IncarnationId, addresses: Vec<SocketAddr>, now: Instant) {
         let Some(member) = self.member(of) else { return };
         // The address of the last link may be newer than the gossip. It is dropped only if the member has announced it
         // before, and no longer does.
@@ -61,7 +61,7 @@ impl AddressBook {
     }
 
     /// Records that a link has reached a member at `at`. `listens_at` has the addresses from the member's HELLO.
-    pub fn handle_link(&mut self, to: &ReplicaId, at: SocketAddr, listens_at: &[SocketAddr]) {
+    pub fn handle_link(&mut self, to: &IncarnationId, at: SocketAddr, listens_at: &[SocketAddr]) {
         let Some(member) = self.member(to) else { return };
         member.proven = Some(at);
         if member.announced.addresses.is_empty() {
@@ -154,9 +154,9 @@ impl AddressBook {
     }
 
     /// Returns or creates the entry of a member. Returns `None` if a later incarnation of the member is known.
-    fn member(&mut self, replica: &ReplicaId) -> Option<&mut Member> {
+    fn member(&mut self, incarnation_id: &IncarnationId) -> Option<&mut Member> {
         let (member, start) =
-            (self.members.entry(replica.name.clone()).or_default(), Some(replica.incarnation));
+            (self.members.entry(incarnation_id.name.clone()).or_default(), Some(incarnation_id.incarnation));
         member.start = member.start.max(start);
         (member.start == start).then_some(member)
     }
@@ -170,8 +170,8 @@ mod tests {
         ([192, 0, 2, host], 7883).into()
     }
 
-    fn start(number: u64) -> ReplicaId {
-        ReplicaId { name: NodeName::parse("b@pi").unwrap(), incarnation: Incarnation(number) }
+    fn start(number: u64) -> IncarnationId {
+        IncarnationId { name: NodeName::parse("b@pi").unwrap(), incarnation: Incarnation(number) }
     }
 
     #[test]

@@ -5,7 +5,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Instant;
 
 use parking_lot::Mutex;
-use rumormq_gossip::ReplicaId;
+use rumormq_gossip::IncarnationId;
 
 use crate::cluster::host::{Confirm, Receipt};
 use crate::cluster::membership::Peer;
@@ -17,7 +17,7 @@ use crate::custody::Floors;
 /// that were read together, and its `slot` is the stream position of the first.
 pub(super) struct DeferredAcks {
     pub peer: Arc<Peer>,
-    pub origin: ReplicaId,
+    pub origin: IncarnationId,
     pub received: Received,
     pub floors: Arc<Mutex<Floors>>,
     /// Whether the link's reader [holds acknowledgements back](crate::cluster::link::HeldAck) for slow subscribers. The

@@ -101,8 +101,9 @@ pub async fn dial_node(
     let dial = Dial { plan, round_trip: cluster.transport.round_trip_to(name), is_metered: false };
     let is_found = AtomicBool::new(false);
     let is_open = || is_wanted() && !is_found.load(Ordering::Relaxed);
-    let accepts =
-        |hello: &Hello| hello.replica.name == *name && is_wanted() && !is_found.swap(true, Ordering::Relaxed);
+    let accepts = |hello: &Hello| {
+        hello.incarnation_id.name == *name && is_wanted() && !is_found.swap(true, Ordering::Relaxed)
+    };
     let is_urgent = plan == DialPlan::Change(Transport::Quic)
         && dial.delay() <= FAST
         && cluster.transport.dialer().failures(name) == 0;
@@ -138,7 +139,7 @@ pub async fn dial_missing(cluster: Arc<Cluster>, name: NodeName, host: String) {
     let mut found = resolve(&host).await.unwrap_or_default();
     found.retain(|it| !own.contains(it));
     let dial = Dial { plan: DialPlan::Tcp, round_trip: None, is_metered: true };
-    let accepts = |hello: &Hello| hello.replica.name == name && transport.seeks(&name);
+    let accepts = |hello: &Hello| hello.incarnation_id.name == name && transport.seeks(&name);
     if let Ok((address, opened)) = socket::connect_to_any(found, |it| transport.connect(it, dial)).await
         && transport.seeks(&name)
     {
@@ -195,10 +196,11 @@ pub async fn dial_site(cluster: &Arc<Cluster>, site: &SiteName, host: &str) {
 pub fn change_transport(cluster: Arc<Cluster>, line: &Line, to: Transport, may_yield: bool) -> Pending<()> {
     let dial =
         Dial { plan: DialPlan::Change(to), round_trip: Some(line.link.round_trip()), is_metered: false };
-    let (end, address, id) = (line.link.replica.clone(), line.link.remote, line.id);
+    let (end, address, id) = (line.link.incarnation_id.clone(), line.link.remote, line.id);
     Box::pin(async move {
         let is_wanted = || cluster.context.sites.line_to(&end).is_some_and(|present| present.id == id);
-        let accepts = |hello: &Hello| hello.replica == end && !(may_yield && cluster.handovers.has_moves());
+        let accepts =
+            |hello: &Hello| hello.incarnation_id == end && !(may_yield && cluster.handovers.has_moves());
         match cluster.transport.connect(address, dial).await {
             _ if !is_wanted() => {}
             Err(_) if to == Transport::Quic => cluster.transport.warn_of_quic(&end.name, address),

@@ -4,7 +4,7 @@ use std::sync::Arc;
 use std::sync::atomic::Ordering;
 use std::time::Instant;
 
-use rumormq_gossip::ReplicaId;
+use rumormq_gossip::IncarnationId;
 
 use super::deferred_acks::DeferredAcks;
 use crate::cluster::Cluster;
@@ -23,7 +23,7 @@ use crate::message::PublishId;
 /// call `begin`, then `handle_frame` for each, then `finish`.
 pub struct FrameHandler {
     peer: Arc<Peer>,
-    replica: ReplicaId,
+    incarnation_id: IncarnationId,
     /// The number that identifies the sending incarnation as the origin of publishes.
     origin: u64,
     received: Received,
@@ -55,26 +55,26 @@ impl FrameHandler {
     pub fn new(
         cluster: &Cluster,
         peer: Arc<Peer>,
-        replica: ReplicaId,
+        incarnation_id: IncarnationId,
         received: Received,
         relayed: bool,
     ) -> FrameHandler {
-        cluster.readers.meet_origins([origin_of(&replica)]);
-        let origin = PeerOrigin { peer: peer.clone(), replica: replica.clone() };
+        cluster.readers.meet_origins([origin_of(&incarnation_id)]);
+        let origin = PeerOrigin { peer: peer.clone(), incarnation_id: incarnation_id.clone() };
         let mut inbound = cluster.context.host.open_inbound(Arc::new(origin));
         inbound.defer_receipts();
         FrameHandler {
-            origin: origin_of(&replica),
+            origin: origin_of(&incarnation_id),
             inbound,
             deferred: Arc::new(DeferredAcks {
                 peer: peer.clone(),
-                origin: replica.clone(),
+                origin: incarnation_id.clone(),
                 received: received.clone(),
                 floors: cluster.streams.shared_floors(),
                 is_held: false.into(),
             }),
             peer,
-            replica,
+            incarnation_id,
             received,
             relayed,
             way: Way::next(),
@@ -106,7 +106,7 @@ impl FrameHandler {
             kind::FORWARD => self.handle_forward(frame, now)?,
             kind::FORWARD_ACK => {
                 let ack = ForwardAck::read(frame.body).map_err(|_| LinkError::MalformedFrame(frame.kind))?;
-                self.peer.handle_ack(&self.replica, ack, now);
+                self.peer.handle_ack(&self.incarnation_id, ack, now);
                 if ack.is_pinned {
                     cluster.context.host.want_batch();
                 }
@@ -119,10 +119,12 @@ impl FrameHandler {
             kind::SHARE_REPORT => {
                 let report: ShareReport = read_body(frame)?;
                 append_small(&mut self.turn.answers, kind::SHARE_REPORT_ACK, &report.ack());
-                cluster.shared.handle_share_report(&self.replica, &report, now);
+                cluster.shared.handle_share_report(&self.incarnation_id, &report, now);
             }
             kind::SHARE_REPORT_ACK => self.peer.handle_share_report_ack(read_body(frame)?, now),
-            kind::REBALANCE => cluster.context.host.handle_rebalance(&self.replica, read_body(frame)?, now),
+            kind::REBALANCE => {
+                cluster.context.host.handle_rebalance(&self.incarnation_id, read_body(frame)?, now)
+            }
             kind::ASK_POSITION => {
                 let AskPosition { token } = read_body(frame)?;
                 let received = self.received.lock().sequence_for_origin();
@@ -133,29 +135,32 @@ impl FrameHandler {
                 self.peer.link().filter(|_| self.peer.first_hop().is_none()).inspect(|link| link.test(now));
                 append_small(&mut self.turn.answers, kind::POSITION, &Position { token, received });
             }
-            kind::POSITION => self.peer.handle_position(&self.replica, read_body(frame)?, now),
+            kind::POSITION => self.peer.handle_position(&self.incarnation_id, read_body(frame)?, now),
             kind::HANDOVER => match CopyMessage::read(frame.body) {
-                Some(message) => cluster.copies.handle_message(&self.replica, message),
+                Some(message) => cluster.copies.handle_message(&self.incarnation_id, message),
                 None if let Some(message) = CustodyMessage::read(frame.body) => {
-                    cluster.copies.handle_custody(&self.replica, message);
+                    cluster.copies.handle_custody(&self.incarnation_id, message);
                     cluster.context.custody_news.notify();
                 }
-                None => cluster.handovers.handle_handover(&self.replica, read_body(frame)?),
+                None => cluster.handovers.handle_handover(&self.incarnation_id, read_body(frame)?),
             },
-            kind::QUESTION | kind::CALL => {
-                cluster.requests.handle_request(&self.peer, &self.replica, frame.kind, read_body(frame)?)
-            }
-            kind::ANSWER => cluster.requests.handle_response(&self.replica, read_body(frame)?),
+            kind::QUESTION | kind::CALL => cluster.requests.handle_request(
+                &self.peer,
+                &self.incarnation_id,
+                frame.kind,
+                read_body(frame)?,
+            ),
+            kind::ANSWER => cluster.requests.handle_response(&self.incarnation_id, read_body(frame)?),
             kind::FAR_GOSSIP => {
                 let message = read_body(frame)?;
-                cluster
-                    .sets
-                    .with_replication(now, |it| it.node.handle_far_message(&self.replica, message, now));
+                cluster.sets.with_replication(now, |it| {
+                    it.node.handle_far_message(&self.incarnation_id, message, now)
+                });
             }
-            kind::MEMBERSHIP => cluster.transport.handle_membership(&self.replica, frame.body),
+            kind::MEMBERSHIP => cluster.transport.handle_membership(&self.incarnation_id, frame.body),
             kind::LETTER => return self.handle_letter(cluster, frame.body, now),
-            kind::LETTER_ACK => self.peer.handle_letter_ack(&self.replica, read_body(frame)?, now),
-            kind::GOODBYE => cluster.handle_goodbye(&self.replica, now),
+            kind::LETTER_ACK => self.peer.handle_letter_ack(&self.incarnation_id, read_body(frame)?, now),
+            kind::GOODBYE => cluster.handle_goodbye(&self.incarnation_id, now),
             _ => return Ok(false),
         }
         cluster.context.activity.note();
@@ -211,7 +216,7 @@ impl FrameHandler {
         let (head, content) = relay::read(body).ok_or_else(malformed)?;
         let (frame, _) =
             Frame::parse(content)?.filter(|(frame, _)| frame.kind != kind::LETTER).ok_or_else(malformed)?;
-        let (is_next, next) = self.peer.admit_letter(&self.replica, head);
+        let (is_next, next) = self.peer.admit_letter(&self.incarnation_id, head);
         self.turn.letters = Some(next);
         Ok(!is_next || self.handle_frame(cluster, frame, now)?)
     }

@@ -117,7 +117,8 @@ impl Cluster {
         hello: &Hello,
         link: &Arc<Link>,
     ) -> Result<Arc<Line>, LinkError> {
-        let (now, sites, me, theirs) = (clock::now(), &self.context.sites, &own.replica, &hello.replica);
+        let (now, sites, me, theirs) =
+            (clock::now(), &self.context.sites, &own.incarnation_id, &hello.incarnation_id);
         let ends = origin_of(me) ^ origin_of(theirs) ^ own.time_ms.min(hello.time_ms);
         let id = own.time_ms.max(hello.time_ms) << 16 | ends & 0xffff;
         let rate = [own.site.line_rate, hello.site.line_rate].into_iter().filter(|rate| *rate > 0).min();
@@ -162,8 +163,8 @@ impl Cluster {
         let now = clock::now();
         self.sets.with_replication(now, |replication| {
             if self.context.sites.remove_line(line) {
-                replication.node.handle_line_down(&line.link.replica, now);
-                tracing::info!(site = %line.site, peer = %line.link.replica, "WAN link is down");
+                replication.node.handle_line_down(&line.link.incarnation_id, now);
+                tracing::info!(site = %line.site, peer = %line.link.incarnation_id, "WAN link is down");
             }
         });
         self.paths.handle_carrier_down(&line.link, now);
@@ -188,7 +189,7 @@ impl Cluster {
             }
             Control::Gossip(message) => {
                 self.sets.with_replication(now, |it| {
-                    it.node.handle_line_message(&line.link.replica, message, now)
+                    it.node.handle_line_message(&line.link.incarnation_id, message, now)
                 })?;
             }
         }

@@ -72,8 +72,14 @@ pub async fn run(
     });
     let Some(mut established) = established else { return Ok(()) };
     let Some(own) = greeted_as else { return Err(LinkError::Superseded) };
-    let (link, gossip) =
-        cluster.admit_link(&own.replica, &mut established, &carrier, remote, dialled, clock::since(began))?;
+    let (link, gossip) = cluster.admit_link(
+        &own.incarnation_id,
+        &mut established,
+        &carrier,
+        remote,
+        dialled,
+        clock::since(began),
+    )?;
     let Established { stream, sealer, opener, input, plain, hello, .. } = established;
     let is_compressed = own.site.compresses && hello.site.compresses;
     let mut reader = Reader::new(&cluster, &link, is_compressed);
@@ -82,7 +88,7 @@ pub async fn run(
         // The handshake may be the only measurement so far. It takes one to three round trips, but counts as one: too
         // short a guess would make all later round trips look like congestion.
         cluster.transport.handle_round_trip(link.handshake);
-        let opened = cluster.handle_link_up(&own.replica, &hello, &link, gossip);
+        let opened = cluster.handle_link_up(&own.incarnation_id, &hello, &link, gossip);
         cluster.transport.note_handshake(&hello, remote, dialled);
         let (peer, received) = opened?;
         cluster.transport.locator.handle_link(&hello, remote, dialled);
@@ -100,7 +106,7 @@ pub async fn run(
         End::Site(line)
     };
     let _up = Up { cluster: &cluster, end: &end, link: &link };
-    let advertised = cluster.context.members.address_of(&link.replica);
+    let advertised = cluster.context.members.address_of(&link.incarnation_id);
     // Check whether the peer connects from an address that it announces. The source port of TCP is arbitrary.
     let is_known = hello
         .listens_at
@@ -131,7 +137,7 @@ pub async fn run(
         && !link.pings.lock().was_silent(clock::now())
         && peer.link().is_some_and(|it| it.id == link.id)
     {
-        cluster.context.members.note_closed(&link.replica, clock::now());
+        cluster.context.members.note_closed(&link.incarnation_id, clock::now());
     }
     if let (End::Site(line), Err(LinkError::Io(_))) = (&end, &result) {
         drop(writing);

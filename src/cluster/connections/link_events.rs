@@ -6,7 +6,9 @@ use std::sync::atomic::AtomicU64;
 use std::time::{Duration, Instant};
 
 use parking_lot::Mutex;
-use rumormq_gossip::{Digest, Incarnation, Message, MessageError, NodeName, Observation, ReplicaId, Status};
+use rumormq_gossip::{
+    Digest, Incarnation, IncarnationId, Message, MessageError, NodeName, Observation, Status,
+};
 use tokio::sync::Notify;
 
 use crate::cluster::Cluster;
@@ -29,7 +31,7 @@ impl Cluster {
         Hello {
             cluster: self.context.config.cluster.clone(),
             protocol: SPOKEN,
-            replica: node.me().clone(),
+            incarnation_id: node.me().clone(),
             addresses: self.transport.locator.advertised(),
             gossip,
             forwards_received,
@@ -45,7 +47,7 @@ impl Cluster {
     /// replicated sets. Fails if, for example, the peer has this node's name.
     pub(crate) fn admit_link(
         &self,
-        me: &ReplicaId,
+        me: &IncarnationId,
         Established { hello, protocol, certificates, .. }: &mut Established<Halves>,
         carrier: &Carrier,
         remote: SocketAddr,
@@ -53,7 +55,7 @@ impl Cluster {
         handshake: Duration,
     ) -> Result<(Arc<Link>, Digest), LinkError> {
         let now = clock::now();
-        let theirs = &hello.replica;
+        let theirs = &hello.incarnation_id;
         if theirs == me {
             return Err(LinkError::Itself);
         }
@@ -76,7 +78,7 @@ impl Cluster {
         let dialled_by = if dialled { &me.name } else { &theirs.name };
         let link = Arc::new(Link {
             id: self.transport.next_link(),
-            replica: theirs.clone(),
+            incarnation_id: theirs.clone(),
             remote,
             origin: origin_of(theirs),
             protocol: *protocol,
@@ -107,13 +109,13 @@ impl Cluster {
     /// Handles a link that was [admitted](Cluster::admit_link). Returns an error if it is not wanted.
     pub(crate) fn handle_link_up(
         &self,
-        me: &ReplicaId,
+        me: &IncarnationId,
         hello: &Hello,
         link: &Arc<Link>,
         gossip: Digest,
     ) -> Result<(Arc<Peer>, Received), LinkError> {
         let (now, theirs, dialled_by, protocol) =
-            (clock::now(), &hello.replica, &link.dialled_by, link.protocol);
+            (clock::now(), &hello.incarnation_id, &link.dialled_by, link.protocol);
         let received = hello.forwards_received.get(me).copied().unwrap_or(0);
         let lower = (&me.name).min(&theirs.name);
         let (peer, done) = self.sets.with_replication(now, |replication| {
@@ -126,15 +128,15 @@ impl Cluster {
                 && !is_preferred(present, link, lower, now)
             {
                 present.test(now);
-                if present.replica != *theirs {
+                if present.incarnation_id != *theirs {
                     self.transport.note_second_start(theirs, now);
                 }
                 return Err(LinkError::Superseded);
             }
             // The replicated sets limit the number of admitted peers, and thereby the size of all tables about peers.
             if let Some(former) = &present {
-                if former.replica != *theirs {
-                    replication.node.handle_link_down(&former.replica, now);
+                if former.incarnation_id != *theirs {
+                    replication.node.handle_link_down(&former.incarnation_id, now);
                 }
                 former.closed.notify_one();
             }
@@ -156,7 +158,7 @@ impl Cluster {
 
     /// Records the peer of a new link or WAN link as a present member. Closes the link if its certificate is revoked.
     pub(crate) fn handle_met(&self, hello: &Hello, link: &Link, now: Instant) {
-        let theirs = &hello.replica;
+        let theirs = &hello.incarnation_id;
         let node = self.sets.node();
         if !node.has_left(theirs) {
             self.context
@@ -174,8 +176,13 @@ impl Cluster {
     /// Begins a higher incarnation if the peer remembers a higher one of this node than the current one. This happens
     /// if the node's clock was behind when it started. Once clients are accepted, a higher incarnation means that
     /// another node has the name, and then both keep theirs.
-    fn outdo_earlier_starts(&self, gossip: &Digest, me: &ReplicaId, now: Instant) -> Result<(), LinkError> {
-        let remembered = gossip.applied.iter().map(|(replica, _)| replica);
+    fn outdo_earlier_starts(
+        &self,
+        gossip: &Digest,
+        me: &IncarnationId,
+        now: Instant,
+    ) -> Result<(), LinkError> {
+        let remembered = gossip.applied.iter().map(|(incarnation_id, _)| incarnation_id);
         let gone = gossip.left.iter().chain(&gossip.forgotten);
         let starts = remembered.chain(gone).filter(|other| other.name == me.name);
         // Ignore impossibly high incarnation numbers. They are forged, and would leave no higher one to take.
@@ -198,8 +205,8 @@ impl Cluster {
         let now = clock::now();
         self.sets.with_replication(now, |replication| {
             if peer.handle_link_down(link.id) {
-                replication.node.handle_link_down(&link.replica, now);
-                tracing::info!(peer = %link.replica, "link down");
+                replication.node.handle_link_down(&link.incarnation_id, now);
+                tracing::info!(peer = %link.incarnation_id, "link down");
             }
         });
         self.paths.handle_carrier_down(link, now);
@@ -208,7 +215,7 @@ impl Cluster {
 
     pub(crate) fn handle_gossip(
         &self,
-        from: &ReplicaId,
+        from: &IncarnationId,
         message: Message,
         length: usize,
         now: Instant,
@@ -224,12 +231,12 @@ impl Cluster {
         let network = self.transport.conditions();
         self.sets.with_replication(now, |replication| {
             replication.node.handle_network(network.delay, network.pause());
-            replication.node.handle_pong(&link.replica, round_trip, now);
+            replication.node.handle_pong(&link.incarnation_id, round_trip, now);
         });
     }
 
     /// Notes that a peer has announced over its link that it stops.
-    pub(crate) fn handle_goodbye(&self, from: &ReplicaId, now: Instant) {
+    pub(crate) fn handle_goodbye(&self, from: &IncarnationId, now: Instant) {
         let stopped =
             Observation { replica: from.clone(), alive: false, status: Status::Stopped, heads: Vec::new() };
         self.sets.with_replication(now, |replication| replication.node.handle_observation(stopped, now));
@@ -244,7 +251,7 @@ const DOUBTFUL_AFTER: Duration = Duration::from_millis(1500);
 fn is_preferred(present: &Link, new: &Link, lower: &NodeName, now: Instant) -> bool {
     // Allow for the handshakes, so that two links dialled at once count as simultaneous even on a slow network.
     let doubtful = now > present.heard() + DOUBTFUL_AFTER + 2 * new.handshake.max(present.handshake);
-    match new.replica.incarnation.cmp(&present.replica.incarnation) {
+    match new.incarnation_id.incarnation.cmp(&present.incarnation_id.incarnation) {
         // If the earlier incarnation still answers, its end has not been noticed yet, or two nodes have the same name.
         std::cmp::Ordering::Greater => present.is_silent(),
         std::cmp::Ordering::Less => false,

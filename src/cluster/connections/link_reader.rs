@@ -66,7 +66,7 @@ impl<'a> Reader<'a> {
     /// Accepts the frames of a peer in this site. `received` is the position in its stream.
     pub fn expect_peer(&mut self, peer: Arc<Peer>, received: Received) {
         let handler =
-            FrameHandler::new(self.cluster, peer.clone(), self.link.replica.clone(), received, false);
+            FrameHandler::new(self.cluster, peer.clone(), self.link.incarnation_id.clone(), received, false);
         self.direct = Some((peer, handler));
     }
 
@@ -139,7 +139,7 @@ impl<'a> Reader<'a> {
         if let Some((peer, handler)) = &mut self.direct
             && let answers @ [_, ..] = &take(handler)[..]
         {
-            peer.send_on_link(&self.link.replica, |out| out.extend_from_slice(answers));
+            peer.send_on_link(&self.link.incarnation_id, |out| out.extend_from_slice(answers));
         }
     }
 
@@ -210,12 +210,15 @@ impl<'a> Reader<'a> {
             return Ok(());
         }
         match frame.kind {
-            kind::GOSSIP => {
-                cluster.handle_gossip(&link.replica, self.gossip.read(frame)?, frame.body.len(), now)?
-            }
+            kind::GOSSIP => cluster.handle_gossip(
+                &link.incarnation_id,
+                self.gossip.read(frame)?,
+                frame.body.len(),
+                now,
+            )?,
             kind::PING => {
                 let sent_micros: u64 = read_body(frame)?;
-                peer.send_on_link(&link.replica, |out| append_small(out, kind::PONG, &sent_micros));
+                peer.send_on_link(&link.incarnation_id, |out| append_small(out, kind::PONG, &sent_micros));
             }
             kind::PONG => cluster.handle_pong(link, link.handle_pong(read_body(frame)?, now), now),
             kind::WANT_QUIC => {

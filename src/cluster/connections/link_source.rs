@@ -71,7 +71,7 @@ impl LinkSource {
         let mut queue = self.link.passing.lock();
         self.count_dropped(carried.iter().map(|(head, frames)| queue.push(head, frames, now)).sum());
         if !own.is_empty() {
-            queue.push(&RoutedHead::direct(self.link.replica.clone()), own, now);
+            queue.push(&RoutedHead::direct(self.link.incarnation_id.clone()), own, now);
         }
     }
 
@@ -112,7 +112,7 @@ impl LinkSource {
         if is_due || content > Content::Probes {
             self.probes.handle_written(round_trip(link), is_due || content == Content::Questions, now);
         }
-        tracing::trace!(to = %link.replica.name, frames = ?kinds_and_lengths(own), "write");
+        tracing::trace!(to = %link.incarnation_id.name, frames = ?kinds_and_lengths(own), "write");
     }
 }
 

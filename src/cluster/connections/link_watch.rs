@@ -74,7 +74,9 @@ pub async fn watch(
             None => idle_interval(cluster, link, network, is_translated),
         };
         let is_only_slow = network.is_thin && link.transport == Transport::Tcp
-            || network.loss > 0.0 && network.shortest() > FAST && cluster.transport.hears(&link.replica, now);
+            || network.loss > 0.0
+                && network.shortest() > FAST
+                && cluster.transport.hears(&link.incarnation_id, now);
         let slack = peer.gauge.lock().slack()
             + if is_only_slow { (SLOW_SLACK.0 * network.delay).min(SLOW_SLACK.1) } else { Duration::ZERO };
         // Keep pinging a peer that owes an acknowledgement: publishers wait for it only while it is heard.
@@ -93,7 +95,7 @@ pub async fn watch(
         });
         match (std::mem::replace(&mut answering, state), state) {
             (_, Answering::Never) => return LinkError::Silent,
-            (Answering::Yes, Answering::Late) => cluster.transport.doubt(&link.replica),
+            (Answering::Yes, Answering::Late) => cluster.transport.doubt(&link.incarnation_id),
             _ => {}
         }
         let entry = cluster.paths.judge(peer, network, now).map(|(_, entry)| entry);
@@ -110,10 +112,10 @@ pub async fn watch(
             && cannot_dial()
             && changes.poll(link, present.1, now) == Some(Transport::Quic)
         {
-            peer.send_on_link(&link.replica, |out| append_small(out, kind::WANT_QUIC, &()));
+            peer.send_on_link(&link.incarnation_id, |out| append_small(out, kind::WANT_QUIC, &()));
         }
         if link.is_full(now) {
-            cluster.sets.with_replication(now, |it| it.node.handle_full_link(&link.replica, now));
+            cluster.sets.with_replication(now, |it| it.node.handle_full_link(&link.incarnation_id, now));
         }
         let due = link.pings.lock().poll_timeout();
         let _ = tokio::time::timeout_at(due.into(), link.wake_watch.notified()).await;

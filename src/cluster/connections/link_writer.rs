@@ -54,7 +54,7 @@ impl Writer {
     pub fn new(sets: Arc<Sets>, link: Arc<Link>, end: End, carrier: Carrier, is_compressed: bool) -> Writer {
         let compression = if let End::Site(_) = end { Compression::Large } else { Compression::Small };
         Writer {
-            packer: Packer::new(RoutedHead::direct(link.replica.clone())),
+            packer: Packer::new(RoutedHead::direct(link.incarnation_id.clone())),
             flight: Flight::new(link.started),
             held_since: None,
             source: LinkSource::new(sets, link, end),

@@ -4,7 +4,7 @@ use std::sync::atomic::{AtomicU32, Ordering};
 use std::sync::{Arc, Weak};
 use std::time::Instant;
 
-use rumormq_gossip::ReplicaId;
+use rumormq_gossip::IncarnationId;
 use rumormq_gossip::chitchat::{LinkNews, Links};
 use rumormq_gossip::probe::Way;
 
@@ -26,17 +26,17 @@ impl MembershipLinks {
         Arc::new(MembershipLinks { cluster: Arc::downgrade(cluster), summary: AtomicU32::new(0) })
     }
 
-    fn link(&self, to: &ReplicaId) -> Option<Arc<Link>> {
-        self.cluster.upgrade()?.context.peers.link_to(&to.name).filter(|link| link.replica == *to)
+    fn link(&self, to: &IncarnationId) -> Option<Arc<Link>> {
+        self.cluster.upgrade()?.context.peers.link_to(&to.name).filter(|link| link.incarnation_id == *to)
     }
 }
 
 impl Links for MembershipLinks {
-    fn ways(&self) -> Vec<(ReplicaId, Way)> {
+    fn ways(&self) -> Vec<(IncarnationId, Way)> {
         self.cluster.upgrade().map(|cluster| cluster.paths.ways()).unwrap_or_default()
     }
 
-    fn send(&self, to: &ReplicaId, message: &[u8]) {
+    fn send(&self, to: &IncarnationId, message: &[u8]) {
         if let Some(peer) = self.cluster.upgrade().and_then(|cluster| cluster.context.peers.find(&to.name)) {
             // Appending cannot fail: a membership message has at most 64 KiB, which fits a frame.
             peer.send(to, |out| {
@@ -45,7 +45,7 @@ impl Links for MembershipLinks {
         }
     }
 
-    fn heard(&self, from: &ReplicaId) -> Option<Instant> {
+    fn heard(&self, from: &IncarnationId) -> Option<Instant> {
         Some(self.link(from)?.heard())
     }
 
@@ -56,7 +56,7 @@ impl Links for MembershipLinks {
         self.summary.load(Ordering::Relaxed)
     }
 
-    fn handle_news(&self, of: &ReplicaId, news: LinkNews) {
+    fn handle_news(&self, of: &IncarnationId, news: LinkNews) {
         let Some(cluster) = self.cluster.upgrade() else { return };
         match (news, self.link(of)) {
             (LinkNews::Reached, link) if link.as_ref().is_none_or(|link| link.is_silent()) => {
@@ -67,7 +67,7 @@ impl Links for MembershipLinks {
             (LinkNews::Differs, Some(link)) => {
                 spawn(async move {
                     let now = clock::now();
-                    cluster.sets.with_replication(now, |it| it.node.compare_with(&link.replica, now));
+                    cluster.sets.with_replication(now, |it| it.node.compare_with(&link.incarnation_id, now));
                 });
             }
             _ => {}

@@ -39,11 +39,14 @@ pub async fn observe_members(
 
 async fn observe(cluster: &Cluster, observations: &mut Observations) {
     while let Some(observation) = observations.recv().await {
-        let replica = &observation.replica;
-        let is_newest = || cluster.sets.node().replicas().all(|it| it.name != replica.name || it <= replica);
-        if observation.liveness == Liveness::Alive && (!cluster.context.is_far(&replica.name) || is_newest())
+        let incarnation_id = &observation.replica;
+        let is_newest = || {
+            cluster.sets.node().replicas().all(|it| it.name != incarnation_id.name || it <= incarnation_id)
+        };
+        if observation.liveness == Liveness::Alive
+            && (!cluster.context.is_far(&incarnation_id.name) || is_newest())
         {
-            cluster.context.peers.note_site(&replica.name, None);
+            cluster.context.peers.note_site(&incarnation_id.name, None);
         }
         // Recompute the paths first: several members may have died together, and no path may still lead through one.
         if observation.liveness == Liveness::Dead {
@@ -94,7 +97,7 @@ impl Cluster {
                 Some(health) => replication.node.handle_verdict(observation, health == Health::Suspect, now),
                 None => replication.node.handle_observation(observation, now),
             }
-            settled.inspect(|replica| replication.node.handle_settled(replica, now));
+            settled.inspect(|incarnation_id| replication.node.handle_settled(incarnation_id, now));
         });
         self.context.changes.note();
     }

@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Instant;
 
-use rumormq_gossip::ReplicaId;
+use rumormq_gossip::IncarnationId;
 
 use super::frame_handler::FrameHandler;
 use crate::cluster::Cluster;
@@ -20,7 +20,7 @@ use crate::cluster::wire::{kind, origin_of};
 /// A frame handler for each node whose routed frames arrive over one link or WAN link. Only members get one.
 #[derive(Default)]
 pub struct RoutedInbound {
-    frame_handlers: BTreeMap<ReplicaId, FrameHandler>,
+    frame_handlers: BTreeMap<IncarnationId, FrameHandler>,
 }
 
 impl RoutedInbound {
@@ -50,7 +50,7 @@ impl RoutedInbound {
     fn handle_frames(
         &mut self,
         cluster: &Arc<Cluster>,
-        from: &ReplicaId,
+        from: &IncarnationId,
         mut frames: &[u8],
         now: Instant,
     ) -> Vec<u8> {
@@ -99,7 +99,7 @@ impl RoutedInbound {
     }
 
     /// Returns the handler for the frames of `origin`, or `None` if it is not a member.
-    fn frame_handler(&mut self, cluster: &Cluster, origin: &ReplicaId) -> Option<&mut FrameHandler> {
+    fn frame_handler(&mut self, cluster: &Cluster, origin: &IncarnationId) -> Option<&mut FrameHandler> {
         let received = match cluster.streams.inbound().find(origin) {
             Some(received) => received,
             None if cluster.sets.node().member_state(origin).is_some() => {

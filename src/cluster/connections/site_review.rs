@@ -5,7 +5,7 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use rumormq_gossip::chitchat::{self, Liveness};
-use rumormq_gossip::{Head, MemberState, NodeName, Observation, ReplicaId, Status};
+use rumormq_gossip::{Head, IncarnationId, MemberState, NodeName, Observation, Status};
 
 use super::dial_host::dial_site;
 use super::site_status::{Drains, MEASURE_EVERY};
@@ -35,9 +35,9 @@ const OVERLAP: Duration = Duration::from_millis(500);
 pub struct Review {
     pub(super) directory: Directory,
     /// This node's incarnation at the last review. `near` has the running members of its site, itself included.
-    me: Option<ReplicaId>,
-    pub(super) near: BTreeSet<ReplicaId>,
-    pub(super) far: BTreeMap<ReplicaId, FarMember>,
+    me: Option<IncarnationId>,
+    pub(super) near: BTreeSet<IncarnationId>,
+    pub(super) far: BTreeMap<IncarnationId, FarMember>,
     /// The addresses of each other site.
     pub(super) addresses: BTreeMap<SiteName, Vec<String>>,
     convoys: BTreeMap<SiteName, Arc<Convoy>>,
@@ -72,9 +72,11 @@ impl Cluster {
                 topology::far_members(&review.directory, self.context.site().name(), review.near.iter());
             let former = std::mem::replace(&mut review.far, far);
             self.apply_topology(review, now);
-            for (replica, member) in &review.far {
-                if changed.contains(replica) || former.get(replica).is_none_or(|it| it.seen != member.seen) {
-                    self.observe_far(replica, member, review.directory.get(replica), now);
+            for (incarnation_id, member) in &review.far {
+                if changed.contains(incarnation_id)
+                    || former.get(incarnation_id).is_none_or(|it| it.seen != member.seen)
+                {
+                    self.observe_far(incarnation_id, member, review.directory.get(incarnation_id), now);
                 }
             }
         }
@@ -100,30 +102,31 @@ impl Cluster {
         review: &mut Review,
         replication: &mut Replication,
         now: Instant,
-    ) -> (BTreeSet<ReplicaId>, bool) {
+    ) -> (BTreeSet<IncarnationId>, bool) {
         let (changed, node) = (std::mem::take(&mut replication.changed_entries), &mut replication.node);
         let (me, site) = (node.me().clone(), self.context.site().name());
         node.allow_members(MEMBERS_MAX);
-        for replica in &changed {
-            match NodeEntry::read(node.elements_of(SITES, replica).map(|it| (it.key(), it.value()))) {
+        for incarnation_id in &changed {
+            match NodeEntry::read(node.elements_of(SITES, incarnation_id).map(|it| (it.key(), it.value()))) {
                 Some(entry) if entry.placement.site != *site => {
-                    node.set_far(replica);
-                    review.directory.insert(replica.clone(), entry);
+                    node.set_far(incarnation_id);
+                    review.directory.insert(incarnation_id.clone(), entry);
                 }
-                Some(entry) => drop(review.directory.insert(replica.clone(), entry)),
-                None => drop(review.directory.remove(replica)),
+                Some(entry) => drop(review.directory.insert(incarnation_id.clone(), entry)),
+                None => drop(review.directory.remove(incarnation_id)),
             }
         }
-        let seen = |replica: &ReplicaId| match node.member_state(replica)? {
+        let seen = |incarnation_id: &IncarnationId| match node.member_state(incarnation_id)? {
             MemberState::Alive | MemberState::Suspect => Some(Seen::Live),
-            MemberState::Stopped if self.context.has_way_to(replica) => Some(Seen::Ending),
+            MemberState::Stopped if self.context.has_way_to(incarnation_id) => Some(Seen::Ending),
             MemberState::Stopped | MemberState::Left => Some(Seen::Stopped),
             MemberState::Dead => Some(Seen::Dead),
         };
-        let members = node.replicas().filter(|replica| !node.is_far(replica));
-        let sees: BTreeMap<_, _> =
-            members.filter_map(|replica| Some((replica.clone(), seen(replica)?))).collect_map();
-        let there = sees.iter().filter(|(_, seen)| seen.is_there()).map(|(replica, _)| replica);
+        let members = node.replicas().filter(|incarnation_id| !node.is_far(incarnation_id));
+        let sees: BTreeMap<_, _> = members
+            .filter_map(|incarnation_id| Some((incarnation_id.clone(), seen(incarnation_id)?)))
+            .collect_map();
+        let there = sees.iter().filter(|(_, seen)| seen.is_there()).map(|(incarnation_id, _)| incarnation_id);
         let near: BTreeSet<_> = there.chain([&me]).cloned().collect_set();
         let former = review.me.replace(me.clone()).and_then(|former| review.directory.remove(&former));
         let placement = former.as_ref().map(|entry| entry.placement.clone()).unwrap_or_else(|| {
@@ -140,8 +143,13 @@ impl Cluster {
         });
         let placement = Placement { host: self.transport.locator.advertised().cluster, ..placement };
         let mut own = NodeEntry { announced: self.transport.announced(), ..NodeEntry::new(placement) };
-        own.lines =
-            self.context.sites.lines().iter().map(|line| (line.link.replica.clone(), line.entry())).collect();
+        own.lines = self
+            .context
+            .sites
+            .lines()
+            .iter()
+            .map(|line| (line.link.incarnation_id.clone(), line.entry()))
+            .collect();
         own.sees = if own.lines.is_empty() { BTreeMap::new() } else { sees };
         let is_written = former.as_ref() != Some(&own);
         if is_written {
@@ -167,7 +175,7 @@ impl Cluster {
         let longest = context.sites.set_routes(routes);
         let (mut unpushed, mut replaced) = (Vec::new(), BTreeMap::new());
         for line in context.sites.lines() {
-            let end = &line.link.replica;
+            let end = &line.link.incarnation_id;
             if topology::is_replaced(directory, near.iter(), end, line.id) {
                 let ends = now + OVERLAP + 2 * longest;
                 replaced.insert(line.id, review.replaced.get(&line.id).copied().unwrap_or(ends));
@@ -178,37 +186,45 @@ impl Cluster {
             near.iter().filter(|it| directory.get(*it).is_some_and(|entry| !entry.lines.is_empty()));
         let (unmet, newest) = self.sets.with_replication(now, |replication| {
             let node = &mut replication.node;
-            unpushed.into_iter().for_each(|(end, replicas)| node.set_unpushed(&end, replicas, now));
-            node.set_line_holders(holders.map(|replica| replica.name.clone()).collect());
-            let is_unmet = |replica: &&ReplicaId| {
-                **replica != me && !far.contains_key(*replica) && node.member_state(replica).is_none()
+            unpushed
+                .into_iter()
+                .for_each(|(end, incarnation_ids)| node.set_unpushed(&end, incarnation_ids, now));
+            node.set_line_holders(holders.map(|incarnation_id| incarnation_id.name.clone()).collect());
+            let is_unmet = |incarnation_id: &&IncarnationId| {
+                **incarnation_id != me
+                    && !far.contains_key(*incarnation_id)
+                    && node.member_state(incarnation_id).is_none()
             };
             let unmet: Vec<_> = directory.keys().filter(is_unmet).cloned().collect();
             let starts = node.replicas().chain(far.keys()).chain([&me]).collect_set();
-            let newest: BTreeMap<NodeName, ReplicaId> =
+            let newest: BTreeMap<NodeName, IncarnationId> =
                 starts.into_iter().map(|it| (it.name.clone(), it.clone())).collect_map();
             replication.set_silent(
                 far.iter().filter(|(_, it)| it.seen.is_none()).map(|(it, _)| it.clone()).collect(),
             );
             (unmet, newest)
         });
-        for (name, member) in newest.iter().filter_map(|(name, replica)| Some((name, far.get(replica)?))) {
+        for (name, member) in
+            newest.iter().filter_map(|(name, incarnation_id)| Some((name, far.get(incarnation_id)?)))
+        {
             context.peers.note_site(name, Some(&member.site));
         }
         // Two nodes of one site may each have joined through another site, and never have met. Introduce them.
-        for (replica, entry) in unmet.iter().filter_map(|replica| directory.get_key_value(replica)) {
+        for (incarnation_id, entry) in
+            unmet.iter().filter_map(|incarnation_id| directory.get_key_value(incarnation_id))
+        {
             let Placement { host, address, site, .. } = &entry.placement;
             context.members.note_introduction(
-                replica.clone(),
+                incarnation_id.clone(),
                 Addresses { cluster: address.to_string(), ..Addresses::default() },
             );
             let known = KnownPeer {
-                name: replica.name.clone(),
+                name: incarnation_id.name.clone(),
                 address: host.clone(),
                 last_seen_ms: 0,
                 site: Some(site.to_string()),
             };
-            if newest.get(&replica.name) == Some(replica) {
+            if newest.get(&incarnation_id.name) == Some(incarnation_id) {
                 self.transport.note_member(&known, now);
             }
         }
@@ -216,18 +232,24 @@ impl Cluster {
     }
 
     /// Turns the state of a member of another site into a membership event, as gossip does for members of this site.
-    fn observe_far(&self, replica: &ReplicaId, member: &FarMember, entry: Option<&NodeEntry>, now: Instant) {
+    fn observe_far(
+        &self,
+        incarnation_id: &IncarnationId,
+        member: &FarMember,
+        entry: Option<&NodeEntry>,
+        now: Instant,
+    ) {
         let (alive, has_stopped) =
             (member.seen == Some(Seen::Live), matches!(member.seen, Some(Seen::Ending | Seen::Stopped)));
         let Some(NodeEntry { placement, announced, .. }) = entry else {
             let status = if has_stopped { Status::Stopped } else { Status::Running };
             return self.sets.with_replication(now, |it| {
-                it.node.set_far(replica);
+                it.node.set_far(incarnation_id);
                 it.node.handle_observation(
-                    Observation { replica: replica.clone(), alive, status, heads: Vec::new() },
+                    Observation { replica: incarnation_id.clone(), alive, status, heads: Vec::new() },
                     now,
                 );
-                it.node.set_far(replica);
+                it.node.set_far(incarnation_id);
             });
         };
         let mut keys = announced.clone();
@@ -240,12 +262,12 @@ impl Cluster {
         }
         let liveness = if alive { Liveness::Alive } else { Liveness::Dead };
         self.context.members.note_introduction(
-            replica.clone(),
+            incarnation_id.clone(),
             Addresses { cluster: placement.host.clone(), ..Addresses::default() },
         );
-        let (replica, cluster_addr) = (replica.clone(), placement.address);
+        let (incarnation_id, cluster_addr) = (incarnation_id.clone(), placement.address);
         self.handle_observed(
-            chitchat::Observation { replica, liveness, conflict: false, cluster_addr, keys },
+            chitchat::Observation { replica: incarnation_id, liveness, conflict: false, cluster_addr, keys },
             now,
         );
     }
@@ -255,9 +277,9 @@ impl Cluster {
         let (context, me, mut ways) = (&self.context, self.context.me(), BTreeMap::new());
         let states: Vec<_> = {
             let node = self.sets.node();
-            review.far.keys().map(|replica| node.member_state(replica)).collect()
+            review.far.keys().map(|incarnation_id| node.member_state(incarnation_id)).collect()
         };
-        for ((replica, member), state) in review.far.iter().zip(states) {
+        for ((incarnation_id, member), state) in review.far.iter().zip(states) {
             let Some((route, state)) = member.route.as_ref().zip(state) else { continue };
             let via = match route.holder == me {
                 true => context.sites.line_to(&route.far_end).map(|line| line.link.clone()),
@@ -267,10 +289,10 @@ impl Cluster {
             // The path begins with the path to the node of this site that has the WAN link.
             let near = context.path_to(&route.holder).map(|path| path.through).unwrap_or_default();
             let holder = Some(&route.holder).filter(|holder| **holder != me);
-            let ends = holder.into_iter().chain([&route.far_end]).filter(|it| *it != replica);
+            let ends = holder.into_iter().chain([&route.far_end]).filter(|it| *it != incarnation_id);
             let way = Route {
                 via,
-                head: Arc::new(RoutedHead::new(me.clone(), replica.clone())),
+                head: Arc::new(RoutedHead::new(me.clone(), incarnation_id.clone())),
                 path: route.path ^ holder.and_then(|it| context.way_to(it)).map_or(0, |(_, path)| path),
                 through: near.into_iter().chain(ends.map(|it| it.name.clone())).collect(),
                 is_sound: true,
@@ -278,7 +300,7 @@ impl Cluster {
             };
             // The newest incarnation of a node comes last, and overwrites the older ones.
             ways.insert(
-                &replica.name,
+                &incarnation_id.name,
                 (way, Delay { round_trip: route.round_trip, ..Delay::default() }, state.is_live()),
             );
         }
@@ -301,17 +323,17 @@ impl Cluster {
                 sites.entry(site).or_default().insert(known.name, (true, known.address));
             }
         }
-        for (replica, member) in review
+        for (incarnation_id, member) in review
             .far
             .iter()
             .filter(|(it, member)| self.context.peers.site_of(&it.name).as_ref() == Some(&member.site))
         {
-            let Some(entry) = review.directory.get(replica) else { continue };
+            let Some(entry) = review.directory.get(incarnation_id) else { continue };
             let is_doubtful = member.seen.is_some_and(|seen| seen != Seen::Live);
             sites
                 .entry(member.site.clone())
                 .or_default()
-                .insert(replica.name.clone(), (is_doubtful, entry.placement.host.clone()));
+                .insert(incarnation_id.name.clone(), (is_doubtful, entry.placement.host.clone()));
         }
         let ordered = |(site, nodes): (SiteName, BTreeMap<NodeName, (bool, String)>)| {
             let mut nodes: Vec<_> = nodes.into_iter().collect();

@@ -27,7 +27,11 @@ impl Cluster {
     /// between such nodes.
     pub fn nodes_kept_apart(&self) -> BTreeMap<SiteName, BTreeSet<NodeName>> {
         let review = self.site_review.lock();
-        let far = review.far.iter().filter(|(_, member)| member.route.is_some()).map(|(replica, _)| replica);
+        let far = review
+            .far
+            .iter()
+            .filter(|(_, member)| member.route.is_some())
+            .map(|(incarnation_id, _)| incarnation_id);
         topology::kept_apart(&review.directory, review.near.iter().chain(far))
     }
 

@@ -1,6 +1,6 @@
 //! Finds and continues the sessions of nodes that do not answer, and reports what is lost with them.
 
-use rumormq_gossip::{ReplicaId, Stamp};
+use rumormq_gossip::{IncarnationId, Stamp};
 
 use super::ClusterContext;
 use crate::backlog::{Exit, LossReason, Publishes, Receiver};
@@ -10,7 +10,12 @@ use crate::custody::{DiskEnd, StartEvidence};
 impl ClusterContext {
     /// Reports a possible loss if `evidence` and `disk` show that an ended incarnation may have lost data. Each backlog
     /// in the incarnation's inventory counts with its size, and everything else counts as one message.
-    pub(in crate::cluster) fn report_end(&self, start: &ReplicaId, evidence: &StartEvidence, disk: DiskEnd) {
+    pub(in crate::cluster) fn report_end(
+        &self,
+        start: &IncarnationId,
+        evidence: &StartEvidence,
+        disk: DiskEnd,
+    ) {
         let (Some(reason), blocks) = (evidence.possible_loss(disk), self.blocks()) else { return };
         tracing::debug!(%start, ?evidence, ?disk, "a start has ended without its disk or a current replica");
         let exit = Exit::PossibleLoss(reason);
@@ -26,7 +31,7 @@ impl ClusterContext {
     /// Returns the newest replicated session of a client, among the replicas here whose node does not answer. A replica
     /// is skipped if a keeper that has passed it on to this node still answers.
     pub(in crate::cluster) fn copy_of_lost(&self, client: &str) -> Option<Copied> {
-        let is_lost = |node: &ReplicaId| !self.answers(node) && *node != self.config.replica;
+        let is_lost = |node: &IncarnationId| !self.answers(node) && *node != self.config.incarnation_id;
         let copies = self.host.copied(client).into_iter().filter(|copied| copied.nodes.iter().all(is_lost));
         copies.max_by_key(|copied| {
             (copied.connected, copied.claim, copied.nodes.first().map(|of| of.incarnation), copied.series)

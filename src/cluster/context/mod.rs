@@ -14,7 +14,7 @@ use std::sync::atomic::{AtomicU8, AtomicU64, Ordering};
 use std::time::{Duration, Instant};
 
 use parking_lot::Mutex;
-use rumormq_gossip::{NodeName, ReplicaId};
+use rumormq_gossip::{IncarnationId, NodeName};
 use smallvec::SmallVec;
 
 use crate::backlog::Blocks;
@@ -88,13 +88,13 @@ pub struct ClusterContext {
     standstill: Mutex<Option<(Standstill, bool)>>,
     /// This node's current incarnation. It is cached here, because the replicated sets stay locked during a large
     /// merge.
-    me: Mutex<ReplicaId>,
+    me: Mutex<IncarnationId>,
 }
 
 impl ClusterContext {
     pub(super) fn new(config: ClusterConfig, host: Arc<dyn Host>) -> ClusterContext {
         ClusterContext {
-            me: Mutex::new(config.replica.clone()),
+            me: Mutex::new(config.incarnation_id.clone()),
             phase: AtomicU8::new(Phase::Starting as u8),
             trusted_ms: AtomicU64::new(u64::MAX),
             created: clock::now(),
@@ -111,7 +111,7 @@ impl ClusterContext {
             custody_news: Condition::default(),
             changes: Changes::default(),
             sites: SiteRoutes::default(),
-            identity: identity_of(config.replica.name.as_str()),
+            identity: identity_of(config.incarnation_id.name.as_str()),
             counters: ClusterCounters::default(),
             events: Events::default(),
             work: LongWork::default(),
@@ -141,7 +141,7 @@ impl ClusterContext {
     }
 
     /// Returns how many milliseconds the clocks of linked members were ahead.
-    pub fn clock_skews(&self) -> Vec<(ReplicaId, i64)> {
+    pub fn clock_skews(&self) -> Vec<(IncarnationId, i64)> {
         self.members.clock_skews()
     }
 
@@ -184,7 +184,7 @@ impl ClusterContext {
 
     /// Returns the name of this node.
     pub fn name_of_node(&self) -> &NodeName {
-        &self.config.replica.name
+        &self.config.incarnation_id.name
     }
 
     /// Returns the peer with this name, if it is known.
@@ -214,7 +214,7 @@ impl ClusterContext {
 
     /// Returns the timeout for moving a session from or to the node `other`. It is longer if `other` is in another
     /// site: a busy WAN link is slow, and detects its own failure.
-    pub(super) fn move_timeout_with(&self, other: Option<&ReplicaId>) -> Duration {
+    pub(super) fn move_timeout_with(&self, other: Option<&IncarnationId>) -> Duration {
         let is_far = other.is_some_and(|other| self.is_far(&other.name));
         self.move_timeout() + if is_far { BUSY_LINE } else { Duration::ZERO }
     }
@@ -268,12 +268,12 @@ impl ClusterContext {
     }
 
     /// Returns the current incarnation of this node.
-    pub fn me(&self) -> ReplicaId {
+    pub fn me(&self) -> IncarnationId {
         self.me.lock().clone()
     }
 
     /// Notes that this node goes on as a new incarnation.
-    pub(super) fn set_me(&self, me: ReplicaId) {
+    pub(super) fn set_me(&self, me: IncarnationId) {
         if std::mem::replace(&mut *self.me.lock(), me.clone()) != me {
             *self.reborn_at.lock() = Some(clock::now());
         }

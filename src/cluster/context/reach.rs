@@ -3,7 +3,7 @@
 use std::sync::Arc;
 use std::time::Instant;
 
-use rumormq_gossip::{NodeName, ReplicaId};
+use rumormq_gossip::{IncarnationId, NodeName};
 
 use super::ClusterContext;
 use crate::cluster::link::SPOKEN;
@@ -16,11 +16,11 @@ impl ClusterContext {
     /// Returns the origin numbers of this node and all reachable nodes. Such a number stands for an incarnation in
     /// publish IDs.
     pub fn live_origins(&self) -> Vec<u64> {
-        self.reachable().iter().chain([&self.config.replica]).map(origin_of).collect()
+        self.reachable().iter().chain([&self.config.incarnation_id]).map(origin_of).collect()
     }
 
     /// Returns the peers that count as alive and can be reached.
-    pub(crate) fn reachable(&self) -> Vec<ReplicaId> {
+    pub(crate) fn reachable(&self) -> Vec<IncarnationId> {
         let peers = self.peers.all();
         peers.iter().filter_map(|peer| peer.destination().filter(|it| peer.is_reachable_as(it))).collect()
     }
@@ -34,10 +34,10 @@ impl ClusterContext {
 
     /// Returns the protocol version that this node and a peer have in common. For a peer without a link,
     /// this is known once the peer's announcements have arrived.
-    pub(crate) fn protocol_of(&self, replica: &ReplicaId) -> Option<u16> {
-        let linked = self.peers.find(&replica.name)?.protocol();
+    pub(crate) fn protocol_of(&self, incarnation_id: &IncarnationId) -> Option<u16> {
+        let linked = self.peers.find(&incarnation_id.name)?.protocol();
         linked.or_else(|| {
-            let published = self.members.published_by(replica);
+            let published = self.members.published_by(incarnation_id);
             published
                 .protocol
                 .filter(|protocol| *protocol >= SPOKEN.min)
@@ -46,26 +46,29 @@ impl ClusterContext {
     }
 
     /// Returns whether a peer is known to have a protocol in common with this node.
-    pub(crate) fn is_understood(&self, replica: &ReplicaId) -> bool {
+    pub(crate) fn is_understood(&self, incarnation_id: &IncarnationId) -> bool {
         // A peer gossips its protocol version in datagrams, which may not arrive. A working path within the site proves
         // a common version, too.
-        self.protocol_of(replica).is_some()
-            || self.peers.find(&replica.name).is_some_and(|peer| !peer.is_far() && peer.way().is_some())
+        self.protocol_of(incarnation_id).is_some()
+            || self
+                .peers
+                .find(&incarnation_id.name)
+                .is_some_and(|peer| !peer.is_far() && peer.way().is_some())
     }
 
     /// Returns whether this incarnation of a peer counts as alive, and a reliable link or path leads to it.
-    pub(crate) fn is_reachable(&self, replica: &ReplicaId) -> bool {
-        self.peers.find(&replica.name).is_some_and(|peer| peer.is_reachable_as(replica))
+    pub(crate) fn is_reachable(&self, incarnation_id: &IncarnationId) -> bool {
+        self.peers.find(&incarnation_id.name).is_some_and(|peer| peer.is_reachable_as(incarnation_id))
     }
 
     /// Returns whether a direct link or a path through other nodes leads to this incarnation of a peer.
-    pub(crate) fn has_way_to(&self, replica: &ReplicaId) -> bool {
-        self.peers.find(&replica.name).is_some_and(|peer| peer.has_way_to(replica))
+    pub(crate) fn has_way_to(&self, incarnation_id: &IncarnationId) -> bool {
+        self.peers.find(&incarnation_id.name).is_some_and(|peer| peer.has_way_to(incarnation_id))
     }
 
     /// Returns whether this incarnation of a peer has recently answered on its current link or path.
-    pub(crate) fn answers(&self, replica: &ReplicaId) -> bool {
-        self.peers.find(&replica.name).is_some_and(|peer| peer.answers(replica))
+    pub(crate) fn answers(&self, incarnation_id: &IncarnationId) -> bool {
+        self.peers.find(&incarnation_id.name).is_some_and(|peer| peer.answers(incarnation_id))
     }
 
     /// Returns the number that stands for this node's name, as
@@ -75,8 +78,8 @@ impl ClusterContext {
     }
 
     /// Returns the incarnation and the peer behind an index from the router, if that incarnation is reachable now.
-    pub fn reached(&self, index: PeerIndex) -> Option<(ReplicaId, Arc<Peer>)> {
-        self.peers.entry(index).filter(|(replica, peer)| peer.is_reachable_as(replica))
+    pub fn reached(&self, index: PeerIndex) -> Option<(IncarnationId, Arc<Peer>)> {
+        self.peers.entry(index).filter(|(incarnation_id, peer)| peer.is_reachable_as(incarnation_id))
     }
 
     /// Returns whether an index from the router stands for a node that is known to be in this site.
@@ -100,7 +103,7 @@ impl ClusterContext {
         let all = self.peers.all().into_iter().filter(|peer| peer.is_reachable()).filter_map(|peer| {
             let (link, waited) = (peer.first_link_to(&peer.destination()?)?, peer.backlog(now).oldest);
             let bottleneck = link.congestion.lock().bottleneck(waited, sent, now)?;
-            Some((link.replica.name.clone(), bottleneck))
+            Some((link.incarnation_id.name.clone(), bottleneck))
         });
         all.max_by_key(|(_, bottleneck)| bottleneck.delay)
     }

@@ -9,7 +9,7 @@
 use std::sync::atomic::Ordering;
 use std::time::{Duration, Instant};
 
-use rumormq_gossip::ReplicaId;
+use rumormq_gossip::IncarnationId;
 
 use super::ClusterContext;
 use crate::cluster::membership::Link;
@@ -36,17 +36,17 @@ impl ClusterContext {
             return;
         };
         let head = RoutedHead { hops, ..head.clone() };
-        if let Some(line) = self.sites.line_to(&next.replica) {
+        if let Some(line) = self.sites.line_to(&next.incarnation_id) {
             return line.send(&head, frames, now);
         }
         let dropped = next.pass(&head, frames, now);
-        if let Some(peer) = self.peers.find(&next.replica.name) {
+        if let Some(peer) = self.peers.find(&next.incarnation_id.name) {
             if dropped == 0 { &peer.counters.passed_on } else { &peer.counters.passed_link_full }.inc();
         }
     }
 
     /// Returns the first link on the path to a node of this site: the direct link, or the link to a relay.
-    pub(crate) fn link_towards(&self, near: &ReplicaId) -> Option<std::sync::Arc<Link>> {
+    pub(crate) fn link_towards(&self, near: &IncarnationId) -> Option<std::sync::Arc<Link>> {
         self.peers.find(&near.name).filter(|peer| !peer.is_far())?.first_link_to(near)
     }
 
@@ -57,8 +57,8 @@ impl ClusterContext {
 
     /// Returns the time that the network takes for a question to one member and its answer. It is zero for an unknown
     /// member.
-    pub(crate) fn round_trip_to(&self, replica: &ReplicaId) -> Duration {
-        self.peers.find(&replica.name).map_or(Duration::ZERO, |peer| peer.delay().total())
+    pub(crate) fn round_trip_to(&self, incarnation_id: &IncarnationId) -> Duration {
+        self.peers.find(&incarnation_id.name).map_or(Duration::ZERO, |peer| peer.delay().total())
     }
 
     /// Returns the longest round trip to a member of this site.
@@ -78,8 +78,8 @@ impl ClusterContext {
     }
 
     /// Returns the path to a member, if a working one exists.
-    pub fn path_to(&self, replica: &ReplicaId) -> Option<PathStatus> {
-        self.peers.find(&replica.name)?.path_to(replica)
+    pub fn path_to(&self, incarnation_id: &IncarnationId) -> Option<PathStatus> {
+        self.peers.find(&incarnation_id.name)?.path_to(incarnation_id)
     }
 
     /// Returns this node's links within its site.
@@ -90,7 +90,7 @@ impl ClusterContext {
                 let gauge = peer.gauge.lock();
                 let (round_trip, loss, is_silent) = (gauge.round_trip(), gauge.loss(), gauge.is_silent());
                 LinkStatus {
-                    peer: link.replica.clone(),
+                    peer: link.incarnation_id.clone(),
                     transport: link.transport,
                     round_trip,
                     loss,

@@ -1,6 +1,6 @@
 //! Sends protocol messages to other nodes, and splits large payloads into pieces.
 
-use rumormq_gossip::ReplicaId;
+use rumormq_gossip::IncarnationId;
 use serde::Serialize;
 
 use super::ClusterContext;
@@ -23,7 +23,7 @@ impl ClusterContext {
     /// piece from its number, its bytes, and whether it is the last. Returns `false` if the link is gone.
     pub(in crate::cluster) async fn send_pieces<'a>(
         &self,
-        to: &ReplicaId,
+        to: &IncarnationId,
         bytes: &'a [u8],
         message: impl Fn(u32, &'a [u8], bool) -> HandoverMessage,
     ) -> bool {
@@ -40,13 +40,13 @@ impl ClusterContext {
     }
 
     /// Sends a message of the protocol that moves sessions. Does nothing if no link or path leads to `to`.
-    pub(in crate::cluster) fn send(&self, to: &ReplicaId, message: &HandoverMessage) {
+    pub(in crate::cluster) fn send(&self, to: &IncarnationId, message: &HandoverMessage) {
         self.send_letter(to, |out| append_small(out, kind::HANDOVER, message));
     }
 
     /// Sends one frame, if a link or path leads to `to`. Within the site, the frame is repeated on each new path until
     /// the peer confirms it.
-    pub(in crate::cluster) fn send_letter(&self, to: &ReplicaId, append: impl FnOnce(&mut Vec<u8>)) {
+    pub(in crate::cluster) fn send_letter(&self, to: &IncarnationId, append: impl FnOnce(&mut Vec<u8>)) {
         let Some(peer) = self.peers.find(&to.name) else { return };
         if peer.is_far() || !self.is_understood(to) {
             return peer.send(to, append);
@@ -58,7 +58,7 @@ impl ClusterContext {
 
     /// Sends a message about replicas without retries, if a link or path leads to `to`. The caller repeats lost
     /// messages.
-    pub(in crate::cluster) fn send_once(&self, to: &ReplicaId, message: &impl Serialize) {
+    pub(in crate::cluster) fn send_once(&self, to: &IncarnationId, message: &impl Serialize) {
         if let Some(peer) = self.peers.find(&to.name) {
             peer.send(to, |out| append_small(out, kind::HANDOVER, message));
         }
@@ -66,19 +66,19 @@ impl ClusterContext {
 
     /// Returns an identifier of the current link or path to a node. When the identifier changes, messages in flight may
     /// have been lost.
-    pub(in crate::cluster) fn way_to(&self, to: &ReplicaId) -> Option<(u64, u64)> {
+    pub(in crate::cluster) fn way_to(&self, to: &IncarnationId) -> Option<(u64, u64)> {
         self.peers.find(&to.name)?.way()
     }
 
     /// Waits until the send queue towards a node has room.
-    pub(in crate::cluster) async fn wait_for_room(&self, to: &ReplicaId) {
+    pub(in crate::cluster) async fn wait_for_room(&self, to: &IncarnationId) {
         if let Some(peer) = self.peers.find(&to.name) {
             peer.progress.wait_until(|| self.has_room(to)).await;
         }
     }
 
     /// Returns whether the send queue towards a node has room for another piece of a session or replica.
-    pub(in crate::cluster) fn has_room(&self, to: &ReplicaId) -> bool {
+    pub(in crate::cluster) fn has_room(&self, to: &IncarnationId) -> bool {
         self.peers.find(&to.name).is_none_or(|peer| peer.queue_len() <= QUEUE_MAX)
     }
 }
@@ -91,7 +91,7 @@ fn pieces_of(bytes: &[u8]) -> u32 {
 impl ClusterContext {
     /// Sends a message of the custody protocol (replicas and takeovers) once, if `to` has a path and a compatible
     /// version.
-    pub(in crate::cluster) fn tell(&self, to: &ReplicaId, message: &CustodyMessage) {
+    pub(in crate::cluster) fn tell(&self, to: &IncarnationId, message: &CustodyMessage) {
         if self.is_understood(to) {
             self.send_once(to, &(CUSTODY, message));
         }
@@ -103,7 +103,7 @@ impl ClusterContext {
     }
 
     /// Sends one message about the move of client `id`'s session. `offer` identifies the attempt.
-    pub(crate) fn send_step(&self, to: &ReplicaId, id: &str, offer: u64, step: OfferMessage) {
+    pub(crate) fn send_step(&self, to: &IncarnationId, id: &str, offer: u64, step: OfferMessage) {
         self.send(to, &HandoverMessage::Session { id: id.into(), offer, step });
     }
 }

@@ -6,7 +6,7 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 
 use parking_lot::{Mutex, RwLock};
-use rumormq_gossip::{NodeName, ReplicaId};
+use rumormq_gossip::{IncarnationId, NodeName};
 
 use super::ClusterContext;
 use crate::backlog::BacklogSize;
@@ -56,8 +56,8 @@ pub struct LineStatus {
 #[derive(Default)]
 pub struct SiteRoutes {
     /// The WAN links that this node holds, by their other ends.
-    lines: RwLock<BTreeMap<ReplicaId, Arc<Line>>>,
-    routes: RwLock<BTreeMap<ReplicaId, Route>>,
+    lines: RwLock<BTreeMap<IncarnationId, Arc<Line>>>,
+    routes: RwLock<BTreeMap<IncarnationId, Route>>,
     /// The longest round trip to a member of another site, in milliseconds.
     round_trip_ms: AtomicU64,
     counters: Mutex<BTreeMap<SiteName, Arc<LineCounters>>>,
@@ -73,13 +73,13 @@ impl SiteRoutes {
     }
 
     /// Returns the route to a member of another site.
-    pub(crate) fn route_to(&self, replica: &ReplicaId) -> Option<Route> {
-        self.routes.read().get(replica).cloned()
+    pub(crate) fn route_to(&self, incarnation_id: &IncarnationId) -> Option<Route> {
+        self.routes.read().get(incarnation_id).cloned()
     }
 
     /// Returns this node's own WAN link to the given incarnation, if there is one.
-    pub(crate) fn line_to(&self, replica: &ReplicaId) -> Option<Arc<Line>> {
-        self.lines.read().get(replica).cloned()
+    pub(crate) fn line_to(&self, incarnation_id: &IncarnationId) -> Option<Arc<Line>> {
+        self.lines.read().get(incarnation_id).cloned()
     }
 
     /// Returns the WAN links that this node holds.
@@ -89,14 +89,14 @@ impl SiteRoutes {
 
     /// Adds a WAN link, and returns the one that it replaces.
     pub(crate) fn insert_line(&self, line: Arc<Line>) -> Option<Arc<Line>> {
-        self.lines.write().insert(line.link.replica.clone(), line)
+        self.lines.write().insert(line.link.incarnation_id.clone(), line)
     }
 
     /// Removes a WAN link. Returns `false` if it has been replaced.
     pub(crate) fn remove_line(&self, line: &Arc<Line>) -> bool {
         let mut lines = self.lines.write();
-        lines.get(&line.link.replica).is_some_and(|it| Arc::ptr_eq(it, line))
-            && lines.remove(&line.link.replica).is_some()
+        lines.get(&line.link.incarnation_id).is_some_and(|it| Arc::ptr_eq(it, line))
+            && lines.remove(&line.link.incarnation_id).is_some()
     }
 
     /// Returns the counters of all WAN links that this node has held to a site.
@@ -115,7 +115,7 @@ impl SiteRoutes {
     }
 
     /// Replaces the routes. Returns the longest round trip.
-    pub(crate) fn set_routes(&self, routes: BTreeMap<ReplicaId, Route>) -> Duration {
+    pub(crate) fn set_routes(&self, routes: BTreeMap<IncarnationId, Route>) -> Duration {
         let longest = routes.values().map(|route| route.round_trip).max().unwrap_or_default();
         self.round_trip_ms.store(longest.as_millis() as u64, Ordering::Relaxed);
         *self.routes.write() = routes;
@@ -135,7 +135,7 @@ impl ClusterContext {
     pub fn distant_peers(&self) -> Vec<(NodeName, Duration)> {
         let settled = self.peers.links().filter(|link| link.answered() > link.started + MEASURED_AFTER);
         settled
-            .map(|link| (link.replica.name.clone(), link.round_trip()))
+            .map(|link| (link.incarnation_id.name.clone(), link.round_trip()))
             .filter(|it| it.1 > DISTANT_FROM)
             .collect()
     }

@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 use futures_util::FutureExt;
 use parking_lot::Mutex;
-use rumormq_gossip::{Incarnation, NodeName, Observation, ReplicaId, Status};
+use rumormq_gossip::{Incarnation, IncarnationId, NodeName, Observation, Status};
 
 use super::Copies;
 use crate::backlog::UnseenLosses;
@@ -22,14 +22,14 @@ use crate::machine::{clock, spawn};
 
 /// The questions of other nodes that are being answered.
 #[derive(Default)]
-pub(super) struct OpenAnswers(Mutex<BTreeSet<(ReplicaId, u64)>>);
+pub(super) struct OpenAnswers(Mutex<BTreeSet<(IncarnationId, u64)>>);
 
 impl Copies {
     /// Answers a peer's question. An answer that needs a search through the sessions runs in its own task, so that the
     /// link is not blocked.
     pub(super) fn handle_question(
         self: &Arc<Self>,
-        from: &ReplicaId,
+        from: &IncarnationId,
         number: u64,
         question: CustodyQuestion,
     ) {
@@ -48,7 +48,7 @@ impl Copies {
         }
     }
 
-    pub(super) async fn answer(&self, asker: &ReplicaId, question: &CustodyQuestion) -> Held {
+    pub(super) async fn answer(&self, asker: &IncarnationId, question: &CustodyQuestion) -> Held {
         if !self.is_whole() {
             self.context.host.want_batch();
         }
@@ -65,7 +65,7 @@ impl Copies {
         }
     }
 
-    async fn answer_return(&self, asker: &ReplicaId, disk: &FoundState) -> ReturnAnswer {
+    async fn answer_return(&self, asker: &IncarnationId, disk: &FoundState) -> ReturnAnswer {
         let (mut answer, passes_on) =
             (ReturnAnswer { is_whole: self.is_whole(), ..ReturnAnswer::default() }, self.passes_on());
         if *asker != self.context.me() {
@@ -115,7 +115,7 @@ impl Copies {
         }
     }
 
-    fn answer_stop(&self, asker: &ReplicaId) -> StopAnswer {
+    fn answer_stop(&self, asker: &IncarnationId) -> StopAnswer {
         // Without another reachable member, this node cannot finish the recovery after its restart. Then it makes the
         // asker wait only for sessions that are catching up or moving.
         let may_need =
@@ -125,7 +125,7 @@ impl Copies {
         StopAnswer { is_returning, is_whole: self.is_whole() }
     }
 
-    async fn answer_takeover(&self, asker: &ReplicaId, name: &NodeName) -> Holdings {
+    async fn answer_takeover(&self, asker: &IncarnationId, name: &NodeName) -> Holdings {
         let (now, period) =
             (clock::now(), Pace::PROMPT.period(self.context.round_trip()) + self.context.congestion_pause());
         self.given_up.lock().insert(name.clone(), (), now + 2 * period, now);
@@ -142,10 +142,15 @@ impl Copies {
             // After this node has restarted, a replica may name a later incarnation than the replicated sets do. If no
             // incarnation is known, a placeholder marks the name as left.
             let copied = self.copies_of(name).into_iter().map(|copy| copy.head.of).max();
-            let any = || ReplicaId { name: name.clone(), incarnation: Incarnation(1) };
-            let replica = self.sets.last_starts_of([name]).pop().max(copied).unwrap_or_else(any);
+            let any = || IncarnationId { name: name.clone(), incarnation: Incarnation(1) };
+            let incarnation_id = self.sets.last_starts_of([name]).pop().max(copied).unwrap_or_else(any);
             let (left, now) = (
-                Observation { replica, alive: false, status: Status::Left, heads: Vec::new() },
+                Observation {
+                    replica: incarnation_id,
+                    alive: false,
+                    status: Status::Left,
+                    heads: Vec::new(),
+                },
                 clock::now(),
             );
             self.sets.with_replication(now, |it| it.node.handle_observation(left, now));
@@ -154,11 +159,11 @@ impl Copies {
         Forgotten
     }
 
-    fn answer_blocks(&self, asker: &ReplicaId, names: &[u64]) -> NeededBlocks {
+    fn answer_blocks(&self, asker: &IncarnationId, names: &[u64]) -> NeededBlocks {
         NeededBlocks(if *asker == self.context.me() { BTreeSet::new() } else { self.needed_blocks(names) })
     }
 
-    async fn answer_needs(&self, asker: &ReplicaId, former: &NodeName) -> NeedsAnswer {
+    async fn answer_needs(&self, asker: &IncarnationId, former: &NodeName) -> NeedsAnswer {
         self.readers.meet_origins([origin_of(asker)]);
         // The answer is not final while a node is unreachable or starting: one of its sessions may exist only in its
         // replica.
@@ -192,7 +197,7 @@ impl Copies {
         LossesAnswer { has_taken }
     }
 
-    fn answer_claims(&self, asker: &ReplicaId) -> ClaimsAnswer {
+    fn answer_claims(&self, asker: &IncarnationId) -> ClaimsAnswer {
         let reaches_asker = self.context.is_reachable(asker) && self.context.answers(asker);
         ClaimsAnswer { last: self.sets.last_change(SESSIONS), reaches_asker }
     }

@@ -15,7 +15,7 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use parking_lot::Mutex;
-use rumormq_gossip::{NodeName, ReplicaId};
+use rumormq_gossip::{IncarnationId, NodeName};
 use tokio::sync::oneshot;
 use tokio::task::JoinSet;
 use tokio::time::{sleep, timeout};
@@ -57,7 +57,7 @@ pub(super) struct BlockExchange(Mutex<Exchange>);
 #[derive(Debug, Default)]
 struct Exchange {
     /// The blocks that are asked for, each with the asked node.
-    asked: HashMap<(u64, ReplicaId), oneshot::Sender<()>>,
+    asked: HashMap<(u64, IncarnationId), oneshot::Sender<()>>,
     /// When another node last got a block from this one.
     served_at: Option<Instant>,
     /// The blocks whose messages were recently next to be forwarded over a slow link, each with the time when that was
@@ -116,7 +116,7 @@ pub(in crate::cluster) async fn fetch_blocks(copies: Arc<Copies>) {
 /// The result of a search for a block.
 #[derive(PartialEq)]
 enum Found {
-    At(ReplicaId),
+    At(IncarnationId),
     /// All members have said that they do not have the block.
     Nowhere,
     /// The block was not found, but not all members have answered.
@@ -124,7 +124,7 @@ enum Found {
 }
 
 /// Asks one node after the other for a block, `first` before the others.
-async fn search(copies: Arc<Copies>, name: u64, first: Option<ReplicaId>) -> (u64, Found) {
+async fn search(copies: Arc<Copies>, name: u64, first: Option<IncarnationId>) -> (u64, Found) {
     // A node that has announced its stop still serves its blocks.
     let mut nodes: Vec<_> = copies.context.peers.all().iter().filter_map(|peer| peer.destination()).collect();
     nodes.retain(|node| copies.context.answers(node));
@@ -183,7 +183,7 @@ pub(in crate::cluster) async fn collect_blocks(copies: Arc<Copies>) {
 
 impl Copies {
     /// Handles a node's answer to the request for a block.
-    pub(super) fn handle_block(&self, from: &ReplicaId, name: u64, bytes: Option<Vec<u8>>) {
+    pub(super) fn handle_block(&self, from: &IncarnationId, name: u64, bytes: Option<Vec<u8>>) {
         if let Some(bytes) = bytes.filter(|_| self.context.blocks().is_missing(name)) {
             self.context.blocks().insert(name, bytes.into());
         }
@@ -193,7 +193,7 @@ impl Copies {
 
     /// Handles a node's answer that it will not send a block now. The request ends as unanswered, and is repeated
     /// later.
-    pub(super) fn handle_block_later(&self, from: &ReplicaId, name: u64) {
+    pub(super) fn handle_block_later(&self, from: &IncarnationId, name: u64) {
         self.blocks.0.lock().asked.remove(&(name, from.clone()));
     }
 
@@ -205,7 +205,7 @@ impl Copies {
     }
 
     /// Asks a node for a block. Returns whether it has answered.
-    async fn ask_for_block(&self, node: &ReplicaId, name: u64) -> bool {
+    async fn ask_for_block(&self, node: &IncarnationId, name: u64) -> bool {
         let ((answered, mut answer), began) = (oneshot::channel(), clock::now());
         self.blocks.0.lock().asked.insert((name, node.clone()), answered);
         let is_slow = self.context.peer(&node.name).is_some_and(|it| it.is_far() || it.delay().may_be_thin());
@@ -231,7 +231,7 @@ impl Copies {
     }
 
     /// Sends a block to a node that has asked for it.
-    pub(super) fn serve_block(self: &Arc<Self>, to: &ReplicaId, name: u64) {
+    pub(super) fn serve_block(self: &Arc<Self>, to: &IncarnationId, name: u64) {
         let Some(answer) = self.context.enter_answer() else { return };
         let (copies, to) = (self.clone(), to.clone());
         spawn(async move {

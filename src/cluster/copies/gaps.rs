@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use std::time::Instant;
 
 use parking_lot::Mutex;
-use rumormq_gossip::{Incarnation, NodeName, ReplicaId};
+use rumormq_gossip::{Incarnation, IncarnationId, NodeName};
 
 use super::Copies;
 use crate::cluster::link::QUIET_PROTOCOL;
@@ -21,7 +21,7 @@ const STARTS_MAX: usize = 4096;
 pub(super) struct Gaps {
     /// For each incarnation of the members that this node has asked about: how it has ended, and how current its
     /// replica was.
-    evidence: Mutex<BTreeMap<ReplicaId, StartEvidence>>,
+    evidence: Mutex<BTreeMap<IncarnationId, StartEvidence>>,
     /// For each restarted member, the last of its replicas that this node has told it about. That replica may be
     /// dropped by the time the member asks again.
     told: Mutex<BTreeMap<NodeName, CopyEvidence>>,
@@ -32,7 +32,7 @@ pub(super) struct Gaps {
 impl Gaps {
     /// Records the newest of a member's lost incarnations, which `lost` lists oldest first. Returns whether it differs
     /// from the one recorded before.
-    pub fn is_news(&self, lost: &[ReplicaId]) -> bool {
+    pub fn is_news(&self, lost: &[IncarnationId]) -> bool {
         lost.last().is_some_and(|it| {
             self.lost.lock().insert(it.name.clone(), it.incarnation) != Some(it.incarnation)
         })
@@ -43,7 +43,7 @@ impl Gaps {
         self.evidence.lock().iter().any(|(start, it)| start.name == *name && it.copy.is_some())
     }
 
-    pub fn note(&self, start: ReplicaId, evidence: StartEvidence) {
+    pub fn note(&self, start: IncarnationId, evidence: StartEvidence) {
         let mut all = self.evidence.lock();
         if all.len() < STARTS_MAX || all.contains_key(&start) {
             all.entry(start).or_default().merge(evidence);
@@ -52,7 +52,7 @@ impl Gaps {
 
     /// Adds what a member was told before about the replica of an incarnation, because that answer may have been lost
     /// with its link.
-    fn repeat_told(&self, of: &ReplicaId, evidence: &mut StartEvidence) {
+    fn repeat_told(&self, of: &IncarnationId, evidence: &mut StartEvidence) {
         let (mut told, start) = (self.told.lock(), of.incarnation);
         let before = told.get(&of.name).copied();
         evidence.copy =
@@ -66,7 +66,7 @@ impl Gaps {
     /// Records how the replica of an incarnation has ended, from the older message that peers with protocol 7 send.
     pub fn note_copy(&self, name: NodeName, CopyEvidence { start, series, end }: CopyEvidence) {
         self.note(
-            ReplicaId { name, incarnation: start },
+            IncarnationId { name, incarnation: start },
             StartEvidence { copy: Some((series, end)), ..StartEvidence::default() },
         );
     }
@@ -75,7 +75,7 @@ impl Gaps {
 impl Copies {
     /// Tells `asker`, which may be this node, how the earlier incarnations of the node `about` and their replicas have
     /// ended. `disk` is the state that `about` has found on its disk.
-    pub(super) fn tell_evidence(&self, asker: &ReplicaId, about: &NodeName, disk: &FoundState) {
+    pub(super) fn tell_evidence(&self, asker: &IncarnationId, about: &NodeName, disk: &FoundState) {
         for (start, mut evidence) in
             self.evidence_about(about).into_iter().filter(|(start, _)| start != asker)
         {
@@ -101,7 +101,7 @@ impl Copies {
 
     /// Writes to the replicated sets that this node has taken over an incarnation's replica, with how that incarnation
     /// ended.
-    pub(super) fn note_taken(&self, start: &ReplicaId, now: Instant) {
+    pub(super) fn note_taken(&self, start: &IncarnationId, now: Instant) {
         if let Some(evidence) = self.evidence_about(&start.name).get(start).filter(|_| self.have_sessions()) {
             self.sets.write_receipt(start, evidence, now);
         }
@@ -129,18 +129,20 @@ impl Copies {
         let last_start = last
             .start
             .filter(|_| disk.is_restored)
-            .map(|incarnation| ReplicaId { incarnation, ..me.clone() });
+            .map(|incarnation| IncarnationId { incarnation, ..me.clone() });
         last_start.iter().for_each(|start| self.gaps.note(start.clone(), StartEvidence::default()));
         self.report_starts(&me.name, |start| match () {
             () if Some(start) == last_start.as_ref() => last_end,
-            () if disk.batch_of(start).is_some() || [&config.replica, &me].contains(&start) => DiskEnd::Whole,
+            () if disk.batch_of(start).is_some() || [&config.incarnation_id, &me].contains(&start) => {
+                DiskEnd::Whole
+            }
             () => DiskEnd::Missing,
         });
     }
 
     /// Reports the possible losses of a node's incarnations, and drops the evidence about them. An incarnation that is
     /// neither the last one nor in the replicated sets is skipped, because a later one has accounted for it.
-    fn report_starts(&self, name: &NodeName, on_disk: impl Fn(&ReplicaId) -> DiskEnd) {
+    fn report_starts(&self, name: &NodeName, on_disk: impl Fn(&IncarnationId) -> DiskEnd) {
         let all = Vec::from_iter(self.gaps.evidence.lock().extract_if(.., |start, _| start.name == *name));
         for (_, (start, evidence)) in
             all.iter().rev().enumerate().filter(|(at, (_, it))| *at == 0 || it.is_unsettled)
@@ -149,7 +151,7 @@ impl Copies {
         }
     }
 
-    pub(super) fn evidence_about(&self, name: &NodeName) -> BTreeMap<ReplicaId, StartEvidence> {
+    pub(super) fn evidence_about(&self, name: &NodeName) -> BTreeMap<IncarnationId, StartEvidence> {
         let mut copies = self.context.host.copies();
         copies.retain(|copy| copy.head.of.name == *name && self.have_sessions());
         let copied = copies.iter().map(|copy| copy.head.of.incarnation).chain(self.sets.last_taken(name));

@@ -3,7 +3,7 @@
 
 use std::time::Instant;
 
-use rumormq_gossip::{Incarnation, ReplicaId};
+use rumormq_gossip::{Incarnation, IncarnationId};
 
 use super::Copies;
 use super::own::CopyScope;
@@ -16,7 +16,7 @@ use crate::machine::clock;
 impl Copies {
     /// Notes that a restarted node has recovered the sessions of its earlier incarnations. Returns whether the routes
     /// of those incarnations may be removed now.
-    pub(in crate::cluster) fn admit_settled(&self, start: &ReplicaId) -> bool {
+    pub(in crate::cluster) fn admit_settled(&self, start: &IncarnationId) -> bool {
         let copies = self.context.host.copies();
         self.keeper.lock().handle_settled(start, &copies)
     }
@@ -106,7 +106,8 @@ impl Copies {
     pub fn is_minority(&self, now: Instant) -> bool {
         let mut others = self.sets.askable(self.transport.recent_members(now));
         others.retain(|name, _| !self.context.is_far(name));
-        let seen = others.values().flatten().filter(|replica| self.context.answers(replica)).count();
+        let seen =
+            others.values().flatten().filter(|incarnation_id| self.context.answers(incarnation_id)).count();
         2 * (seen + 1) < others.len() + 1
     }
 
@@ -115,7 +116,7 @@ impl Copies {
     /// unreachable.
     pub(super) fn answers_for(&self, copy: &KeptCopy) -> bool {
         let me = self.context.me();
-        let is_away = |node: &ReplicaId| {
+        let is_away = |node: &IncarnationId| {
             *node != me && !(self.context.answers(node) && self.context.is_reachable(node))
         };
         !copy.head.is_arriving && copy.head.of != me && copy.nodes.iter().skip(1).all(is_away)

@@ -3,7 +3,7 @@
 
 use std::collections::BTreeMap;
 
-use rumormq_gossip::{NodeName, ReplicaId, Stamp};
+use rumormq_gossip::{IncarnationId, NodeName, Stamp};
 
 use crate::backlog::{Exit, LossReason, Publishes, Receiver};
 use crate::cluster::context::ClusterContext;
@@ -17,7 +17,12 @@ use crate::thin::ThinCollect;
 const CLAIMS_MAX: usize = 100;
 
 /// Reports as lost the sessions of a node's incarnations before `start` that no disk or replica in `found` covers.
-pub(super) fn announce_before(context: &ClusterContext, sets: &Sets, start: &ReplicaId, found: &Accounted) {
+pub(super) fn announce_before(
+    context: &ClusterContext,
+    sets: &Sets,
+    start: &IncarnationId,
+    found: &Accounted,
+) {
     let mut lost = sets.starts_of(&start.name);
     lost.retain(|it| it < start && found.lacks(it));
     tracing::debug!(%start, ?found, ?lost, "the earlier starts of a node are accounted for");
@@ -30,7 +35,7 @@ pub(super) fn announce_before(context: &ClusterContext, sets: &Sets, start: &Rep
 pub(super) fn announce_skipped(
     context: &ClusterContext,
     sets: &Sets,
-    peer: &ReplicaId,
+    peer: &IncarnationId,
     found: &Accounted,
     disk: &FoundState,
 ) {
@@ -48,7 +53,7 @@ pub(super) fn announce_skipped(
 /// Reports as lost the persistent sessions of `starts`, incarnations of one node that no disk or replica covers.
 /// Sessions that another node has claimed since are skipped. Each session counts as one message, because no node knows
 /// how many it had. Returns whether any was reported.
-pub(super) fn announce(context: &ClusterContext, sets: &Sets, starts: &[ReplicaId]) -> bool {
+pub(super) fn announce(context: &ClusterContext, sets: &Sets, starts: &[IncarnationId]) -> bool {
     let mut lost = claims_of(sets, starts);
     lost.retain(|client, _| sets.session_node(client).is_some_and(|owner| owner == starts[0].name));
     lost.keys().for_each(|client| announce_one(context, client));
@@ -66,8 +71,8 @@ pub(super) fn tell_origins(context: &ClusterContext, sets: &Sets, streams: &Stre
 
 /// Reports as lost the messages kept here for the node `of`, whose sessions are lost. Does so only if no incarnation of
 /// `of` is known, or one other than `teller` has had a persistent session.
-pub(super) fn announce_kept(sets: &Sets, streams: &Streams, of: &NodeName, teller: &ReplicaId) {
-    let had_session = |start: &ReplicaId| start != teller && !sets.lasting_sessions_of(start).is_empty();
+pub(super) fn announce_kept(sets: &Sets, streams: &Streams, of: &NodeName, teller: &IncarnationId) {
+    let had_session = |start: &IncarnationId| start != teller && !sets.lasting_sessions_of(start).is_empty();
     if sets.unheard_members().contains(of) || sets.starts_of(of).iter().any(had_session) {
         streams.announce_kept_for(of);
     }
@@ -75,8 +80,8 @@ pub(super) fn announce_kept(sets: &Sets, streams: &Streams, of: &NodeName, telle
 
 /// Tells the nodes that have since claimed sessions of the lost incarnations `starts`. Only those owners know whether
 /// they have received the old sessions. Returns whether this node, as such an owner, has reported a loss.
-pub(super) fn tell_owners(context: &ClusterContext, sets: &Sets, starts: &[ReplicaId]) -> bool {
-    let mut by_owner = BTreeMap::<ReplicaId, Vec<_>>::new();
+pub(super) fn tell_owners(context: &ClusterContext, sets: &Sets, starts: &[IncarnationId]) -> bool {
+    let mut by_owner = BTreeMap::<IncarnationId, Vec<_>>::new();
     for (client, lost) in claims_of(sets, starts) {
         if let Some(claim) = sets.session_owner(&client)
             && claim.owner.name != starts[0].name
@@ -103,7 +108,7 @@ pub(super) fn announce_replaced(context: &ClusterContext, claims: &[(String, Sta
     !replaced.is_empty()
 }
 
-fn claims_of(sets: &Sets, starts: &[ReplicaId]) -> BTreeMap<String, Stamp> {
+fn claims_of(sets: &Sets, starts: &[IncarnationId]) -> BTreeMap<String, Stamp> {
     starts.iter().flat_map(|start| sets.lasting_sessions_of(start)).collect_map()
 }
 

@@ -44,7 +44,7 @@ use std::sync::Arc;
 use std::time::Instant;
 
 use parking_lot::Mutex;
-use rumormq_gossip::{NodeName, ReplicaId};
+use rumormq_gossip::{IncarnationId, NodeName};
 use tokio::sync::{Notify, watch};
 
 use crate::cluster::context::ClusterContext;
@@ -185,7 +185,7 @@ impl Copies {
     }
 
     /// Handles a message of this node's keeper, or of a node whose keeper this one is.
-    pub(super) fn handle_message(&self, from: &ReplicaId, message: CopyMessage<'_>) {
+    pub(super) fn handle_message(&self, from: &IncarnationId, message: CopyMessage<'_>) {
         match message {
             CopyMessage::Piece(piece) => self.handle_piece(from, piece),
             CopyMessage::Ack(series, pieces, lacks) => self.handle_ack(series, pieces, lacks),
@@ -193,7 +193,7 @@ impl Copies {
     }
 
     /// Handles a peer's message of the custody protocol: replicas, takeovers, blocks and recovery after a restart.
-    pub(super) fn handle_custody(self: &Arc<Self>, from: &ReplicaId, message: CustodyMessage) {
+    pub(super) fn handle_custody(self: &Arc<Self>, from: &IncarnationId, message: CustodyMessage) {
         let now = clock::now();
         match message {
             CustodyMessage::Refused(series) => self.handle_refused(series),

@@ -2,7 +2,7 @@
 
 use std::time::{Duration, Instant};
 
-use rumormq_gossip::{MemberState, ReplicaId};
+use rumormq_gossip::{IncarnationId, MemberState};
 use tokio::sync::watch;
 
 use super::Copies;
@@ -24,7 +24,7 @@ const REFUSED: u64 = u64::MAX;
 /// This node's record of its own replica: which keeper has it, and how complete it is.
 #[derive(Debug, Default)]
 pub(super) struct OwnCopy {
-    keeper: Option<ReplicaId>,
+    keeper: Option<IncarnationId>,
     /// The number of the current replica. It grows each time a replica is begun from scratch.
     series: u64,
     /// Whether the replica is complete, so that acknowledgements to clients wait for the keeper.
@@ -34,7 +34,7 @@ pub(super) struct OwnCopy {
     /// Whether the keeper can continue the replica after a silence.
     may_resume: bool,
     /// The last keeper that did not answer, and when that was last noticed.
-    silent: Option<(ReplicaId, Instant)>,
+    silent: Option<(IncarnationId, Instant)>,
     reviewed_at: Option<Instant>,
     /// The bytes of this node's history records for which the keeper has just said that it has room.
     room_for_records: Option<usize>,
@@ -43,7 +43,7 @@ pub(super) struct OwnCopy {
     /// The part of the state that the keeper gets.
     pub scope: Option<CopyScope>,
     /// The incarnations of this process that have had a keeper.
-    pub incarnations: Vec<ReplicaId>,
+    pub incarnations: Vec<IncarnationId>,
 }
 
 /// The part of a node's state that its keeper gets.
@@ -80,7 +80,7 @@ pub enum KeeperChoice {
 /// The sender's handle to one replica of this node: its keeper, its number, and the keeper's acknowledgements.
 #[derive(Debug)]
 pub struct CopyTarget {
-    keeper: ReplicaId,
+    keeper: IncarnationId,
     series: u64,
     acknowledged: watch::Receiver<(u64, u64)>,
 }
@@ -181,13 +181,13 @@ impl Copies {
     }
 
     /// Tells a node whose replica is kept here how many bytes of its history records fit on this node.
-    pub fn tell_room_for_records(&self, to: &ReplicaId, bytes: usize) {
+    pub fn tell_room_for_records(&self, to: &IncarnationId, bytes: usize) {
         if self.context.protocol_of(to) >= Some(QUIET_PROTOCOL) {
             self.context.tell(to, &CustodyMessage::RoomForRecords(bytes as u64));
         }
     }
 
-    pub(super) fn handle_room_for_records(&self, from: &ReplicaId, bytes: u64) {
+    pub(super) fn handle_room_for_records(&self, from: &IncarnationId, bytes: u64) {
         let mut own = self.own.lock();
         if own.keeper.as_ref() == Some(from) {
             own.room_for_records = bytes.try_into().ok();
@@ -225,8 +225,8 @@ impl Copies {
 
     /// Returns this node's keeper if it is reachable and has everything: this node's own state, and the replicas that
     /// this node holds of unreachable nodes.
-    pub(super) fn whole_keeper(&self) -> Option<ReplicaId> {
-        let is_there = |node: &ReplicaId| self.context.answers(node) && self.context.is_reachable(node);
+    pub(super) fn whole_keeper(&self) -> Option<IncarnationId> {
+        let is_there = |node: &IncarnationId| self.context.answers(node) && self.context.is_reachable(node);
         let keeper = {
             let own = self.own.lock();
             own.keeper.clone().filter(|_| own.is_whole && !own.lacks_blocks)?
@@ -245,7 +245,7 @@ impl Copies {
             own.scope = Some(scope);
             (own.keeper.clone(), own.silent.clone(), own.may_resume)
         };
-        let works = |keeper: &&ReplicaId| {
+        let works = |keeper: &&IncarnationId| {
             self.context.is_reachable(keeper) && silent.as_ref().is_none_or(|(silent, _)| silent != *keeper)
         };
         let working = present.as_ref().filter(works);
@@ -258,7 +258,7 @@ impl Copies {
         }
         let mut able = self.able_keepers();
         let silent = silent.filter(|(_, since)| now < *since + SILENT_FOR).map(|(silent, _)| silent);
-        able.retain(|target| Some(&target.replica) != silent.as_ref());
+        able.retain(|target| Some(&target.incarnation_id) != silent.as_ref());
         // On a low-bandwidth network, a keeper that still answers is only slow. It is not replaced, because a new
         // keeper would need all of the state.
         if working.is_none()
@@ -269,22 +269,25 @@ impl Copies {
             able.clear();
         }
         let is_apart = |target: &DrainTarget| {
-            self.context.members.published_by(&target.replica).zone != self.context.config.zone
+            self.context.members.published_by(&target.incarnation_id).zone != self.context.config.zone
         };
         if self.context.config.zone.is_some() && able.iter().any(is_apart) {
             able.retain(is_apart);
         }
-        if working.is_some_and(|keeper| able.is_empty() || able.iter().any(|it| it.replica == *keeper)) {
+        if working.is_some_and(|keeper| able.is_empty() || able.iter().any(|it| it.incarnation_id == *keeper))
+        {
             return Some(KeeperChoice::Working);
         }
         // Prefers the keepers with the fewest hops, because replication is steady traffic that would burden the relays.
-        let hops_to =
-            |target: &DrainTarget| self.context.path_to(&target.replica).map(|path| path.through.len());
+        let hops_to = |target: &DrainTarget| {
+            self.context.path_to(&target.incarnation_id).map(|path| path.through.len())
+        };
         if let Some(fewest) = able.iter().filter_map(hops_to).min() {
             able.retain(|target| hops_to(target) == Some(fewest));
         }
-        let chosen = preferred_node(&able, self.context.name_of_node().as_str()).map(|it| it.replica.clone());
-        let may_return = |keeper: &ReplicaId| {
+        let chosen =
+            preferred_node(&able, self.context.name_of_node().as_str()).map(|it| it.incarnation_id.clone());
+        let may_return = |keeper: &IncarnationId| {
             let is_replaced =
                 self.context.peers.destination(keeper.name.as_str()).is_some_and(|it| it != *keeper);
             !is_replaced && self.sets.node().member_state(keeper).is_some_and(|it| it != MemberState::Stopped)
@@ -307,7 +310,7 @@ impl Copies {
     fn begin_copy(
         &self,
         scope: CopyScope,
-        keeper: Option<ReplicaId>,
+        keeper: Option<IncarnationId>,
         had_keeper: bool,
     ) -> Option<KeeperChoice> {
         self.begin_copy_anew();
@@ -356,8 +359,8 @@ impl Copies {
         let mut able = self.handovers.drain_targets();
         let is_leaving = self.own.lock().is_leaving;
         let may_cross = is_leaving || self.context.site().copies_across && !self.has_site_mates();
-        able.retain(|target| may_cross || !self.context.is_far(&target.replica.name));
-        able.retain(|target| self.context.is_understood(&target.replica));
+        able.retain(|target| may_cross || !self.context.is_far(&target.incarnation_id.name));
+        able.retain(|target| self.context.is_understood(&target.incarnation_id));
         able
     }
 
@@ -377,13 +380,13 @@ impl Copies {
     /// Returns whether the keeper has everything that this node is responsible for, or no node could be the keeper.
     pub fn is_whole(&self) -> bool {
         self.whole_keeper().is_some()
-            || !self.able_keepers().iter().any(|it| self.context.answers(&it.replica))
+            || !self.able_keepers().iter().any(|it| self.context.answers(&it.incarnation_id))
     }
 
     /// Returns the name of the keeper that has a complete replica of the given incarnation, as far as is known here.
-    pub fn copy_of(&self, replica: &ReplicaId) -> Option<String> {
-        if *replica != self.context.me() {
-            return self.context.members.published_by(replica).keepers.present;
+    pub fn copy_of(&self, incarnation_id: &IncarnationId) -> Option<String> {
+        if *incarnation_id != self.context.me() {
+            return self.context.members.published_by(incarnation_id).keepers.present;
         }
         let has_sessions = self.own.lock().scope == Some(CopyScope::Sessions);
         self.whole_keeper()

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use parking_lot::Mutex;
-use rumormq_gossip::ReplicaId;
+use rumormq_gossip::IncarnationId;
 use tokio::sync::mpsc;
 use tokio::time::{sleep_until, timeout_at};
 
@@ -24,7 +24,7 @@ const REPEATS_MAX: usize = 8;
 
 /// The askers that wait for answers, by the numbers of their questions.
 #[derive(Default)]
-pub(super) struct OpenQuestions(Mutex<BTreeMap<u64, mpsc::Sender<(ReplicaId, Held)>>>);
+pub(super) struct OpenQuestions(Mutex<BTreeMap<u64, mpsc::Sender<(IncarnationId, Held)>>>);
 
 /// Sends questions to other nodes in paced rounds, and collects their answers.
 pub(super) struct Asker<'a> {
@@ -33,7 +33,7 @@ pub(super) struct Asker<'a> {
 }
 
 impl OpenQuestions {
-    pub fn handle_answer(&self, number: u64, from: &ReplicaId, answer: Held) {
+    pub fn handle_answer(&self, number: u64, from: &IncarnationId, answer: Held) {
         // An answer that finds no asker or no room counts as silence.
         self.0.lock().get(&number).map(|asker| asker.try_send((from.clone(), answer)).is_ok());
     }
@@ -78,7 +78,7 @@ impl<'a> Asker<'a> {
     /// Asks `nodes` the question, then answers it on this node, too. Returns all answers.
     pub async fn ask_with_own<A: Answer>(
         &mut self,
-        nodes: &[ReplicaId],
+        nodes: &[IncarnationId],
         question: &CustodyQuestion,
     ) -> Answers<A> {
         let answers = self.ask(nodes, question).await;
@@ -89,12 +89,16 @@ impl<'a> Asker<'a> {
     }
 
     /// Sends the question to `nodes`, repeats it where needed, and returns the answers that arrive in this round.
-    pub async fn ask<A: Answer>(&mut self, nodes: &[ReplicaId], question: &CustodyQuestion) -> Answers<A> {
+    pub async fn ask<A: Answer>(
+        &mut self,
+        nodes: &[IncarnationId],
+        question: &CustodyQuestion,
+    ) -> Answers<A> {
         let Copies { context, questions, .. } = self.copies;
         let (number, (sender, mut arrivals)) =
             (context.number(), mpsc::channel(REPEATS_MAX * nodes.len().max(1)));
-        let send = |to: &ReplicaId| context.tell(to, &CustodyMessage::Ask(number, question.clone()));
-        let way_to = |to: &ReplicaId| match context.peers.link_to(&to.name).and(context.way_to(to)) {
+        let send = |to: &IncarnationId| context.tell(to, &CustodyMessage::Ask(number, question.clone()));
+        let way_to = |to: &IncarnationId| match context.peers.link_to(&to.name).and(context.way_to(to)) {
             _ if !context.answers(to) || !context.is_understood(to) => Way::Silent,
             Some((link, route)) => Way::Link(link, route),
             None => Way::Indirect,

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use parking_lot::Mutex;
-use rumormq_gossip::ReplicaId;
+use rumormq_gossip::IncarnationId;
 
 use super::Copies;
 use crate::cluster::context::SESSION_MAX;
@@ -11,7 +11,7 @@ use crate::cluster::wire::custody::{CopyMessage, CustodyMessage, Piece};
 
 /// The progress of the replicas that nodes send here.
 #[derive(Default)]
-pub(super) struct IncomingCopies(Mutex<BTreeMap<ReplicaId, IncomingCopy>>);
+pub(super) struct IncomingCopies(Mutex<BTreeMap<IncarnationId, IncomingCopy>>);
 
 #[derive(Debug, Default)]
 struct IncomingCopy {
@@ -26,14 +26,18 @@ struct IncomingCopy {
 
 impl IncomingCopies {
     /// Forgets the progress of the nodes that `stays` does not accept.
-    pub fn retain(&self, stays: impl Fn(&ReplicaId) -> bool) {
+    pub fn retain(&self, stays: impl Fn(&IncarnationId) -> bool) {
         self.0.lock().retain(|from, _| stays(from));
     }
 }
 
 impl Copies {
     /// Handles a piece of a replica from its node.
-    pub(super) fn handle_piece(&self, from: &ReplicaId, Piece { series, number, bytes, is_last }: Piece<'_>) {
+    pub(super) fn handle_piece(
+        &self,
+        from: &IncarnationId,
+        Piece { series, number, bytes, is_last }: Piece<'_>,
+    ) {
         let mut copies = self.incoming.0.lock();
         let copy = copies.entry(from.clone()).or_default();
         if series > copy.series {

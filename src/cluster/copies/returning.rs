@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::Instant;
 
-use rumormq_gossip::{Incarnation, NodeName, ReplicaId};
+use rumormq_gossip::{Incarnation, IncarnationId, NodeName};
 
 use super::questions::Asker;
 use super::{Copies, lost_sessions};
@@ -122,7 +122,7 @@ impl Copies {
     }
 
     /// Tells a keeper that asks for it what this node has of its earlier incarnations.
-    pub(super) fn tell_returned(&self, keeper: &ReplicaId) {
+    pub(super) fn tell_returned(&self, keeper: &IncarnationId) {
         if self.transport.is_ready() {
             self.context.tell(keeper, &CustodyMessage::Ask(0, CustodyQuestion::Returned(self.disk_state())));
         }
@@ -131,7 +131,7 @@ impl Copies {
     /// Reports the losses of a member's incarnations between `found`, the last one whose state it has recovered, and
     /// the current one, `settled`. The member has recovered while it could not reach this node, and does not know of
     /// them.
-    pub(in crate::cluster) fn announce_starts_between(&self, found: Incarnation, settled: &ReplicaId) {
+    pub(in crate::cluster) fn announce_starts_between(&self, found: Incarnation, settled: &IncarnationId) {
         let mut lost = self.sets.starts_of(&settled.name);
         lost.retain(|it| found < it.incarnation && it < settled);
         if !self.gaps.is_news(&lost) {
@@ -250,7 +250,7 @@ impl Copies {
     fn outlook(&self, answers: &Answers<ReturnAnswer>, now: Instant) -> Outlook {
         let Copies { context, sets, .. } = self;
         let (reachable, me) = (context.reachable(), context.me());
-        let replicas: Vec<ReplicaId> = sets.node().replicas().cloned().collect();
+        let incarnation_ids: Vec<IncarnationId> = sets.node().replicas().cloned().collect();
         // Includes the keepers that the answers name, because gossip may not have listed them as members yet.
         let mut absent: BTreeSet<NodeName> = self.life.lock().named_keepers(answers);
         absent.retain(|name| *name != me.name && !self.transport.has_forgotten(name));
@@ -258,11 +258,11 @@ impl Copies {
         absent.retain(|name| !sets.has_left(name) && reachable.iter().all(|it| it.name != *name));
         let gets_copies = |name: &NodeName| context.site().copies_across || !context.is_far(name);
         let is_stranded = |id: &str| sets.owner_elsewhere(id).is_some_and(|it| !context.answers(&it.owner));
-        let away = replicas.iter().filter(|it| **it != me && !reachable.contains(it));
+        let away = incarnation_ids.iter().filter(|it| **it != me && !reachable.contains(it));
         Outlook {
             reached: reachable.len(),
             origins: (self.origins_in(answers), away.map(origin_of).collect()),
-            members: replicas.into_iter().map(|it| it.name).collect(),
+            members: incarnation_ids.into_iter().map(|it| it.name).collect(),
             absent: absent.iter().map(|name| (name.clone(), gets_copies(name))).collect(),
             has_moves: self.handovers.has_moves(),
             has_stranded: self.handovers.departing().iter().any(|id| is_stranded(id)),

@@ -12,7 +12,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use rumormq_gossip::{NodeName, ReplicaId};
+use rumormq_gossip::{IncarnationId, NodeName};
 
 use super::Copies;
 use super::questions::Asker;
@@ -113,7 +113,7 @@ fn handle_round(
 impl Copies {
     /// Returns the members that may hold the undelivered messages of an ended origin: those of its site, or all if its
     /// keeper may have been in another site. Returns `None` if one of these members cannot be asked.
-    fn possible_heirs(&self, origin: Option<&NodeName>) -> Option<Vec<ReplicaId>> {
+    fn possible_heirs(&self, origin: Option<&NodeName>) -> Option<Vec<IncarnationId>> {
         let mut names = self.sets.member_names(clock::now());
         // After a restart, this node knows neither the site of a former member nor that it has left.
         let stays = origin.filter(|name| {
@@ -126,7 +126,7 @@ impl Copies {
                 && !self.sets.has_left(name)
                 && site.as_ref().is_none_or(|site| *site == self.context.site_of(name))
         });
-        let can_answer = |it: &ReplicaId| self.context.is_reachable(it) && self.context.is_understood(it);
+        let can_answer = |it: &IncarnationId| self.context.is_reachable(it) && self.context.is_understood(it);
         names.iter().map(|name| self.context.peers.destination(name.as_str()).filter(can_answer)).collect()
     }
 }

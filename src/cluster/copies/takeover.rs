@@ -3,7 +3,7 @@
 use std::sync::atomic::Ordering;
 use std::time::{Duration, Instant};
 
-use rumormq_gossip::ReplicaId;
+use rumormq_gossip::IncarnationId;
 
 use super::Copies;
 use crate::cluster::wire::custody::{CustodyMessage, TakenNotice};
@@ -76,7 +76,7 @@ impl Copies {
     }
 
     /// Tells the present incarnation of a replica's node what was taken from the replica.
-    pub(super) fn tell_taken(&self, to: &ReplicaId, copy: &KeptCopy, outdates: Outdated) {
+    pub(super) fn tell_taken(&self, to: &IncarnationId, copy: &KeptCopy, outdates: Outdated) {
         let notice = TakenNotice {
             copy: copy.id,
             of: copy.head.of.clone(),

@@ -3,7 +3,7 @@
 
 use std::sync::Arc;
 
-use rumormq_gossip::ReplicaId;
+use rumormq_gossip::IncarnationId;
 
 use super::Copies;
 use super::questions::Asker;
@@ -38,7 +38,7 @@ impl Copies {
     /// in time.
     async fn wake(&self, mut waking: Waking) -> bool {
         let (mut asker, began) = (Asker::new(self, Pace::PROMPT), clock::now());
-        let has_claims = |peer: &ReplicaId, last| {
+        let has_claims = |peer: &IncarnationId, last| {
             self.sets.node().applied(SESSIONS, peer).map_or(0, |head| head.seq) >= last
         };
         let is_connected = |id: &str| self.context.host.connection(id).is_some_and(|(_, is_open)| is_open);

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Instant;
 
-use rumormq_gossip::ReplicaId;
+use rumormq_gossip::IncarnationId;
 
 use super::inherited::StreamName;
 use super::loss_alarms::Loss;
@@ -144,7 +144,7 @@ impl Streams {
     /// have read them.
     pub(crate) fn abandon_buffer(
         &self,
-        me: &ReplicaId,
+        me: &IncarnationId,
         peer: &Arc<Peer>,
         (left, keeps): (bool, bool),
         now: Instant,

@@ -4,7 +4,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::{Duration, Instant};
 
-use rumormq_gossip::{NodeName, ReplicaId};
+use rumormq_gossip::{IncarnationId, NodeName};
 
 use super::inherited::StreamName;
 use super::streams::Streams;
@@ -49,7 +49,7 @@ impl Streams {
 
     /// Moves all buffered forwards into inherited streams of `former`, this node's previous incarnation. They keep
     /// their origin and numbers, so that destinations recognise duplicates.
-    pub(crate) fn inherit_own(&self, former: &ReplicaId, now: Instant) {
+    pub(crate) fn inherit_own(&self, former: &IncarnationId, now: Instant) {
         let mut done = Vec::new();
         for peer in self.context.peers.all().iter().filter(|peer| *peer.name() != former.name) {
             let mut stream = peer.stream();
@@ -89,7 +89,7 @@ impl Streams {
     }
 
     /// Returns the origins in whose place this node keeps and delivers forwarded messages.
-    pub(crate) fn inherited_origins(&self) -> BTreeSet<ReplicaId> {
+    pub(crate) fn inherited_origins(&self) -> BTreeSet<IncarnationId> {
         let inherited = self.inherited.lock();
         inherited
             .streams
@@ -190,7 +190,7 @@ impl Streams {
 
     /// Lets this node's streams wait while their destinations lack forwards of its earlier incarnations, which come
     /// first.
-    pub(crate) fn keep_order(&self, me: &ReplicaId, now: Instant) {
+    pub(crate) fn keep_order(&self, me: &IncarnationId, now: Instant) {
         let mut inherited = self.inherited.lock();
         let earlier =
             inherited.streams.iter().filter(|(name, _)| name.origin.name == me.name && name.origin != *me);
@@ -206,7 +206,13 @@ impl Streams {
 
     /// Handles an acknowledgement for an inherited stream: the destination has the forwards up to `accepted`, and those
     /// up to `released` may be deleted.
-    pub(crate) fn handle_heir_ack(&self, name: &StreamName, from: &ReplicaId, accepted: u64, released: u64) {
+    pub(crate) fn handle_heir_ack(
+        &self,
+        name: &StreamName,
+        from: &IncarnationId,
+        accepted: u64,
+        released: u64,
+    ) {
         if let Some(stream) = self.inherited.lock().streams.get_mut(name) {
             stream.handle_ack(from, accepted, released, clock::now());
         }
@@ -237,7 +243,7 @@ impl Streams {
     pub(crate) fn poll_inherited(
         &self,
         name: &StreamName,
-        to: &ReplicaId,
+        to: &IncarnationId,
         load: impl FnOnce(Run),
         now: Instant,
     ) -> Option<HeirMessage> {

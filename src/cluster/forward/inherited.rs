@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use rumormq_gossip::{NodeName, ReplicaId};
+use rumormq_gossip::{IncarnationId, NodeName};
 use serde::{Deserialize, Serialize};
 
 use crate::backlog::{BacklogSize, Blocks, Entry, Publishes, Run};
@@ -27,7 +27,7 @@ const DOUBLINGS_MAX: u32 = 5;
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct StreamName {
     /// The incarnation that has numbered the forwards.
-    pub origin: ReplicaId,
+    pub origin: IncarnationId,
     /// The destination.
     pub to: NodeName,
 }
@@ -48,7 +48,7 @@ pub struct InheritedStream {
     /// The position of the first forward that may not be stored yet.
     unsaved_from: Option<u64>,
     /// The last forward that an incarnation of the destination has accepted.
-    accepted: Option<(ReplicaId, u64)>,
+    accepted: Option<(IncarnationId, u64)>,
     asked_at: Option<Instant>,
     /// How often the destination was asked since its position last moved. Every fourth time doubles the pause.
     repeats: u32,
@@ -85,18 +85,18 @@ impl InheritedStream {
     }
 
     /// Returns the first position that this incarnation of the destination is not known to have.
-    fn next(&self, to: Option<&ReplicaId>) -> u64 {
+    fn next(&self, to: Option<&IncarnationId>) -> u64 {
         let accepted = self.accepted.as_ref().filter(|(by, _)| to.is_none_or(|to| by == to));
         accepted.map_or(0, |(_, sequence)| sequence.saturating_add(1))
     }
 
     /// Returns whether the destination's incarnation `by` has all forwards. With `None`, any incarnation counts.
-    pub fn is_accepted(&self, by: Option<&ReplicaId>) -> bool {
+    pub fn is_accepted(&self, by: Option<&IncarnationId>) -> bool {
         self.log.next_number(self.next(by)).is_none()
     }
 
     /// Returns the next forwards for the destination, if it is time to send any or to ask for its position.
-    pub fn poll_send(&mut self, to: &ReplicaId, now: Instant) -> Option<Vec<(u64, SavedForward)>> {
+    pub fn poll_send(&mut self, to: &IncarnationId, now: Instant) -> Option<Vec<(u64, SavedForward)>> {
         let from = self.next(Some(to));
         let is_loading = !self.is_accepted(Some(to)) && self.log.loaded_from(from).next().is_none();
         let patience = ASK_AGAIN * (1 << (self.repeats / 4).min(3))
@@ -123,13 +123,13 @@ impl InheritedStream {
     }
 
     /// Returns the next run of messages that must be read into memory for sending. Each run is returned once.
-    pub fn poll_load(&mut self, to: &ReplicaId, window: usize) -> Option<Run> {
+    pub fn poll_load(&mut self, to: &IncarnationId, window: usize) -> Option<Run> {
         let from = self.next(Some(to));
         self.log.backlog.poll_load(from, window)
     }
 
     /// Handles the answer of the destination.
-    pub fn handle_ack(&mut self, from: &ReplicaId, sequence: u64, released: u64, now: Instant) {
+    pub fn handle_ack(&mut self, from: &IncarnationId, sequence: u64, released: u64, now: Instant) {
         let former = self.accepted.replace((from.clone(), sequence));
         let (has_moved, was_probing) = (former != self.accepted, std::mem::take(&mut self.is_probing));
         if has_moved {
@@ -207,7 +207,7 @@ mod tests {
 
     #[test]
     fn forwards_are_sent_until_accepted_and_kept_until_released() {
-        let start = |number| ReplicaId {
+        let start = |number| IncarnationId {
             name: NodeName::parse("d@h").expect("a name"),
             incarnation: Incarnation(number),
         };

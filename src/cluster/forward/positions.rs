@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use rumormq_gossip::ReplicaId;
+use rumormq_gossip::IncarnationId;
 
 use super::streams::Streams;
 use crate::cluster::membership::Peer;
@@ -14,13 +14,13 @@ impl Streams {
     /// Notes that sessions are stored from now on. Other nodes then keep what they have sent until it is stored. The
     /// streams continue from `positions`, which the node had reached before it was restarted. Call this before the node
     /// communicates with others.
-    pub fn begin_storing(&self, positions: &BTreeMap<ReplicaId, StreamPosition>) {
+    pub fn begin_storing(&self, positions: &BTreeMap<IncarnationId, StreamPosition>) {
         self.inbound.begin_storing(positions.iter().map(|(origin, position)| (origin.clone(), *position)));
     }
 
     /// Calls `read` while no stream delivers anything. Returns the positions of the streams, and the result. `read` may
     /// take clients' locks.
-    pub fn hold_streams<T>(&self, read: impl FnOnce() -> T) -> (BTreeMap<ReplicaId, StreamPosition>, T) {
+    pub fn hold_streams<T>(&self, read: impl FnOnce() -> T) -> (BTreeMap<IncarnationId, StreamPosition>, T) {
         let streams = self.inbound.all();
         // The streams are locked in the order of their origins. All code that locks several streams does so.
         let held: Vec<_> = streams.iter().map(|(_, stream)| stream.lock()).collect();
@@ -36,13 +36,13 @@ impl Streams {
 
     /// Returns for each origin the position up to which all messages for persistent sessions are acknowledged or
     /// written.
-    pub fn settled_positions(&self) -> BTreeMap<ReplicaId, StreamPosition> {
+    pub fn settled_positions(&self) -> BTreeMap<IncarnationId, StreamPosition> {
         self.inbound.all().into_iter().map(|(origin, stream)| (origin, stream.lock().settled())).collect_map()
     }
 
     /// Notes that the sessions' messages up to these stream positions are stored, so that a crash here cannot lose
     /// them.
-    pub fn handle_stored(&self, positions: &BTreeMap<ReplicaId, StreamPosition>) {
+    pub fn handle_stored(&self, positions: &BTreeMap<IncarnationId, StreamPosition>) {
         for (origin, position) in positions {
             if let Some(stream) = self.inbound.find(origin) {
                 stream.lock().handle_stored(position.sequence);
@@ -75,7 +75,7 @@ impl Streams {
 
     /// Waits until the forward `sequence` has arrived from the peer. Sessions are sure to have it only when the
     /// deliveries that are running at that time have finished.
-    pub(crate) async fn receive(&self, peer: &Peer, from: &ReplicaId, sequence: u64) {
+    pub(crate) async fn receive(&self, peer: &Peer, from: &IncarnationId, sequence: u64) {
         let received = self.inbound.stream(from);
         peer.progress.wait_until(|| received.lock().sequence() >= sequence).await;
     }

@@ -2,7 +2,7 @@
 
 use std::sync::atomic::{AtomicU64, Ordering};
 
-use rumormq_gossip::ReplicaId;
+use rumormq_gossip::IncarnationId;
 
 use super::streams::Streams;
 use crate::cluster::host::Retained;
@@ -20,7 +20,7 @@ pub(super) struct Publications {
 
 impl Publications {
     /// Begins with the first publish of `me`.
-    pub fn new(me: &ReplicaId) -> Publications {
+    pub fn new(me: &IncarnationId) -> Publications {
         Publications { next: AtomicU64::new(0), origin: AtomicU64::new(origin_of(me)) }
     }
 }
@@ -48,7 +48,7 @@ impl Streams {
     }
 
     /// Makes `me`, this node's new incarnation, the origin in the IDs of further publishes.
-    pub(crate) fn begin_incarnation(&self, me: &ReplicaId) {
+    pub(crate) fn begin_incarnation(&self, me: &IncarnationId) {
         self.publications.origin.store(origin_of(me), Ordering::Relaxed);
     }
 }

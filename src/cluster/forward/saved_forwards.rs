@@ -5,7 +5,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Instant;
 
 use parking_lot::Mutex;
-use rumormq_gossip::{NodeName, ReplicaId};
+use rumormq_gossip::{IncarnationId, NodeName};
 
 use super::inherited::StreamName;
 use super::streams::Streams;
@@ -158,7 +158,7 @@ impl Streams {
 
     /// Restores from disk a run (a range of paged-out forwards) of `origin`, this node's last incarnation, for the node
     /// `to`.
-    pub fn restore_run(&self, origin: &ReplicaId, to: NodeName, run: Run) {
+    pub fn restore_run(&self, origin: &IncarnationId, to: NodeName, run: Run) {
         self.context.peers.find_or_insert(&to).stream().stored().note_stored_run(run.clone());
         self.inherit_run(&StreamName { origin: origin.clone(), to }, run, false);
     }
@@ -167,7 +167,7 @@ impl Streams {
     /// and its forwards become publishes of this incarnation. Call this for the oldest forward first.
     pub fn restore_forward(
         &self,
-        origin: Option<&ReplicaId>,
+        origin: Option<&IncarnationId>,
         to: NodeName,
         number: u64,
         forward: Option<SavedForward>,

@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
 
 use parking_lot::Mutex;
-use rumormq_gossip::{NodeName, ReplicaId};
+use rumormq_gossip::{IncarnationId, NodeName};
 
 use super::streams::Streams;
 use crate::cluster::stream::Sieve;
@@ -25,7 +25,7 @@ enum State {
     Asking(Option<Instant>),
     /// The destination has answered that its routes are complete as of this change number. `None` means that it does
     /// not know all its sessions yet.
-    Told(ReplicaId, Option<u64>),
+    Told(IncarnationId, Option<u64>),
 }
 
 impl Sieves {
@@ -44,7 +44,7 @@ impl Streams {
     }
 
     /// Handles the answer to [`CustodyMessage::AskRoutes`].
-    pub(in crate::cluster) fn handle_routes(&self, from: &ReplicaId, routes: Option<u64>) {
+    pub(in crate::cluster) fn handle_routes(&self, from: &IncarnationId, routes: Option<u64>) {
         self.sieves
             .0
             .lock()
@@ -56,7 +56,7 @@ impl Streams {
     /// once the routes are here, and removes a filter when the backlog is sent. Called periodically.
     pub fn review_sieves(
         &self,
-        has_routes_of: impl Fn(&ReplicaId, u64) -> bool,
+        has_routes_of: impl Fn(&IncarnationId, u64) -> bool,
         is_unknown: impl Fn(&NodeName) -> bool,
         now: Instant,
     ) {

@@ -39,7 +39,7 @@ impl Streams {
         let inbound = InboundStreams::default();
         inbound.hold(); // See `copies::returning`.
         Streams {
-            publications: Publications::new(&context.config.replica),
+            publications: Publications::new(&context.config.incarnation_id),
             inbound,
             inherited: Mutex::default(),
             saved_forwards: SavedForwards::default(),

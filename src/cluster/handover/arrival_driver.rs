@@ -3,7 +3,7 @@
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use rumormq_gossip::{ReplicaId, Stamp};
+use rumormq_gossip::{IncarnationId, Stamp};
 use tokio::sync::{mpsc, watch};
 use tokio::time::{sleep, timeout, timeout_at};
 
@@ -60,7 +60,7 @@ struct Driver<'a> {
     handovers: &'a Arc<Handovers>,
     id: &'a str,
     /// The former owner, if that is another node.
-    former: Option<ReplicaId>,
+    former: Option<IncarnationId>,
     /// Whether the client wants a new session.
     discards: bool,
     /// Closed when all nodes have acknowledged the claim, or their time is over.
@@ -215,15 +215,15 @@ impl<'a> Driver<'a> {
         let Some(Transfer { offer, .. }) = self.transfer.take() else { return };
         // The former owner may never have got the session. So the retry asks the silent offering node, and then its
         // keeper.
-        if failed == Failed::Silent && self.former.as_ref() != Some(&offer.holder.replica) {
-            self.handovers.arrivals.ask_instead(self.id, &offer.holder.replica);
-            self.former = Some(offer.holder.replica.clone());
+        if failed == Failed::Silent && self.former.as_ref() != Some(&offer.holder.incarnation_id) {
+            self.handovers.arrivals.ask_instead(self.id, &offer.holder.incarnation_id);
+            self.former = Some(offer.holder.incarnation_id.clone());
         }
         if failed != Failed::Unknown {
             self.handovers.context.counters.takeovers_failed.inc();
-            self.handovers.context.events.note_move(Move::Failed, self.id, &offer.holder.replica.name);
+            self.handovers.context.events.note_move(Move::Failed, self.id, &offer.holder.incarnation_id.name);
         }
-        tracing::debug!(client = self.id, from = %offer.holder.replica, ?failed, "session not taken over");
+        tracing::debug!(client = self.id, from = %offer.holder.incarnation_id, ?failed, "session not taken over");
         offer.send_step(OfferMessage::Declined);
     }
 }
@@ -235,7 +235,7 @@ impl<'a> Driver<'a> {
 async fn ask_keeper(
     handovers: &Handovers,
     id: &str,
-    former: &ReplicaId,
+    former: &IncarnationId,
     is_missing: impl Fn() -> bool,
 ) -> bool {
     let (context, mut has_asked_all) = (&handovers.context, false);
@@ -256,8 +256,8 @@ async fn ask_keeper(
         // The keeper may have changed just now, or may have passed the replica on.
         handovers.revive(id);
         if !std::mem::replace(&mut has_asked_all, true) {
-            for replica in context.peers.all().iter().filter_map(|peer| peer.destination()) {
-                context.send(&replica, &HandoverMessage::Ask { id: id.into() });
+            for incarnation_id in context.peers.all().iter().filter_map(|peer| peer.destination()) {
+                context.send(&incarnation_id, &HandoverMessage::Ask { id: id.into() });
             }
         }
         if !is_missing() || !keepers.iter().any(|it| context.is_reachable(it) && !context.is_far(&it.name)) {
@@ -269,7 +269,7 @@ async fn ask_keeper(
 
 /// Asks for the session repeatedly, because a node does not answer while the session is about to end. Returns `None` if
 /// the node is silent.
-async fn ask(handovers: &Handovers, id: &str, former: &ReplicaId) -> Option<bool> {
+async fn ask(handovers: &Handovers, id: &str, former: &IncarnationId) -> Option<bool> {
     while handovers.context.answers(former) {
         handovers.context.send(former, &HandoverMessage::Ask { id: id.into() });
         if let Ok(offered) = timeout(
@@ -282,7 +282,7 @@ async fn ask(handovers: &Handovers, id: &str, former: &ReplicaId) -> Option<bool
         }
         // A keeper stays silent while it can reach the replica's node. So an offer from that node counts as the
         // keeper's "no".
-        let has_copy_there = |it: &Holder| handovers.keeper_of(&it.replica).as_ref() == Some(former);
+        let has_copy_there = |it: &Holder| handovers.keeper_of(&it.incarnation_id).as_ref() == Some(former);
         if handovers.arrivals.holders(id).iter().any(has_copy_there) {
             return Some(false);
         }
@@ -295,7 +295,7 @@ impl Transfer<'_> {
         self.offer.send_step(OfferMessage::Take { complete: true });
         self.received = self
             .offer
-            .receive(self.offer.handovers.context.move_timeout_with(Some(&self.offer.holder.replica)))
+            .receive(self.offer.handovers.context.move_timeout_with(Some(&self.offer.holder.incarnation_id)))
             .await?;
         Ok(())
     }
@@ -308,7 +308,8 @@ impl Transfer<'_> {
 
     async fn receive_snapshot(&mut self) -> Result<(), Failed> {
         let handovers = self.offer.handovers;
-        let peer = handovers.context.peers.find(&self.offer.holder.replica.name).ok_or(Failed::Silent)?;
+        let peer =
+            handovers.context.peers.find(&self.offer.holder.incarnation_id.name).ok_or(Failed::Silent)?;
         let Subscribed { arriving, next_from, .. } = self.subscribed.as_ref().ok_or(Failed::Gone)?;
         let (sequence, routes, next_from) = (peer.last_forward(), arriving.routed_by(), *next_from);
         self.offer.send_step(OfferMessage::ShipAfter { sequence, routes, next_from });
@@ -316,7 +317,7 @@ impl Transfer<'_> {
         // ends the wait.
         self.received = self
             .offer
-            .receive(2 * handovers.context.move_timeout_with(Some(&self.offer.holder.replica)))
+            .receive(2 * handovers.context.move_timeout_with(Some(&self.offer.holder.incarnation_id)))
             .await?;
         Ok(())
     }
@@ -345,11 +346,11 @@ impl Transfer<'_> {
         }
         let holder = &self.offer.holder;
         self.offer.confirm();
-        handovers.arrivals.handle_arrived(id, &holder.replica);
+        handovers.arrivals.handle_arrived(id, &holder.incarnation_id);
         handovers.context.counters.takeovers_arrived.inc();
         handovers.context.counters.session_move_seconds.observe(clock::since(self.began).as_secs_f64());
-        handovers.context.events.note_move(Move::Arrived, id, &holder.replica.name);
-        tracing::debug!(client = id, from = %holder.replica, "session taken over");
+        handovers.context.events.note_move(Move::Arrived, id, &holder.incarnation_id.name);
+        tracing::debug!(client = id, from = %holder.incarnation_id, "session taken over");
         Ok(())
     }
 }
@@ -400,13 +401,13 @@ pub(super) struct Offer<'a> {
 impl<'a> Offer<'a> {
     pub(super) fn new(handovers: &'a Arc<Handovers>, id: &'a str, holder: Holder) -> Offer<'a> {
         let (to_task, steps) = mpsc::channel(INBOX_MAX);
-        handovers.offers.lock().insert((holder.replica.clone(), holder.offer), to_task);
-        let way = handovers.context.way_to(&holder.replica);
+        handovers.offers.lock().insert((holder.incarnation_id.clone(), holder.offer), to_task);
+        let way = handovers.context.way_to(&holder.incarnation_id);
         Offer { handovers, id, holder, steps, way }
     }
 
     pub(super) fn send_step(&self, step: OfferMessage) {
-        self.handovers.context.send_step(&self.holder.replica, self.id, self.holder.offer, step);
+        self.handovers.context.send_step(&self.holder.incarnation_id, self.id, self.holder.offer, step);
     }
 
     /// Confirms the session's arrival to the node that sent it, as soon as it is stored here. That node keeps the
@@ -419,7 +420,7 @@ impl<'a> Offer<'a> {
         self.handovers.context.host.when_stored(Box::new(move || {
             handovers.note_possible_stale_session(&id, clock::now());
             handovers.confirming.remove(&id);
-            handovers.context.send_step(&holder.replica, &id, holder.offer, OfferMessage::Installed);
+            handovers.context.send_step(&holder.incarnation_id, &id, holder.offer, OfferMessage::Installed);
         }));
     }
 
@@ -444,13 +445,13 @@ impl<'a> Offer<'a> {
                 }
                 Ok(_) => return Err(Failed::Gone),
                 Err(_)
-                    if deadline.has_passed(self.handovers, [&self.holder.replica])
-                        || !self.handovers.context.has_way_to(&self.holder.replica) =>
+                    if deadline.has_passed(self.handovers, [&self.holder.incarnation_id])
+                        || !self.handovers.context.has_way_to(&self.holder.incarnation_id) =>
                 {
                     return Err(Failed::Silent);
                 }
                 Err(_) => {
-                    let way = self.handovers.context.way_to(&self.holder.replica);
+                    let way = self.handovers.context.way_to(&self.holder.incarnation_id);
                     if std::mem::replace(&mut self.way, way) != way {
                         deadline.shorten(self.handovers.context.move_timeout());
                     }
@@ -462,6 +463,6 @@ impl<'a> Offer<'a> {
 
 impl Drop for Offer<'_> {
     fn drop(&mut self) {
-        self.handovers.offers.lock().remove(&(self.holder.replica.clone(), self.holder.offer));
+        self.handovers.offers.lock().remove(&(self.holder.incarnation_id.clone(), self.holder.offer));
     }
 }

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use std::time::Instant;
 
 use parking_lot::Mutex;
-use rumormq_gossip::{ReplicaId, Stamp, Written};
+use rumormq_gossip::{IncarnationId, Stamp, Written};
 use tokio::sync::{Notify, watch};
 use tokio::time::timeout;
 
@@ -26,7 +26,7 @@ struct Entry {
     /// The nodes that have said that they have the session.
     holders: Vec<Holder>,
     /// The nodes that were asked for the session, in order: the former owner, and its keeper if that owner is silent.
-    asked: Vec<ReplicaId>,
+    asked: Vec<IncarnationId>,
     /// Whether only the end of the session is awaited, and not the session itself.
     discards: bool,
     /// Whether the last node that was asked does not have the session.
@@ -51,7 +51,7 @@ impl Entry {
 pub(super) struct Beginning {
     pub id: Box<str>,
     /// The former owner, if that is another node.
-    pub former: Option<ReplicaId>,
+    pub former: Option<IncarnationId>,
     /// Whether the client wants a new session. Then only the end of the old one is awaited.
     pub discards: bool,
     /// The sequence number of the claim.
@@ -106,7 +106,7 @@ impl Arrivals {
 
     /// Notes that a session has arrived. It counts only if `from` was asked for it: the session of any other node may
     /// be older than the one that the client knows.
-    pub(super) fn handle_arrived(&self, id: &str, from: &ReplicaId) {
+    pub(super) fn handle_arrived(&self, id: &str, from: &IncarnationId) {
         if let Some(entry) = self.entries.lock().get_mut(id) {
             entry.arrived = entry.asked.contains(from);
         }
@@ -130,7 +130,7 @@ impl Arrivals {
     }
 
     /// Notes that a node does not have the session.
-    pub fn handle_nothing(&self, id: &str, from: &ReplicaId) {
+    pub fn handle_nothing(&self, id: &str, from: &IncarnationId) {
         if let Some(entry) = self.entries.lock().get_mut(id)
             && entry.asked.last() == Some(from)
         {
@@ -140,7 +140,7 @@ impl Arrivals {
     }
 
     /// Asks the node with a replica instead of the former owner.
-    pub(super) fn ask_instead(&self, id: &str, keeper: &ReplicaId) {
+    pub(super) fn ask_instead(&self, id: &str, keeper: &IncarnationId) {
         if let Some(entry) = self.entries.lock().get_mut(id) {
             entry.asked.push(keeper.clone());
             entry.is_denied = false;
@@ -153,7 +153,7 @@ impl Arrivals {
             let changed = {
                 let entries = self.entries.lock();
                 let Some(entry) = entries.get(id) else { return false };
-                if entry.holders.iter().any(|holder| entry.asked.contains(&holder.replica)) {
+                if entry.holders.iter().any(|holder| entry.asked.contains(&holder.incarnation_id)) {
                     return true;
                 }
                 if entry.is_denied {
@@ -214,7 +214,7 @@ impl Handovers {
 
     /// Takes a session from a node that is about to leave. Nothing happens if a reachable node has claimed the session
     /// since. If the client connects elsewhere at this moment, that claim is later.
-    pub(super) fn adopt(self: &Arc<Self>, from: &ReplicaId, id: &str) {
+    pub(super) fn adopt(self: &Arc<Self>, from: &IncarnationId, id: &str) {
         let now = clock::now();
         let is_free = self
             .sets
@@ -233,7 +233,7 @@ impl Handovers {
         id: &str,
         waiter: Option<u64>,
         discards: bool,
-        holder: Option<ReplicaId>,
+        holder: Option<IncarnationId>,
         claim: impl FnOnce() -> Written,
         now: Instant,
     ) -> watch::Receiver<bool> {
@@ -281,7 +281,7 @@ impl Handovers {
     /// Declines for now to merge an older session of the client. The node that has it will offer it again.
     pub(super) fn put_off_merge(&self, id: &str, holder: &Holder) {
         self.expect_further_offer(id, holder);
-        self.context.send_step(&holder.replica, id, holder.offer, OfferMessage::Declined);
+        self.context.send_step(&holder.incarnation_id, id, holder.offer, OfferMessage::Declined);
     }
 
     /// Keeps the information that a session needs for a merge until `holder` has had time to offer its older session
@@ -292,7 +292,7 @@ impl Handovers {
         self.context.activity.note();
         self.stale_sessions.insert_due(
             id,
-            now + 2 * self.context.move_timeout_with(Some(&holder.replica)),
+            now + 2 * self.context.move_timeout_with(Some(&holder.incarnation_id)),
             now,
         );
     }
@@ -320,13 +320,16 @@ mod tests {
 
     #[test]
     fn a_newer_session_is_expected_if_one_arrives_from_a_node_that_was_not_asked() {
-        let replica =
-            |name| ReplicaId { name: NodeName::parse(name).expect("a name"), incarnation: Incarnation(1) };
+        let incarnation_id = |name| IncarnationId {
+            name: NodeName::parse(name).expect("a name"),
+            incarnation: Incarnation(1),
+        };
         for (from, expected) in [("former@h", false), ("older@h", true)] {
             let arrivals = Arrivals::default();
-            let entry = Entry { asked: vec![replica("former@h")], ..waited_for(watch::channel(true).1) };
+            let entry =
+                Entry { asked: vec![incarnation_id("former@h")], ..waited_for(watch::channel(true).1) };
             arrivals.entries.lock().insert("c".into(), entry);
-            arrivals.handle_arrived("c", &replica(from));
+            arrivals.handle_arrived("c", &incarnation_id(from));
             assert_eq!(arrivals.take_claim("c", false).map(|it| it.expects_stale_session), Some(expected));
         }
     }

@@ -5,7 +5,7 @@
 
 use std::time::{Duration, Instant};
 
-use rumormq_gossip::{MemberState, ReplicaId};
+use rumormq_gossip::{IncarnationId, MemberState};
 
 use super::Handovers;
 use crate::cluster::context::BUSY_LINE;
@@ -50,7 +50,7 @@ impl StepDeadline {
     pub fn has_passed<'a>(
         &mut self,
         handovers: &Handovers,
-        awaited: impl IntoIterator<Item = &'a ReplicaId>,
+        awaited: impl IntoIterator<Item = &'a IncarnationId>,
     ) -> bool {
         let now = clock::now();
         if awaited.into_iter().any(|it| self.is_held_up(handovers, it, now)) {
@@ -59,7 +59,7 @@ impl StepDeadline {
         now >= self.at
     }
 
-    fn is_held_up(&self, handovers: &Handovers, other: &ReplicaId, now: Instant) -> bool {
+    fn is_held_up(&self, handovers: &Handovers, other: &IncarnationId, now: Instant) -> bool {
         let Some(peer) = handovers.context.peers.find(&other.name).filter(|it| !it.is_far()) else {
             return false;
         };
@@ -76,7 +76,7 @@ impl StepDeadline {
     pub async fn bound<T>(
         &mut self,
         handovers: &Handovers,
-        awaited: &[ReplicaId],
+        awaited: &[IncarnationId],
         work: impl Future<Output = T>,
     ) -> Option<T> {
         let mut work = std::pin::pin!(work);
@@ -93,7 +93,7 @@ impl StepDeadline {
 impl Handovers {
     /// Returns whether a node answers both on its link or path and to probes. The first alone is not enough: a path to
     /// a lost node seems to work until the failure of its last link is known here, and a lossy link for even longer.
-    pub(super) fn is_heard(&self, other: &ReplicaId) -> bool {
+    pub(super) fn is_heard(&self, other: &IncarnationId) -> bool {
         self.context.answers(other)
             && !matches!(self.sets.node().member_state(other), Some(MemberState::Suspect | MemberState::Dead))
     }

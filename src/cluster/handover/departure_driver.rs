@@ -4,7 +4,7 @@ use std::collections::VecDeque;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use rumormq_gossip::ReplicaId;
+use rumormq_gossip::IncarnationId;
 use tokio::sync::mpsc;
 use tokio::time::{sleep, timeout};
 
@@ -101,7 +101,7 @@ struct Driver<'a> {
     /// Messages that were set aside, because they are from another node or about another offer than the current one.
     later: VecDeque<FromOwner>,
     /// The node that gets the session.
-    owner: ReplicaId,
+    owner: IncarnationId,
     /// Whether a link or path led to the new owner when the first offer was sent.
     was_offered: bool,
     session: Option<Box<dyn Departing>>,

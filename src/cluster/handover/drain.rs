@@ -6,7 +6,7 @@
 use std::hash::{DefaultHasher, Hash, Hasher};
 use std::time::Duration;
 
-use rumormq_gossip::ReplicaId;
+use rumormq_gossip::IncarnationId;
 
 use super::Handovers;
 use crate::cluster::wakeups::wait_while;
@@ -20,7 +20,7 @@ const FLUSH_MAX: Duration = Duration::from_secs(30);
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct DrainTarget {
     /// The node.
-    pub replica: ReplicaId,
+    pub incarnation_id: IncarnationId,
     /// The address for its clients, if it announces one.
     pub mqtt: Option<String>,
 }
@@ -30,7 +30,7 @@ pub struct DrainTarget {
 pub fn preferred_node<'a>(drain_targets: &'a [DrainTarget], client: &str) -> Option<&'a DrainTarget> {
     drain_targets.iter().max_by_key(|target| {
         let mut hasher = DefaultHasher::new();
-        (target.replica.name.as_str(), client).hash(&mut hasher);
+        (target.incarnation_id.name.as_str(), client).hash(&mut hasher);
         hasher.finish()
     })
 }
@@ -39,7 +39,7 @@ impl Handovers {
     /// Returns the nodes that can be asked to take a session: those of this site, or else those of others.
     pub fn drain_targets(&self) -> Vec<DrainTarget> {
         let (far, near): (Vec<_>, Vec<_>) =
-            self.staying().into_iter().partition(|it| self.context.is_far(&it.replica.name));
+            self.staying().into_iter().partition(|it| self.context.is_far(&it.incarnation_id.name));
         // Clients may have no way to another site.
         if near.is_empty() {
             far.into_iter().map(|it| DrainTarget { mqtt: None, ..it }).collect()
@@ -50,17 +50,17 @@ impl Handovers {
 
     fn staying(&self) -> Vec<DrainTarget> {
         let staying = self.context.members.staying().into_iter();
-        let able = staying.filter(|(replica, _)| {
-            let peer = self.context.peers.find(&replica.name);
-            peer.is_some_and(|peer| peer.is_reachable_as(replica))
+        let able = staying.filter(|(incarnation_id, _)| {
+            let peer = self.context.peers.find(&incarnation_id.name);
+            peer.is_some_and(|peer| peer.is_reachable_as(incarnation_id))
         });
-        able.map(|(replica, addresses)| DrainTarget { replica, mqtt: addresses.mqtt }).collect()
+        able.map(|(incarnation_id, addresses)| DrainTarget { incarnation_id, mqtt: addresses.mqtt }).collect()
     }
 
     /// Asks a node to take a session of this one. Once that node has it, the session ends here. The request may be
     /// lost, or the node may not be able to take the session.
     pub fn offer_session(&self, to: &DrainTarget, id: &str) {
-        self.context.send(&to.replica, &HandoverMessage::Adopt { id: id.into() });
+        self.context.send(&to.incarnation_id, &HandoverMessage::Adopt { id: id.into() });
     }
 
     /// Returns whether a session is on its way from or to another node that can be reached.
@@ -73,7 +73,7 @@ impl Handovers {
     /// Returns whether sessions are still moving to `asker`, a restarted node that asks in rounds. After its first
     /// round, a move counts only if the previous round saw it, too: otherwise busy clients would let no round be quiet.
     /// Two quiet rounds still prove that earlier moves are over.
-    pub(in crate::cluster) fn hands_back_to(&self, asker: &ReplicaId) -> bool {
+    pub(in crate::cluster) fn hands_back_to(&self, asker: &IncarnationId) -> bool {
         let mut ids = self.departing();
         ids.retain(|id| self.sets.owner_elsewhere(id).is_some_and(|claim| claim.owner == *asker));
         let mut met = self.met_by_rounds.lock();
@@ -110,7 +110,10 @@ mod tests {
 
     fn drain_targets(names: &[&str]) -> Vec<DrainTarget> {
         let target = |name: &&str| DrainTarget {
-            replica: ReplicaId { name: NodeName::parse(name).unwrap(), incarnation: Incarnation(1) },
+            incarnation_id: IncarnationId {
+                name: NodeName::parse(name).unwrap(),
+                incarnation: Incarnation(1),
+            },
             mqtt: None,
         };
         names.iter().map(target).collect()
@@ -124,7 +127,7 @@ mod tests {
             let client = format!("client-{client}");
             let chosen = preferred_node(&three, &client).unwrap();
             counts[three.iter().position(|target| target == chosen).unwrap()] += 1;
-            if chosen.replica.name.as_str() != "b@h" {
+            if chosen.incarnation_id.name.as_str() != "b@h" {
                 assert_eq!(preferred_node(&two, &client), Some(chosen));
             }
         }

@@ -49,7 +49,10 @@ impl Handovers {
         // suspended.
         let is_silent = |peer: &&Arc<Peer>| {
             !peer.is_far()
-                && peer.link().and(peer.destination()).is_none_or(|replica| !peer.answers(&replica))
+                && peer
+                    .link()
+                    .and(peer.destination())
+                    .is_none_or(|incarnation_id| !peer.answers(&incarnation_id))
         };
         let silent: Arc<[NodeName]> =
             self.context.peers.all().iter().filter(is_silent).map(|peer| peer.name().clone()).collect();

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use rumormq_gossip::ReplicaId;
+use rumormq_gossip::IncarnationId;
 
 use super::Handovers;
 use super::drain::preferred_node;
@@ -27,21 +27,24 @@ impl Handovers {
     /// has not said yet what its disk has. A session from such a replica would take messages that the client has had.
     pub(in crate::cluster) fn may_be_obsolete(&self, client: &str, is_judged: &IsJudged) -> bool {
         let Some(Copied { copy, nodes, .. }) = self.context.copy_of_lost(client) else { return false };
-        let is_later = |it: &ReplicaId| nodes.first().is_some_and(|of| of.name == it.name && of < it);
+        let is_later = |it: &IncarnationId| nodes.first().is_some_and(|of| of.name == it.name && of < it);
         !is_judged(copy) && self.sets.node().replicas().any(is_later)
     }
 
     /// Returns the keeper of the given incarnation. If gossip has not named the keeper yet, returns this node if it has
     /// the replica, or else the node that the incarnation would choose now.
-    pub(in crate::cluster) fn keeper_of(&self, replica: &ReplicaId) -> Option<ReplicaId> {
-        let published = self.context.members.published_by(replica);
+    pub(in crate::cluster) fn keeper_of(&self, incarnation_id: &IncarnationId) -> Option<IncarnationId> {
+        let published = self.context.members.published_by(incarnation_id);
         if published.keepers.present.is_none() && published.keepers.of_wills.is_none() {
-            if self.context.host.copies().iter().any(|copy| copy.head.of == *replica) {
+            if self.context.host.copies().iter().any(|copy| copy.head.of == *incarnation_id) {
                 return Some(self.context.me());
             }
             let mut able = self.drain_targets();
-            able.retain(|it| self.context.site_of(&it.replica.name) == self.context.site_of(&replica.name));
-            return preferred_node(&able, replica.name.as_str()).map(|target| target.replica.clone());
+            able.retain(|it| {
+                self.context.site_of(&it.incarnation_id.name) == self.context.site_of(&incarnation_id.name)
+            });
+            return preferred_node(&able, incarnation_id.name.as_str())
+                .map(|target| target.incarnation_id.clone());
         }
         let name = published.keepers.present?;
         if name == self.context.name_of_node().as_str() {

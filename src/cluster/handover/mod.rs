@@ -57,7 +57,7 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use parking_lot::Mutex;
-use rumormq_gossip::{NodeName, ReplicaId, Stamp, Winner};
+use rumormq_gossip::{IncarnationId, NodeName, Stamp, Winner};
 use tokio::sync::mpsc;
 use tokio::task::JoinSet;
 
@@ -100,9 +100,9 @@ pub struct Handovers {
     departures: Mutex<HashMap<Box<str>, mpsc::Sender<FromOwner>>>,
     /// For each restarted node, the clients whose sessions were moving to it when it last asked. See
     /// [`Handovers::hands_back_to`].
-    met_by_rounds: Mutex<HashMap<NodeName, (ReplicaId, ClientIds)>>,
+    met_by_rounds: Mutex<HashMap<NodeName, (IncarnationId, ClientIds)>>,
     /// The channels to the tasks that receive sessions, by offering node and number of the offer.
-    offers: Mutex<HashMap<(ReplicaId, u64), mpsc::Sender<OfferMessage>>>,
+    offers: Mutex<HashMap<(IncarnationId, u64), mpsc::Sender<OfferMessage>>>,
     late_wills: LateWills,
     stale_sessions: StaleSessions,
     /// For each client, how many stale sessions are being merged or wait for that.
@@ -117,7 +117,7 @@ type ClientIds = HashSet<Box<str>>;
 
 /// A message of a new owner about a session that is here.
 struct FromOwner {
-    owner: ReplicaId,
+    owner: IncarnationId,
     offer: u64,
     step: OfferMessage,
 }
@@ -155,7 +155,7 @@ enum Job {
 /// A node that offers a session.
 #[derive(Clone, Debug, PartialEq, Eq)]
 struct Holder {
-    replica: ReplicaId,
+    incarnation_id: IncarnationId,
     offer: u64,
     claim: Stamp,
 }
@@ -303,10 +303,10 @@ impl Handovers {
     }
 
     /// Handles a peer's message about a session or about streams.
-    pub(super) fn handle_handover(self: &Arc<Self>, from: &ReplicaId, message: HandoverMessage) {
+    pub(super) fn handle_handover(self: &Arc<Self>, from: &IncarnationId, message: HandoverMessage) {
         match message {
             HandoverMessage::Holding { id, offer, claim } => {
-                let holder = Holder { replica: from.clone(), offer, claim };
+                let holder = Holder { incarnation_id: from.clone(), offer, claim };
                 if let Some(holder) = self.arrivals.handle_holding(&id, holder) {
                     self.begin_merge(id, holder);
                 }

@@ -144,7 +144,7 @@ async fn try_merge(handovers: &Arc<Handovers>, id: &str, holder: &Holder) {
         }
         // The client knows only the stale session, so this node claims that one.
         ClientAwareness::Unknown => {
-            let (now, holder) = (clock::now(), Some(holder.replica.clone()));
+            let (now, holder) = (clock::now(), Some(holder.incarnation_id.clone()));
             handovers.begin_arrival(
                 id,
                 None,
@@ -157,7 +157,7 @@ async fn try_merge(handovers: &Arc<Handovers>, id: &str, holder: &Holder) {
         }
     }
     offer.send_step(OfferMessage::Take { complete: false });
-    tracing::debug!(client = id, from = %holder.replica, "taking a stale session");
+    tracing::debug!(client = id, from = %holder.incarnation_id, "taking a stale session");
     let received = offer.receive(STALE_SESSION_PATIENCE + handovers.context.move_timeout()).await;
     match received.map(|state| handovers.context.host.merge(id, &state)) {
         Ok(Ok(Merged::Subscriptions { routed_by })) => {
@@ -170,7 +170,7 @@ async fn try_merge(handovers: &Arc<Handovers>, id: &str, holder: &Holder) {
         Ok(Ok(Merged::All)) => {
             handovers.readers.watch(id);
             handovers.context.counters.takeovers_merged.inc();
-            handovers.context.events.note_move(Move::Merged, id, &holder.replica.name);
+            handovers.context.events.note_move(Move::Merged, id, &holder.incarnation_id.name);
             handovers.expect_further_offer(id, holder);
             offer.confirm();
         }
@@ -178,7 +178,7 @@ async fn try_merge(handovers: &Arc<Handovers>, id: &str, holder: &Holder) {
         Err(Failed::Gone) => {}
         _ => {
             handovers.context.counters.takeovers_failed.inc();
-            handovers.context.events.note_move(Move::Failed, id, &holder.replica.name);
+            handovers.context.events.note_move(Move::Failed, id, &holder.incarnation_id.name);
             handovers.put_off_merge(id, holder);
         }
     }

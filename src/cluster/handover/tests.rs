@@ -3,7 +3,7 @@
 use std::collections::VecDeque;
 use std::time::Duration;
 
-use rumormq_gossip::{Incarnation, NodeName, ReplicaId, Stamp};
+use rumormq_gossip::{Incarnation, IncarnationId, NodeName, Stamp};
 
 use super::Holder;
 use super::arrival::{self, Arrival, Failed};
@@ -16,8 +16,8 @@ use proptest::prelude::*;
 
 const TIMEOUT: Duration = Duration::from_secs(4);
 
-fn node(name: &str) -> ReplicaId {
-    ReplicaId { name: NodeName::parse(name).expect("a name"), incarnation: Incarnation(1) }
+fn node(name: &str) -> IncarnationId {
+    IncarnationId { name: NodeName::parse(name).expect("a name"), incarnation: Incarnation(1) }
 }
 
 fn claim(owner: &str, stamp: u64) -> Claim {
@@ -25,7 +25,7 @@ fn claim(owner: &str, stamp: u64) -> Claim {
 }
 
 fn holder(name: &str, claim: u64) -> Holder {
-    Holder { replica: node(name), offer: claim, claim: Stamp(claim) }
+    Holder { incarnation_id: node(name), offer: claim, claim: Stamp(claim) }
 }
 
 /// Returns the step that follows these outcomes.

@@ -2,7 +2,7 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use proptest::collection::vec;
-use rumormq_gossip::{Incarnation, NodeName, ReplicaId};
+use rumormq_gossip::{Incarnation, IncarnationId, NodeName};
 
 use super::chunks::{ChunkReader, ChunkWriter, Compression};
 use super::records::Encoder;
@@ -14,9 +14,11 @@ use crate::cluster::wire::{frame, kind};
 use proptest::prelude::*;
 
 fn way(from: u8, to: u8) -> Arc<RoutedHead> {
-    let replica =
-        |it| ReplicaId { name: NodeName::parse(&format!("n{it}@h")).unwrap(), incarnation: Incarnation(1) };
-    Arc::new(RoutedHead::new(replica(from), replica(to)))
+    let incarnation_id = |it| IncarnationId {
+        name: NodeName::parse(&format!("n{it}@h")).unwrap(),
+        incarnation: Incarnation(1),
+    };
+    Arc::new(RoutedHead::new(incarnation_id(from), incarnation_id(to)))
 }
 
 fn frame_of(kind: u8, position: u64, publish: u64, rest: &[u8]) -> Vec<u8> {

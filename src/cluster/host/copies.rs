@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
-use rumormq_gossip::{ReplicaId, Stamp};
+use rumormq_gossip::{IncarnationId, Stamp};
 
 use super::MalformedSession;
 use crate::cluster::activity::Activity;
@@ -17,7 +17,7 @@ pub struct Copied {
     /// The replica that has the session.
     pub copy: CopyId,
     /// The replica's own node, followed by the keepers that have passed it on. See [`KeptCopy::nodes`].
-    pub nodes: Vec<ReplicaId>,
+    pub nodes: Vec<IncarnationId>,
     /// The claim with which the replica's node had the session.
     pub claim: Stamp,
     /// The claim with which the client had last connected.
@@ -34,7 +34,7 @@ pub trait CopyHost {
     /// The changes are malformed. `Ok(false)` says that the replica is not intact any more.
     fn take_copy(
         &self,
-        of: &ReplicaId,
+        of: &IncarnationId,
         series: u64,
         is_first: bool,
         changes: &[u8],
@@ -42,7 +42,7 @@ pub trait CopyHost {
 
     /// Returns whether this keeper has yet to fetch a block of message bodies for replica number `series` of the node
     /// `of`.
-    fn lacks_blocks(&self, of: &ReplicaId, series: u64) -> bool;
+    fn lacks_blocks(&self, of: &IncarnationId, series: u64) -> bool;
 
     /// Returns all replicas on this node. A replica that another keeper has passed on follows that keeper's own
     /// replica.
@@ -76,13 +76,13 @@ pub trait CopyHost {
     fn revive(&self, copied: &Copied, claim: Stamp, client: &str) -> Result<bool, MalformedSession>;
 
     /// Returns how far the sessions of a replica were in the streams of other nodes.
-    fn copied_positions(&self, copy: CopyId) -> BTreeMap<ReplicaId, StreamPosition>;
+    fn copied_positions(&self, copy: CopyId) -> BTreeMap<IncarnationId, StreamPosition>;
     /// Drops a client's session from a replica.
     fn forget_copied(&self, copy: CopyId, client: &str);
 
     /// Returns which state on a restarted node's disk is outdated by a replica. `last` is the incarnation and the
     /// number of the last batch on that disk.
-    fn outdates(&self, copy: CopyId, last: Option<&(ReplicaId, u64)>) -> Option<Outdated>;
+    fn outdates(&self, copy: CopyId, last: Option<&(IncarnationId, u64)>) -> Option<Outdated>;
 
     /// Ends the sessions that this node has restored from its disk, except those for which the client, or another
     /// node's version of the session, has turned up.
@@ -117,7 +117,7 @@ pub trait CopyHost {
     fn forget_copy(&self, copy: CopyId);
 
     /// Returns the last batch that this node's disk had of each of its earlier incarnations.
-    fn restored_batches(&self) -> Vec<(ReplicaId, u64)>;
+    fn restored_batches(&self) -> Vec<(IncarnationId, u64)>;
 
     /// Returns the signal with which the broker and the cluster wake their periodic work.
     fn activity(&self) -> Arc<Activity>;

@@ -12,7 +12,7 @@ use std::collections::{BTreeSet, HashMap};
 use std::sync::Arc;
 use std::time::Instant;
 
-use rumormq_gossip::{Entry, ReplicaId, Stamp};
+use rumormq_gossip::{Entry, IncarnationId, Stamp};
 use tokio::sync::oneshot;
 
 use crate::cluster::wire::Rebalance;
@@ -91,15 +91,15 @@ pub trait ForwardHost {
 
     /// Chooses new members for messages of shared subscriptions. Their members were lost or could not be reached.
     /// `except` was tried just before.
-    fn share_again(&self, kept: Vec<SharedMessage>, except: Option<&ReplicaId>, now: Instant);
+    fn share_again(&self, kept: Vec<SharedMessage>, except: Option<&IncarnationId>, now: Instant);
 
     /// Handles another node's reports on the queue jobs that this node has sent to its workers. The caller may hold any
     /// lock.
-    fn handle_lease_reports(&self, from: &ReplicaId, reports: Vec<(LeaseId, ShareOutcome)>);
+    fn handle_lease_reports(&self, from: &IncarnationId, reports: Vec<(LeaseId, ShareOutcome)>);
 
     /// Handles another node's message about the load of its members of a group, which serves to move messages to idle
     /// members.
-    fn handle_rebalance(&self, from: &ReplicaId, rebalance: Rebalance, now: Instant);
+    fn handle_rebalance(&self, from: &IncarnationId, rebalance: Rebalance, now: Instant);
 
     /// Wakes publishers that waited for missing routes. The routes have arrived, or the wait has timed out.
     fn handle_caught_up(&self);

@@ -2,7 +2,7 @@
 
 use std::io;
 
-use rumormq_gossip::{MessageError, ReplicaId};
+use rumormq_gossip::{IncarnationId, MessageError};
 
 use super::handshake::HandshakeError;
 use super::secure::SecureError;
@@ -32,13 +32,13 @@ pub enum LinkError {
     Itself,
     /// Another node has this node's name.
     #[error("the peer has this node's name, as {0}; rename one of the two")]
-    SameName(ReplicaId),
+    SameName(IncarnationId),
     /// The cluster has the greatest allowed number of members.
     #[error("there is no room for {0} among the members")]
-    NotAdmitted(ReplicaId),
+    NotAdmitted(IncarnationId),
     /// Another node with the peer's name answered recently, and may still be alive.
     #[error("a peer with this name may still be alive: {0}")]
-    NameContested(ReplicaId),
+    NameContested(IncarnationId),
     /// Another link to the peer has replaced this one, or this node stops.
     #[error("the link is not needed any more")]
     Superseded,

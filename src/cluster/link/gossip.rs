@@ -70,15 +70,16 @@ impl GossipDecoder {
 
 #[cfg(test)]
 mod tests {
-    use rumormq_gossip::{Ask, Incarnation, NodeName, ReplicaId};
+    use rumormq_gossip::{Ask, Incarnation, IncarnationId, NodeName};
 
     use super::*;
 
     /// Returns a digest that names the lanes of these incarnations.
     fn digest(incarnations: &[u64]) -> Message {
         let name = NodeName::parse("a@host").expect("a name");
-        let lanes =
-            |number: &u64| (ReplicaId { name: name.clone(), incarnation: Incarnation(*number) }, Vec::new());
+        let lanes = |number: &u64| {
+            (IncarnationId { name: name.clone(), incarnation: Incarnation(*number) }, Vec::new())
+        };
         Message::Digest(Arc::new(Digest {
             applied: incarnations.iter().map(lanes).collect(),
             ..Digest::default()

@@ -178,7 +178,7 @@ pub async fn shake_hands_with<S: AsyncRead + AsyncWrite + Unpin>(
         Some(accepts) => {
             let mut established = await_hello(stream, theirs, true, credentials, || None).await?;
             if !accepts(&established.hello) {
-                return Err(HandshakeError::Unwanted(established.hello.replica.name));
+                return Err(HandshakeError::Unwanted(established.hello.incarnation_id.name));
             }
             let mine = hello();
             send_hello(&mut established.stream, &mut established.sealer, &mine).await?;
@@ -271,9 +271,9 @@ async fn await_hello<S: AsyncRead + AsyncWrite + Unpin>(
         }
     };
     if let Some(identity) = identity
-        && !identity.names(&hello.replica.name)
+        && !identity.names(&hello.incarnation_id.name)
     {
-        return Err(HandshakeError::OtherNode { name: hello.replica.name, identity });
+        return Err(HandshakeError::OtherNode { name: hello.incarnation_id.name, identity });
     }
     let protocol = hello.protocol.max;
     Ok(Established { stream, sealer, opener, input, plain, hello, protocol, certificates })

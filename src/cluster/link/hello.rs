@@ -8,7 +8,7 @@
 use std::collections::BTreeMap;
 use std::net::SocketAddr;
 
-use rumormq_gossip::ReplicaId;
+use rumormq_gossip::IncarnationId;
 use serde::{Deserialize, Serialize};
 
 use crate::cluster::addresses::ADDRESSES_MAX;
@@ -35,13 +35,13 @@ pub struct Hello {
     /// The protocol versions that the node speaks.
     pub protocol: ProtocolRange,
     /// The node.
-    pub replica: ReplicaId,
+    pub incarnation_id: IncarnationId,
     /// The addresses of the node.
     pub addresses: Addresses,
     /// The encoded digest that says how far the node has the replicated sets. It is opaque here.
     pub gossip: Vec<u8>,
     /// The number of the last forward that the node received in each stream towards it, by the stream's origin.
-    pub forwards_received: BTreeMap<ReplicaId, u64>,
+    pub forwards_received: BTreeMap<IncarnationId, u64>,
     /// The cluster's time when the HELLO was sent, in milliseconds since 1970.
     pub time_ms: u64,
     /// The state of the node's clocks, such as the offset of its wall clock from the cluster's time.
@@ -123,7 +123,7 @@ pub enum HelloError {
 
 const CLUSTER: u16 = 1;
 const PROTOCOL: u16 = 2;
-const REPLICA: u16 = 3;
+const INCARNATION: u16 = 3;
 const ADDRESSES: u16 = 4;
 const GOSSIP: u16 = 5;
 const FORWARDS_RECEIVED: u16 = 6;
@@ -138,7 +138,7 @@ impl Hello {
     pub fn encode(&self, out: &mut Vec<u8>) {
         entry(out, CLUSTER, &self.cluster);
         entry(out, PROTOCOL, &self.protocol);
-        entry(out, REPLICA, &self.replica);
+        entry(out, INCARNATION, &self.incarnation_id);
         entry(out, ADDRESSES, &self.addresses);
         raw_entry(out, GOSSIP, &self.gossip);
         entry(out, FORWARDS_RECEIVED, &self.forwards_received);
@@ -168,7 +168,7 @@ impl Hello {
         let hello = Hello {
             cluster: required(&entries, CLUSTER)?,
             protocol: required(&entries, PROTOCOL)?,
-            replica: required(&entries, REPLICA)?,
+            incarnation_id: required(&entries, INCARNATION)?,
             addresses: required(&entries, ADDRESSES)?,
             gossip: entries.get(&GOSSIP).map_or_else(Vec::new, |value| value.to_vec()),
             forwards_received: optional(&entries, FORWARDS_RECEIVED)?,
@@ -271,8 +271,8 @@ mod tests {
 
     use super::*;
 
-    fn replica(name: &str, incarnation: u64) -> ReplicaId {
-        ReplicaId { name: NodeName::parse(name).unwrap(), incarnation: Incarnation(incarnation) }
+    fn incarnation_id(name: &str, incarnation: u64) -> IncarnationId {
+        IncarnationId { name: NodeName::parse(name).unwrap(), incarnation: Incarnation(incarnation) }
     }
 
     fn hello() -> Hello {
@@ -282,10 +282,10 @@ mod tests {
             listens_at: Vec::new(),
             cluster: "blue".into(),
             protocol: ProtocolRange { min: 1, max: 3 },
-            replica: replica("a@host", 7),
+            incarnation_id: incarnation_id("a@host", 7),
             addresses: Addresses { cluster: "host:7883".into(), mqtt: Some("[::1]:1883".into()), http: None },
             gossip: vec![1, 2, 3],
-            forwards_received: BTreeMap::from([(replica("b@host", 1), 9)]),
+            forwards_received: BTreeMap::from([(incarnation_id("b@host", 1), 9)]),
             time_ms: 1234,
             clock: Default::default(),
         }
@@ -307,7 +307,7 @@ mod tests {
         let addresses = postcard::to_stdvec(&(hello().addresses, "more")).unwrap();
         entry(&mut longer, CLUSTER, &"blue");
         entry(&mut longer, PROTOCOL, &hello().protocol);
-        entry(&mut longer, REPLICA, &hello().replica);
+        entry(&mut longer, INCARNATION, &hello().incarnation_id);
         raw_entry(&mut longer, ADDRESSES, &addresses);
         let read = Hello::decode(&longer).unwrap();
         assert_eq!(read.addresses, hello().addresses);
@@ -339,8 +339,8 @@ mod tests {
         let mut body = Vec::new();
         entry(&mut body, CLUSTER, &"blue");
         entry(&mut body, PROTOCOL, &hello().protocol);
-        entry(&mut body, REPLICA, &("no name", 1_u64));
-        assert_eq!(Hello::decode(&body), Err(HelloError::Malformed(REPLICA)));
+        entry(&mut body, INCARNATION, &("no name", 1_u64));
+        assert_eq!(Hello::decode(&body), Err(HelloError::Malformed(INCARNATION)));
         assert_eq!(Hello::decode(&[]), Err(HelloError::Missing(CLUSTER)));
         assert_eq!(Hello::decode(&vec![0; MAX_LEN + 1]), Err(HelloError::TooLong(MAX_LEN + 1)));
     }
@@ -364,9 +364,9 @@ mod tests {
             let hello = Hello {
                 cluster,
                 protocol: ProtocolRange { min, max: min.saturating_add(more) },
-                replica: replica("a@host", incarnation),
+                incarnation_id: incarnation_id("a@host", incarnation),
                 gossip,
-                forwards_received: streams.into_iter().map(|((name, n), seq)| (replica(&name, n), seq)).collect(),
+                forwards_received: streams.into_iter().map(|((name, n), seq)| (incarnation_id(&name, n), seq)).collect(),
                 ..hello()
             };
             prop_assert_eq!(Hello::decode(&encoded(&hello)), Ok(hello));

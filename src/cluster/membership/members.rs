@@ -8,7 +8,7 @@ use std::time::{Duration, Instant};
 
 use parking_lot::Mutex;
 use rumormq_gossip::chitchat::{self, Liveness};
-use rumormq_gossip::{NodeName, ReplicaId, Status};
+use rumormq_gossip::{IncarnationId, NodeName, Status};
 use tokio::sync::mpsc;
 
 use crate::cluster::link::{Addresses, Hello};
@@ -27,7 +27,7 @@ const DEAD_WITHIN: Duration = Duration::from_secs(10);
 /// The other members by incarnation. Membership limits their number.
 #[derive(Debug, Default)]
 pub struct Members {
-    known: Mutex<BTreeMap<ReplicaId, Member>>,
+    known: Mutex<BTreeMap<IncarnationId, Member>>,
     /// Whether any member may have [no room for backlogs](Member::is_full). It can be read without the lock.
     may_be_full: AtomicBool,
 }
@@ -60,7 +60,7 @@ pub struct Member {
     /// The highest link protocol that it speaks, if it says so.
     pub protocol: Option<u16>,
     /// The origins whose undelivered messages this member sends in their place.
-    pub heir_of: Vec<ReplicaId>,
+    pub heir_of: Vec<IncarnationId>,
     /// When its cluster was founded, unless it is still joining.
     pub founded: Option<u64>,
     /// Whether the sessions of the member's earlier incarnations have routes again. `None` until its gossip has
@@ -98,19 +98,23 @@ impl Member {
 
 impl Members {
     /// Returns what a member has published. All of it is empty if the member is not known.
-    pub fn published_by(&self, replica: &ReplicaId) -> Member {
-        self.known.lock().get(replica).cloned().unwrap_or_default()
+    pub fn published_by(&self, incarnation_id: &IncarnationId) -> Member {
+        self.known.lock().get(incarnation_id).cloned().unwrap_or_default()
     }
 
     /// Returns the address of a member for links and datagrams.
-    pub fn address_of(&self, replica: &ReplicaId) -> Option<SocketAddr> {
-        self.known.lock().get(replica)?.cluster_addr
+    pub fn address_of(&self, incarnation_id: &IncarnationId) -> Option<SocketAddr> {
+        self.known.lock().get(incarnation_id)?.cluster_addr
     }
 
     /// Returns when a member's cluster was founded: `None` until its gossip has arrived, `Some(None)` while it is
     /// joining.
-    pub fn founded(&self, replica: &ReplicaId) -> Option<Option<u64>> {
-        self.known.lock().get(replica).filter(|member| member.protocol.is_some()).map(|member| member.founded)
+    pub fn founded(&self, incarnation_id: &IncarnationId) -> Option<Option<u64>> {
+        self.known
+            .lock()
+            .get(incarnation_id)
+            .filter(|member| member.protocol.is_some())
+            .map(|member| member.founded)
     }
 
     /// Returns `false` if all members have [room for backlogs](Member::is_full). It takes no lock.
@@ -122,14 +126,14 @@ impl Members {
     /// Returns whether the node with this name has [no room for backlogs](Member::is_full).
     pub fn is_full(&self, name: &NodeName) -> bool {
         self.may_be_full()
-            && self.known.lock().iter().any(|(replica, it)| it.is_full && replica.name == *name)
+            && self.known.lock().iter().any(|(incarnation_id, it)| it.is_full && incarnation_id.name == *name)
     }
 
     /// Notes the addresses and the clock from the HELLO of a link. It does not change whether the member is alive.
     pub fn note_hello(&self, hello: &Hello, wall_clock_ms: u64) {
         let mut known = self.known.lock();
         let member =
-            known.entry(hello.replica.clone()).or_insert_with(|| Member::at(hello.addresses.clone()));
+            known.entry(hello.incarnation_id.clone()).or_insert_with(|| Member::at(hello.addresses.clone()));
         (member.addresses, member.closed_at) = (hello.addresses.clone(), None);
         // The arithmetic wraps, because the peer can send any number.
         member.clock_skew_ms =
@@ -139,20 +143,21 @@ impl Members {
 
     /// Notes a member that another peer has told of. If the member is known already, it has announced its addresses
     /// itself, and these are kept. Invalid addresses are ignored.
-    pub fn note_introduction(&self, replica: ReplicaId, addresses: Addresses) {
+    pub fn note_introduction(&self, incarnation_id: IncarnationId, addresses: Addresses) {
         if addresses.are_valid() {
-            self.known.lock().entry(replica).or_insert(Member::at(addresses));
+            self.known.lock().entry(incarnation_id).or_insert(Member::at(addresses));
         }
     }
 
     /// Returns for each incarnation its addresses and whether it is alive, or `None` if it is not known.
     pub fn look_up<'a>(
         &self,
-        replicas: impl Iterator<Item = &'a ReplicaId>,
+        incarnation_ids: impl Iterator<Item = &'a IncarnationId>,
     ) -> Vec<Option<(Addresses, bool)>> {
         let known = self.known.lock();
-        let look_up = |replica| known.get(replica).map(|member| (member.addresses.clone(), member.alive));
-        replicas.map(look_up).collect()
+        let look_up =
+            |incarnation_id| known.get(incarnation_id).map(|member| (member.addresses.clone(), member.alive));
+        incarnation_ids.map(look_up).collect()
     }
 
     pub(crate) fn note(&self, observation: &chitchat::Observation) {
@@ -214,19 +219,19 @@ impl Members {
     }
 
     /// Notes that the other end has closed a link that worked until then.
-    pub fn note_closed(&self, replica: &ReplicaId, now: Instant) {
-        self.known.lock().get_mut(replica).into_iter().for_each(|member| member.closed_at = Some(now));
+    pub fn note_closed(&self, incarnation_id: &IncarnationId, now: Instant) {
+        self.known.lock().get_mut(incarnation_id).into_iter().for_each(|member| member.closed_at = Some(now));
     }
 
     /// Notes that a keeper has all of a member's replica number `series`, before gossip says so.
-    pub fn note_copied(&self, replica: &ReplicaId, series: u64) {
-        if let Some(member) = self.known.lock().get_mut(replica) {
+    pub fn note_copied(&self, incarnation_id: &IncarnationId, series: u64) {
+        if let Some(member) = self.known.lock().get_mut(incarnation_id) {
             member.copied = member.copied.max(Some(series));
         }
     }
 
     /// Returns pairs of an origin and its heir: a member that sends the origin's undelivered messages in its place.
-    pub fn heirs(&self) -> Vec<(ReplicaId, ReplicaId)> {
+    pub fn heirs(&self) -> Vec<(IncarnationId, IncarnationId)> {
         let known = self.known.lock();
         let heirs =
             known.iter().flat_map(|(heir, member)| member.heir_of.iter().map(move |origin| (origin, heir)));
@@ -234,19 +239,19 @@ impl Members {
     }
 
     /// Removes an incarnation that will not come back. The entry of the node's next incarnation keeps how it ended.
-    pub fn forget(&self, replica: &ReplicaId) {
+    pub fn forget(&self, incarnation_id: &IncarnationId) {
         let mut known = self.known.lock();
-        let Some(ended) = known.remove(replica) else { return };
+        let Some(ended) = known.remove(incarnation_id) else { return };
         if let Some((_, next)) =
-            known.range_mut(replica..).next().filter(|(next, _)| next.name == replica.name)
+            known.range_mut(incarnation_id..).next().filter(|(next, _)| next.name == incarnation_id.name)
         {
-            next.predecessor = Some((replica.incarnation, ended.end(clock::now())));
+            next.predecessor = Some((incarnation_id.incarnation, ended.end(clock::now())));
         }
     }
 
     /// Returns how an incarnation has ended, assuming that it has. This works after its removal, too, because the
     /// node's next incarnation may ask.
-    pub fn end_of(&self, start: &ReplicaId, now: Instant) -> StartEnd {
+    pub fn end_of(&self, start: &IncarnationId, now: Instant) -> StartEnd {
         let known = self.known.lock();
         let ends =
             known.range(start..).take_while(|(it, _)| it.name == start.name).filter_map(|(it, member)| {
@@ -261,34 +266,45 @@ impl Members {
     }
 
     /// Returns how many milliseconds the clocks of linked members were ahead.
-    pub fn clock_skews(&self) -> Vec<(ReplicaId, i64)> {
+    pub fn clock_skews(&self) -> Vec<(IncarnationId, i64)> {
         let known = self.known.lock();
-        known.iter().filter_map(|(replica, member)| Some((replica.clone(), member.clock_skew_ms?))).collect()
+        known
+            .iter()
+            .filter_map(|(incarnation_id, member)| Some((incarnation_id.clone(), member.clock_skew_ms?)))
+            .collect()
     }
 
     /// Returns the members that are alive, or linked according to `is_linked`, with their announced
     /// addresses and [`Member::is_diskless`].
-    pub fn present(&self, is_linked: impl Fn(&ReplicaId) -> bool) -> Vec<(ReplicaId, String, Option<bool>)> {
+    pub fn present(
+        &self,
+        is_linked: impl Fn(&IncarnationId) -> bool,
+    ) -> Vec<(IncarnationId, String, Option<bool>)> {
         let known = self.known.lock();
-        let present = known.iter().filter(|(replica, member)| member.alive || is_linked(replica));
+        let present =
+            known.iter().filter(|(incarnation_id, member)| member.alive || is_linked(incarnation_id));
         present
-            .map(|(replica, member)| (replica.clone(), member.addresses.cluster.clone(), member.is_diskless))
+            .map(|(incarnation_id, member)| {
+                (incarnation_id.clone(), member.addresses.cluster.clone(), member.is_diskless)
+            })
             .collect()
     }
 
     /// Returns the members that are not about to leave, with their addresses.
-    pub fn staying(&self) -> Vec<(ReplicaId, Addresses)> {
+    pub fn staying(&self) -> Vec<(IncarnationId, Addresses)> {
         let known = self.known.lock();
         let staying = known.iter().filter(|(_, member)| !member.draining);
-        staying.map(|(replica, member)| (replica.clone(), member.addresses.clone())).collect()
+        staying.map(|(incarnation_id, member)| (incarnation_id.clone(), member.addresses.clone())).collect()
     }
 
     /// Returns the addresses for links and whether the members are alive, by name and incarnation.
-    pub fn addresses(&self) -> Vec<(ReplicaId, SocketAddr, bool)> {
+    pub fn addresses(&self) -> Vec<(IncarnationId, SocketAddr, bool)> {
         let known = self.known.lock();
         let members = known.iter();
         members
-            .filter_map(|(replica, member)| Some((replica.clone(), member.cluster_addr?, member.alive)))
+            .filter_map(|(incarnation_id, member)| {
+                Some((incarnation_id.clone(), member.cluster_addr?, member.alive))
+            })
             .collect()
     }
 }
@@ -313,8 +329,8 @@ mod tests {
 
     #[test]
     fn any_clock_of_a_peer_is_handled() {
-        let replica =
-            ReplicaId { name: NodeName::parse("a@h").expect("a name"), incarnation: Incarnation(1) };
+        let incarnation_id =
+            IncarnationId { name: NodeName::parse("a@h").expect("a name"), incarnation: Incarnation(1) };
         let members = Members::default();
         for (theirs, ours, skew) in [
             (1_500, 1_000, 500),
@@ -329,7 +345,7 @@ mod tests {
                 listens_at: Vec::new(),
                 cluster: "c".to_owned(),
                 protocol: SPOKEN,
-                replica: replica.clone(),
+                incarnation_id: incarnation_id.clone(),
                 addresses: Addresses { cluster: "127.0.0.1:1".to_owned(), ..Addresses::default() },
                 gossip: Vec::new(),
                 forwards_received: BTreeMap::new(),
@@ -337,22 +353,25 @@ mod tests {
                 clock: Default::default(),
             };
             members.note_hello(&hello, ours);
-            assert_eq!(members.clock_skews(), [(replica.clone(), skew)]);
+            assert_eq!(members.clock_skews(), [(incarnation_id.clone(), skew)]);
         }
     }
 
     #[test]
     fn an_introduction_without_a_valid_address_is_ignored() {
-        let replica =
-            ReplicaId { name: NodeName::parse("a@h").expect("a name"), incarnation: Incarnation(1) };
+        let incarnation_id =
+            IncarnationId { name: NodeName::parse("a@h").expect("a name"), incarnation: Incarnation(1) };
         let at = |cluster: &str| Addresses { cluster: cluster.to_owned(), ..Addresses::default() };
         let members = Members::default();
         for address in ["", "h", "h:x", &format!("{}:1", "h".repeat(1_000_000))] {
-            members.note_introduction(replica.clone(), at(address));
+            members.note_introduction(incarnation_id.clone(), at(address));
         }
-        members.note_introduction(replica.clone(), Addresses { http: Some("h".repeat(300)), ..at("h:1") });
-        assert_eq!(members.look_up([&replica].into_iter())[0], None);
-        members.note_introduction(replica.clone(), at("127.0.0.1:1"));
-        assert_eq!(members.look_up([&replica].into_iter())[0], Some((at("127.0.0.1:1"), false)));
+        members.note_introduction(
+            incarnation_id.clone(),
+            Addresses { http: Some("h".repeat(300)), ..at("h:1") },
+        );
+        assert_eq!(members.look_up([&incarnation_id].into_iter())[0], None);
+        members.note_introduction(incarnation_id.clone(), at("127.0.0.1:1"));
+        assert_eq!(members.look_up([&incarnation_id].into_iter())[0], Some((at("127.0.0.1:1"), false)));
     }
 }

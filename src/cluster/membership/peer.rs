@@ -20,7 +20,7 @@ use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::time::{Duration, Instant};
 
 use parking_lot::{MappedMutexGuard, Mutex, MutexGuard};
-use rumormq_gossip::{NodeName, ReplicaId};
+use rumormq_gossip::{IncarnationId, NodeName};
 use smallvec::SmallVec;
 
 use crate::backlog::{BacklogSize, LossReason, Run};
@@ -152,20 +152,20 @@ impl Peer {
     }
 
     /// Returns whether a link or a relayed path leads to this incarnation of the peer.
-    pub fn has_way_to(&self, replica: &ReplicaId) -> bool {
-        self.state.lock().destination() == Some(replica)
+    pub fn has_way_to(&self, incarnation_id: &IncarnationId) -> bool {
+        self.state.lock().destination() == Some(incarnation_id)
     }
 
     /// Returns whether there is a path to this incarnation of the peer, and all its links answer pings. An open link is
     /// not enough: a machine that has lost its power closes none.
-    pub fn answers(&self, replica: &ReplicaId) -> bool {
+    pub fn answers(&self, incarnation_id: &IncarnationId) -> bool {
         let state = self.state.lock();
         let has_answered = match (&state.routed, &state.link) {
             (Some(routed), _) => routed.route.is_sound,
             (None, Some(link)) => !link.is_silent(),
             (None, None) => false,
         };
-        has_answered && state.destination() == Some(replica)
+        has_answered && state.destination() == Some(incarnation_id)
     }
 
     /// Returns the protocol version of the link to the peer.
@@ -175,13 +175,13 @@ impl Peer {
     }
 
     /// Returns the incarnation of the peer to which the current link or relayed path leads.
-    pub fn destination(&self) -> Option<ReplicaId> {
+    pub fn destination(&self) -> Option<IncarnationId> {
         self.state.lock().destination().cloned()
     }
 
     /// Returns whether there is a path to this incarnation of the peer, and the peer counts as alive.
-    pub fn is_reachable_as(&self, replica: &ReplicaId) -> bool {
-        self.reached.load(Ordering::Acquire) == replica.incarnation.0
+    pub fn is_reachable_as(&self, incarnation_id: &IncarnationId) -> bool {
+        self.reached.load(Ordering::Acquire) == incarnation_id.incarnation.0
     }
 
     /// Returns whether any incarnation of the peer could be reached just now.
@@ -246,9 +246,9 @@ impl Peer {
 
     /// Appends frames that only make sense on the current link, such as answers to frames that arrived on it. Does
     /// nothing if the link has been replaced.
-    pub fn send_on_link(&self, replica: &ReplicaId, append: impl FnOnce(&mut Vec<u8>)) {
+    pub fn send_on_link(&self, incarnation_id: &IncarnationId, append: impl FnOnce(&mut Vec<u8>)) {
         let mut state = self.state.lock();
-        if state.link.as_ref().is_none_or(|link| link.replica != *replica) {
+        if state.link.as_ref().is_none_or(|link| link.incarnation_id != *incarnation_id) {
             return;
         }
         if state.queue.len() > 2 * QUEUE_MAX {
@@ -261,9 +261,9 @@ impl Peer {
     }
 
     /// Queues a control frame on the current path to the peer. Does nothing if that leads to another incarnation.
-    pub fn send(&self, replica: &ReplicaId, append: impl FnOnce(&mut Vec<u8>)) {
+    pub fn send(&self, incarnation_id: &IncarnationId, append: impl FnOnce(&mut Vec<u8>)) {
         let mut state = self.state.lock();
-        if state.destination() != Some(replica) {
+        if state.destination() != Some(incarnation_id) {
             return;
         }
         let PeerState { routed, queue, .. } = &mut *state;
@@ -292,7 +292,7 @@ impl Peer {
     /// `received`.
     pub fn handle_link_up(&self, link: Arc<Link>, received: u64, now: Instant, done: &mut Vec<Receipt>) {
         let mut state = self.state.lock();
-        let has_route = |it: &Routed| it.route.head.to == link.replica && it.answered_in.is_some();
+        let has_route = |it: &Routed| it.route.head.to == link.incarnation_id && it.answered_in.is_some();
         let stays_routed = state.routed.as_ref().is_some_and(has_route);
         (state.link, state.queue, state.heard) = (Some(link), Vec::new(), now);
         // The relayed path may still be better than the new link. The next review of the paths decides.
@@ -304,8 +304,8 @@ impl Peer {
         state.alive = true;
         self.note_reached(&state);
         if let Some(link) = &state.link {
-            let replica = link.replica.clone();
-            state.share_reports.handle_link_up(&replica);
+            let incarnation_id = link.incarnation_id.clone();
+            state.share_reports.handle_link_up(&incarnation_id);
         }
         self.fill(&mut state, now);
     }
@@ -349,7 +349,7 @@ impl Peer {
     }
 
     /// Handles an acknowledgement of forwards by this incarnation of the peer.
-    pub fn handle_ack(&self, from: &ReplicaId, ack: ForwardAck, now: Instant) {
+    pub fn handle_ack(&self, from: &IncarnationId, ack: ForwardAck, now: Instant) {
         let mut done = Vec::new();
         let mut state = self.state.lock();
         // A late acknowledgement of an earlier incarnation says nothing about the messages that this one has.
@@ -448,9 +448,9 @@ impl Peer {
 
     /// Queues the outcome of a shared subscription's message, which this incarnation of the peer keeps as number
     /// `copy`.
-    pub fn report(&self, replica: &ReplicaId, copy: u64, outcome: ShareOutcome) {
+    pub fn report(&self, incarnation_id: &IncarnationId, copy: u64, outcome: ShareOutcome) {
         let mut state = self.state.lock();
-        self.counters.dropped_overflow.inc_by(state.share_reports.push(replica, copy, outcome));
+        self.counters.dropped_overflow.inc_by(state.share_reports.push(incarnation_id, copy, outcome));
         self.activity.note();
         state.wake();
     }
@@ -464,8 +464,8 @@ impl Peer {
     }
 
     fn note_reached(&self, state: &PeerState) {
-        let replica = state.destination().filter(|_| state.is_reachable());
-        let reached = replica.map_or(0, |replica| replica.incarnation.0);
+        let incarnation_id = state.destination().filter(|_| state.is_reachable());
+        let reached = incarnation_id.map_or(0, |incarnation_id| incarnation_id.incarnation.0);
         if self.reached.swap(reached, Ordering::AcqRel) != reached {
             self.activity.note();
             self.progress.notify();
@@ -575,16 +575,16 @@ pub struct PeerOrigin {
     /// The peer.
     pub peer: Arc<Peer>,
     /// The incarnation.
-    pub replica: ReplicaId,
+    pub incarnation_id: IncarnationId,
 }
 
 impl TokenOrigin for PeerOrigin {
     fn report(&self, copy: u64, outcome: ShareOutcome) {
-        self.peer.report(&self.replica, copy, outcome);
+        self.peer.report(&self.incarnation_id, copy, outcome);
     }
 
-    fn replica(&self) -> &ReplicaId {
-        &self.replica
+    fn incarnation_id(&self) -> &IncarnationId {
+        &self.incarnation_id
     }
 }
 
@@ -602,10 +602,10 @@ impl PeerState {
     }
 
     /// Returns the incarnation to which the current path leads.
-    fn destination(&self) -> Option<&ReplicaId> {
+    fn destination(&self) -> Option<&IncarnationId> {
         match (&self.routed, &self.link) {
             (Some(routed), _) => Some(&routed.route.head.to),
-            (None, link) => link.as_ref().map(|link| &link.replica),
+            (None, link) => link.as_ref().map(|link| &link.incarnation_id),
         }
     }
 

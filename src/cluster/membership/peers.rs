@@ -6,7 +6,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 
 use parking_lot::RwLock;
-use rumormq_gossip::{NodeName, ReplicaId};
+use rumormq_gossip::{IncarnationId, NodeName};
 
 use super::newcomers::Newcomers;
 use super::peer::{Destinations, Link, Peer};
@@ -37,8 +37,8 @@ pub struct Peers {
 
 #[derive(Debug, Default)]
 struct Indexes {
-    peers: Vec<Option<(ReplicaId, Arc<Peer>)>>,
-    by_replica: HashMap<ReplicaId, PeerIndex>,
+    peers: Vec<Option<(IncarnationId, Arc<Peer>)>>,
+    by_incarnation: HashMap<IncarnationId, PeerIndex>,
 }
 
 impl Peers {
@@ -55,11 +55,11 @@ impl Peers {
             wait_for: config.site.wait_for,
             last_forward: AtomicU64::new(0),
             newcomers: Newcomers::new(
-                config.known.iter().map(|it| &it.name).chain([&config.replica.name]).cloned(),
+                config.known.iter().map(|it| &it.name).chain([&config.incarnation_id.name]).cloned(),
             ),
         };
         config.known.iter().for_each(|known| peers.note_site(&known.name, config.site.other(known).as_ref()));
-        peers.note_site(&config.replica.name, None);
+        peers.note_site(&config.incarnation_id.name, None);
         peers
     }
 
@@ -162,32 +162,32 @@ impl Peers {
 
     /// Returns the index that stands for an incarnation in the routing trie, and assigns one if needed. Returns `None`
     /// if all [`PeerIndex::LIMIT`] indexes are in use.
-    pub fn index_of(&self, replica: &ReplicaId) -> Option<PeerIndex> {
-        if let Some(index) = self.indexes.read().by_replica.get(replica) {
+    pub fn index_of(&self, incarnation_id: &IncarnationId) -> Option<PeerIndex> {
+        if let Some(index) = self.indexes.read().by_incarnation.get(incarnation_id) {
             return Some(*index);
         }
-        let peer = self.find_or_insert(&replica.name);
+        let peer = self.find_or_insert(&incarnation_id.name);
         let mut indexes = self.indexes.write();
         // Another task may have assigned an index since the read lock was released.
-        if let Some(index) = indexes.by_replica.get(replica) {
+        if let Some(index) = indexes.by_incarnation.get(incarnation_id) {
             return Some(*index);
         }
         let free = indexes.peers.iter().position(Option::is_none).unwrap_or(indexes.peers.len());
         let index = PeerIndex::new(free)?;
-        let entry = Some((replica.clone(), peer));
+        let entry = Some((incarnation_id.clone(), peer));
         match indexes.peers.get_mut(free) {
             Some(place) => *place = entry,
             None => indexes.peers.push(entry),
         }
-        indexes.by_replica.insert(replica.clone(), index);
+        indexes.by_incarnation.insert(incarnation_id.clone(), index);
         Some(index)
     }
 
     /// Frees the trie index of an incarnation that has no routes any more. The index may be reused at once, because no
     /// current match contains it.
-    pub fn release_index(&self, replica: &ReplicaId) {
+    pub fn release_index(&self, incarnation_id: &IncarnationId) {
         let mut indexes = self.indexes.write();
-        if let Some(index) = indexes.by_replica.remove(replica)
+        if let Some(index) = indexes.by_incarnation.remove(incarnation_id)
             && let Some(place) = indexes.peers.get_mut(index.index())
         {
             *place = None;
@@ -196,16 +196,21 @@ impl Peers {
 
     /// Returns whether any incarnation of the named node has an index in the routing trie.
     pub fn has_routes(&self, name: &NodeName) -> bool {
-        self.indexes.read().by_replica.keys().any(|replica| replica.name == *name)
+        self.indexes.read().by_incarnation.keys().any(|incarnation_id| incarnation_id.name == *name)
     }
 
     /// Returns the incarnation that an index of the routing trie stands for.
-    pub fn replica(&self, index: PeerIndex) -> Option<ReplicaId> {
-        self.indexes.read().peers.get(index.index())?.as_ref().map(|(replica, _)| replica.clone())
+    pub fn incarnation_id(&self, index: PeerIndex) -> Option<IncarnationId> {
+        self.indexes
+            .read()
+            .peers
+            .get(index.index())?
+            .as_ref()
+            .map(|(incarnation_id, _)| incarnation_id.clone())
     }
 
     /// Returns the incarnation that an index of the routing trie stands for, with its peer.
-    pub fn entry(&self, index: PeerIndex) -> Option<(ReplicaId, Arc<Peer>)> {
+    pub fn entry(&self, index: PeerIndex) -> Option<(IncarnationId, Arc<Peer>)> {
         self.indexes.read().peers.get(index.index())?.clone()
     }
 
@@ -213,7 +218,7 @@ impl Peers {
     pub fn reaches(&self, index: PeerIndex) -> bool {
         let indexes = self.indexes.read();
         let entry = indexes.peers.get(index.index()).and_then(Option::as_ref);
-        entry.is_some_and(|(replica, peer)| peer.is_reachable_as(replica))
+        entry.is_some_and(|(incarnation_id, peer)| peer.is_reachable_as(incarnation_id))
     }
 
     /// Returns the peers whose routes a publish has matched. Each comes once, even if several of its incarnations
@@ -237,7 +242,7 @@ impl Peers {
     }
 
     /// Returns the incarnation of the named peer to which there is a path.
-    pub fn destination(&self, name: &str) -> Option<ReplicaId> {
+    pub fn destination(&self, name: &str) -> Option<IncarnationId> {
         self.find(&NodeName::parse(name).ok()?)?.destination()
     }
 

@@ -29,7 +29,7 @@ mod tests;
 
 use std::time::Duration;
 
-use rumormq_gossip::{NodeName, ReplicaId};
+use rumormq_gossip::{IncarnationId, NodeName};
 use serde::{Deserialize, Serialize};
 
 pub use entry::{Delay, LinkEntry, Links};
@@ -63,7 +63,7 @@ pub enum TransportChoice {
 #[derive(Clone, Debug, PartialEq)]
 pub struct LinkStatus {
     /// The node at the other end of the link.
-    pub peer: ReplicaId,
+    pub peer: IncarnationId,
     /// The protocol under the link.
     pub transport: Transport,
     /// The shortest recent round trip.

@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use rumormq_gossip::ReplicaId;
+use rumormq_gossip::IncarnationId;
 use tokio::task::coop::consume_budget;
 
 use super::Readers;
@@ -40,7 +40,7 @@ struct Driver {
 #[derive(Default)]
 struct Origin {
     reader: Reader,
-    replica: Option<ReplicaId>,
+    incarnation_id: Option<IncarnationId>,
     round_trip: Duration,
     /// The number of the last request for this origin's messages.
     token: u64,
@@ -162,8 +162,13 @@ impl Driver {
         readers.sets.want_heirs(&presence, origins.iter().copied());
         for (number, origin) in self.origins.iter_mut().filter(|(number, _)| origins.contains(number)) {
             let me = (*number == readers.streams.number()).then(|| readers.context.me());
-            origin.replica = me.or_else(|| presence.replicas.get(number).cloned());
-            origin.reader.handle_sources(sources(&readers, &presence, *number, origin.replica.as_ref()));
+            origin.incarnation_id = me.or_else(|| presence.incarnation_ids.get(number).cloned());
+            origin.reader.handle_sources(sources(
+                &readers,
+                &presence,
+                *number,
+                origin.incarnation_id.as_ref(),
+            ));
         }
         for number in origins {
             self.drive_one(*number, now);
@@ -179,21 +184,24 @@ impl Driver {
 
     fn drive_one(&mut self, number: u64, now: Instant) {
         let readers = self.readers.clone();
-        let Some(replica) = self.origins.get(&number).map(|origin| origin.replica.clone()) else { return };
+        let Some(incarnation_id) = self.origins.get(&number).map(|origin| origin.incarnation_id.clone())
+        else {
+            return;
+        };
         // To keep the order, the messages of a node's earlier incarnations are fetched before those of a later one.
         let is_earlier = |other: &Origin| {
             other
-                .replica
+                .incarnation_id
                 .as_ref()
-                .zip(replica.as_ref())
+                .zip(incarnation_id.as_ref())
                 .is_some_and(|(other, own)| other.name == own.name && other < own)
         };
         let waits = self.origins.values().any(|other| is_earlier(other) && other.reader.is_busy());
         let mut may_ask = !waits && !readers.context.blocks().is_congested();
         // This node's own publishes go directly to its sessions, so all of them count as received.
-        let received = match replica {
+        let received = match incarnation_id {
             _ if number == readers.streams.number() => u64::MAX,
-            replica => replica
+            incarnation_id => incarnation_id
                 .and_then(|it| readers.streams.inbound().find(&it))
                 .map_or(0, |it| it.lock().sequence()),
         };
@@ -245,7 +253,7 @@ impl Driver {
 /// asked.
 fn ask(
     readers: &Arc<Readers>,
-    source: &ReplicaId,
+    source: &IncarnationId,
     mut read: Read,
     received: u64,
     mut clients: Vec<Box<str>>,
@@ -271,24 +279,29 @@ fn ask(
 
 /// Returns the nodes that can supply an origin's messages: the origin itself, or else those that have inherited its
 /// streams.
-fn sources(readers: &Readers, presence: &Presence, origin: u64, replica: Option<&ReplicaId>) -> Sources {
+fn sources(
+    readers: &Readers,
+    presence: &Presence,
+    origin: u64,
+    incarnation_id: Option<&IncarnationId>,
+) -> Sources {
     let me = readers.context.me();
-    let is_there = |node: &ReplicaId| {
+    let is_there = |node: &IncarnationId| {
         *node == me || readers.context.has_way_to(node) && readers.context.is_understood(node)
     };
-    let Some(replica) = replica else {
+    let Some(incarnation_id) = incarnation_id else {
         return if presence.is_gone(origin) { Sources::Gone } else { Sources::Away };
     };
-    if is_there(replica) {
-        return Sources::Origin(replica.clone());
+    if is_there(incarnation_id) {
+        return Sources::Origin(incarnation_id.clone());
     }
     let announced = presence.heirs.get(&origin).map_or(&[][..], Vec::as_slice);
     // The origin's next incarnation is asked even before it announces that it has inherited the streams, because its
     // newer messages may arrive before that announcement.
-    let next = if replica.name == me.name {
+    let next = if incarnation_id.name == me.name {
         Some(me.clone())
     } else {
-        readers.context.peers.destination(replica.name.as_str())
+        readers.context.peers.destination(incarnation_id.name.as_str())
     };
     let heirs: BTreeSet<_> = announced.iter().cloned().chain(next).filter(is_there).collect_set();
     match heirs.is_empty() {

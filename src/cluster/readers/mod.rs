@@ -21,7 +21,7 @@ use std::ops::Bound;
 use std::sync::Arc;
 
 use parking_lot::Mutex;
-use rumormq_gossip::{NodeName, ReplicaId};
+use rumormq_gossip::{IncarnationId, NodeName};
 use tokio::sync::Notify;
 use tokio::task::coop::consume_budget;
 
@@ -60,7 +60,7 @@ struct Table {
     /// The origins that this node knows or has known.
     known: HashSet<u64>,
     /// The requests for missed messages that this node is answering, as asking node and request number.
-    working: BTreeSet<(ReplicaId, u64)>,
+    working: BTreeSet<(IncarnationId, u64)>,
     /// The origin of each unanswered request of this node for missed messages, by request number.
     asked: BTreeMap<u64, u64>,
     answers: Vec<Answer>,
@@ -95,7 +95,7 @@ impl Readers {
     }
 
     /// Notes origins that this node has known before its start.
-    pub(super) fn note_known(&self, origins: impl Iterator<Item = ReplicaId>) {
+    pub(super) fn note_known(&self, origins: impl Iterator<Item = IncarnationId>) {
         self.table.lock().known.extend(origins.map(|origin| origin_of(&origin)));
     }
 
@@ -165,9 +165,10 @@ impl Readers {
         drop(table);
         // Creates a stream for each ended origin, which will never open a link. After a restart, this node knows
         // origins only by their stored stream positions.
-        for (_, replica) in new.iter().filter(|(_, it)| !self.context.has_way_to(it) && self.sets.is_gone(it))
+        for (_, incarnation_id) in
+            new.iter().filter(|(_, it)| !self.context.has_way_to(it) && self.sets.is_gone(it))
         {
-            self.streams.inbound().stream(replica);
+            self.streams.inbound().stream(incarnation_id);
         }
         self.meet_origins(new.into_iter().map(|(origin, _)| *origin));
     }

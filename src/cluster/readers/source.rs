@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use rumormq_gossip::{NodeName, ReplicaId};
+use rumormq_gossip::{IncarnationId, NodeName};
 
 use super::Readers;
 use crate::cluster::context::ClusterContext;
@@ -18,7 +18,11 @@ const REPLY_MAX: usize = 4 << 20;
 
 impl Readers {
     /// Handles a message of the protocol that fetches missed messages. The sender may be this node.
-    pub(in crate::cluster) fn handle_read_message(self: &Arc<Self>, from: &ReplicaId, message: ReadMessage) {
+    pub(in crate::cluster) fn handle_read_message(
+        self: &Arc<Self>,
+        from: &IncarnationId,
+        message: ReadMessage,
+    ) {
         match message {
             ReadMessage::Read(token, read) => {
                 let (readers, asker) = (self.clone(), from.clone());
@@ -47,7 +51,7 @@ impl Readers {
     /// dropped, and the asker learns that with its next probe.
     fn work_on(
         self: &Arc<Self>,
-        asker: &ReplicaId,
+        asker: &IncarnationId,
         token: u64,
         work: impl Future<Output = ()> + Send + 'static,
     ) {
@@ -62,7 +66,7 @@ impl Readers {
     }
 
     /// Sends a message of the protocol that fetches missed messages. The receiver may be this node.
-    pub(super) fn tell_reader(self: &Arc<Self>, to: &ReplicaId, message: ReadMessage) {
+    pub(super) fn tell_reader(self: &Arc<Self>, to: &IncarnationId, message: ReadMessage) {
         match to.name == *self.context.name_of_node() {
             true => self.handle_read_message(to, message),
             false => self.context.tell(to, &CustodyMessage::Reading(message)),
@@ -75,7 +79,7 @@ fn near_origins(context: &ClusterContext) -> Vec<u64> {
 }
 
 /// Collects the missed messages that `read` asks for. Returns `None` if the routes of the asking node do not arrive.
-async fn answer(readers: &Readers, asker: &ReplicaId, read: Read) -> Option<Reply<PortableMessage>> {
+async fn answer(readers: &Readers, asker: &IncarnationId, read: Read) -> Option<Reply<PortableMessage>> {
     let is_origin = read.origin == readers.streams.number();
     if is_origin && !knows_routes_of(readers, asker, read.routes).await {
         return None;
@@ -107,14 +111,14 @@ async fn answer(readers: &Readers, asker: &ReplicaId, read: Read) -> Option<Repl
 }
 
 /// Waits until this node knows the routes of another one up to this change. Returns `false` if they do not arrive soon.
-async fn knows_routes_of(readers: &Readers, node: &ReplicaId, routes: u64) -> bool {
+async fn knows_routes_of(readers: &Readers, node: &IncarnationId, routes: u64) -> bool {
     node.name == *readers.context.name_of_node()
         || readers.sets.learns_routes(node, routes).await && readers.sets.is_member(node)
 }
 
 /// Begins to search an origin's streams for the messages that `asker` has missed. The origin is this node, or one whose
 /// streams this node has inherited.
-fn scan(readers: &Readers, asker: &ReplicaId, origin: u64, streams: &[ReadStream]) -> Scan {
+fn scan(readers: &Readers, asker: &IncarnationId, origin: u64, streams: &[ReadStream]) -> Scan {
     let stays_here =
         if readers.context.is_far(&asker.name) { &readers.context.site().local_topics[..] } else { &[] };
     let mut scan = Scan::new(asker.name.clone(), stays_here);

@@ -14,7 +14,7 @@ use std::time::{Duration, Instant};
 
 use futures_util::future::join_all;
 use parking_lot::Mutex;
-use rumormq_gossip::{NodeName, ReplicaId};
+use rumormq_gossip::{IncarnationId, NodeName};
 use serde::{Deserialize, Serialize};
 use serde_bytes::{ByteBuf, Bytes};
 use tokio::sync::{Semaphore, oneshot};
@@ -65,7 +65,7 @@ pub struct Requests {
     pending: Mutex<BTreeMap<RequestKey, oneshot::Sender<Option<ByteBuf>>>>,
 }
 
-type RequestKey = (ReplicaId, u64);
+type RequestKey = (IncarnationId, u64);
 
 struct ClassState {
     /// The permits for this node's requests. Further ones wait.
@@ -179,7 +179,7 @@ impl Requests {
     }
 
     /// Returns the live incarnation of each other member, or the reason why it has none.
-    fn members(&self) -> BTreeMap<NodeName, Result<ReplicaId, Unanswered>> {
+    fn members(&self) -> BTreeMap<NodeName, Result<IncarnationId, Unanswered>> {
         let mut members = BTreeMap::new();
         members.extend(self.sets.missing_members().into_iter().map(|name| (name, Err(Unanswered::Dead))));
         members.extend(self.sets.stopped_members().into_iter().map(|name| (name, Err(Unanswered::Stopped))));
@@ -190,7 +190,7 @@ impl Requests {
 
     async fn exchange(
         &self,
-        to: ReplicaId,
+        to: IncarnationId,
         request: &Outgoing,
         deadline: Instant,
     ) -> Result<Vec<u8>, Unanswered> {
@@ -238,7 +238,7 @@ impl Requests {
     pub(crate) fn handle_request(
         self: &Arc<Self>,
         peer: &Arc<Peer>,
-        from: &ReplicaId,
+        from: &IncarnationId,
         frame: u8,
         request: Numbered<ByteBuf>,
     ) {
@@ -274,7 +274,7 @@ impl Requests {
     }
 
     /// Handles a response. Unexpected and repeated ones are ignored.
-    pub(crate) fn handle_response(&self, from: &ReplicaId, response: Numbered<Option<ByteBuf>>) {
+    pub(crate) fn handle_response(&self, from: &IncarnationId, response: Numbered<Option<ByteBuf>>) {
         if let Some(asker) = self.pending.lock().remove(&(from.clone(), response.id)) {
             // The task that has asked may have ended.
             let _ = asker.send(response.body.filter(|body| body.len() <= RESPONSE_MAX));

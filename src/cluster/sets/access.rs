@@ -6,7 +6,7 @@
 
 use std::time::{Duration, Instant};
 
-use rumormq_gossip::{ReplicaId, Stamp};
+use rumormq_gossip::{IncarnationId, Stamp};
 use serde::{Deserialize, Serialize};
 
 use super::Sets;
@@ -19,7 +19,7 @@ const SPREAD_MAX: Duration = Duration::from_secs(3);
 /// A position in one node's changes to users, bans and the like. Other nodes can be checked for having reached it.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct AccessWatermark {
-    origin: ReplicaId,
+    origin: IncarnationId,
     sequence: u64,
 }
 

@@ -6,7 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use rumormq_gossip::{MemberState, NodeName, ReplicaId};
+use rumormq_gossip::{IncarnationId, MemberState, NodeName};
 
 use super::Sets;
 use super::claims::Claim;
@@ -27,11 +27,11 @@ const CAUGHT_UP_WITHIN: Duration = Duration::from_secs(600);
 pub(super) struct AwaitedMembers {
     /// The long unreachable incarnations that are kept, each with the time of the next check for persistent sessions.
     /// Their routes for other sessions are out of the trie, unless their whole site is unreachable.
-    replicas: BTreeMap<ReplicaId, Instant>,
+    incarnation_ids: BTreeMap<IncarnationId, Instant>,
     /// The unreachable nodes with sessions that no other node is known to have. Dropping their messages is a loss.
     pub names: BTreeSet<NodeName>,
     /// The members of the sites that cannot be reached. They may all be alive, so all their routes count.
-    silent: BTreeSet<ReplicaId>,
+    silent: BTreeSet<IncarnationId>,
     /// Whether a member that may return is down or unreachable. `returned` is when the last such member came back.
     is_any_away: bool,
     returned: Option<Instant>,
@@ -41,44 +41,53 @@ pub(super) struct AwaitedMembers {
 
 impl Replication {
     /// Names the members of the sites that cannot be reached.
-    pub fn set_silent(&mut self, silent: BTreeSet<ReplicaId>) {
+    pub fn set_silent(&mut self, silent: BTreeSet<IncarnationId>) {
         self.awaited.silent = silent;
     }
 
     fn routes_of<'a>(
         &'a self,
-        replica: &ReplicaId,
+        incarnation_id: &IncarnationId,
     ) -> impl Iterator<Item = &'a rumormq_gossip::Element> + use<'a> {
-        self.node.elements_of(ROUTES, replica).chain(self.node.elements_of(LOCAL_ROUTES, replica))
+        self.node
+            .elements_of(ROUTES, incarnation_id)
+            .chain(self.node.elements_of(LOCAL_ROUTES, incarnation_id))
     }
 
     /// Forgets the incarnations that have been unreachable for `forget_after`. One that owns a persistent session, or
     /// whose whole site is unreachable, is kept for up to `forward_buffer_age`.
     fn forget_overdue(&mut self, context: &ClusterContext, now: Instant) {
-        let overdue: Vec<_> = self.node.overdue(now).map(|(replica, time)| (replica.clone(), time)).collect();
-        self.awaited.replicas.retain(|replica, _| self.node.is_member(replica));
+        let overdue: Vec<_> =
+            self.node.overdue(now).map(|(incarnation_id, time)| (incarnation_id.clone(), time)).collect();
+        self.awaited.incarnation_ids.retain(|incarnation_id, _| self.node.is_member(incarnation_id));
         self.awaited.has_had_overdue |= !overdue.is_empty();
-        for (replica, time) in overdue {
+        for (incarnation_id, time) in overdue {
             let is_in_time = time < context.config.forward.age;
-            if is_in_time && self.awaited.replicas.get(&replica).is_some_and(|next| now < *next) {
+            if is_in_time && self.awaited.incarnation_ids.get(&incarnation_id).is_some_and(|next| now < *next)
+            {
                 continue;
             }
-            let is_silent = self.awaited.silent.contains(&replica);
-            let has_sessions = is_silent || self.has_lasting_sessions(&replica.name);
+            let is_silent = self.awaited.silent.contains(&incarnation_id);
+            let has_sessions = is_silent || self.has_lasting_sessions(&incarnation_id.name);
             match has_sessions {
-                true => self.awaited.names.insert(replica.name.clone()),
-                false => self.awaited.names.remove(&replica.name),
+                true => self.awaited.names.insert(incarnation_id.name.clone()),
+                false => self.awaited.names.remove(&incarnation_id.name),
             };
             if !(has_sessions && is_in_time) {
-                self.report_if_diskless(&replica, context, now);
-                self.node.forget(&replica, now);
-            } else if self.awaited.replicas.insert(replica.clone(), now + SEARCH_EVERY).is_none() {
+                self.report_if_diskless(&incarnation_id, context, now);
+                self.node.forget(&incarnation_id, now);
+            } else if self
+                .awaited
+                .incarnation_ids
+                .insert(incarnation_id.clone(), now + SEARCH_EVERY)
+                .is_none()
+            {
                 tracing::warn!(
-                    member = %replica,
+                    member = %incarnation_id,
                     "the member has been down or unreachable for a long time, and messages still wait for its sessions: start it, or run `rumormq forget`"
                 );
-                if !is_silent && let Some(index) = context.peers.index_of(&replica) {
-                    self.transient_routes(&replica)
+                if !is_silent && let Some(index) = context.peers.index_of(&incarnation_id) {
+                    self.transient_routes(&incarnation_id)
                         .iter()
                         .for_each(|it| context.host.remove_route(it, index));
                 }
@@ -88,7 +97,7 @@ impl Replication {
 
     /// Returns whether a node is down or unreachable, owns a persistent session, and has a route for such a session.
     fn has_lasting_sessions(&self, name: &NodeName) -> bool {
-        let starts = || self.node.replicas().filter(|replica| replica.name == *name);
+        let starts = || self.node.replicas().filter(|incarnation_id| incarnation_id.name == *name);
         let lasts = |claim: Claim| claim.owner.name == *name && !claim.value.is_transient;
         name != &self.node.me().name
             && !starts().any(|it| self.node.member_state(it).is_some_and(MemberState::is_live))
@@ -99,8 +108,8 @@ impl Replication {
                 .any(|winner| lasts(Claim::of(&winner)))
     }
 
-    fn transient_routes(&self, replica: &ReplicaId) -> Vec<TopicFilter> {
-        let routes = self.routes_of(replica).filter(|route| is_transient(route));
+    fn transient_routes(&self, incarnation_id: &IncarnationId) -> Vec<TopicFilter> {
+        let routes = self.routes_of(incarnation_id).filter(|route| is_transient(route));
         routes.filter_map(|route| Some(filter_of(route.key())?.filter)).collect()
     }
 
@@ -118,12 +127,12 @@ impl Replication {
     }
 
     /// Handles a live incarnation. Restores the routes that were taken out of the trie while it was long unreachable.
-    pub(super) fn handle_return(&mut self, replica: &ReplicaId, context: &ClusterContext) {
-        self.awaited.names.remove(&replica.name);
-        if self.awaited.replicas.remove(replica).is_some()
-            && let Some(index) = context.peers.index_of(replica)
+    pub(super) fn handle_return(&mut self, incarnation_id: &IncarnationId, context: &ClusterContext) {
+        self.awaited.names.remove(&incarnation_id.name);
+        if self.awaited.incarnation_ids.remove(incarnation_id).is_some()
+            && let Some(index) = context.peers.index_of(incarnation_id)
         {
-            context.host.insert_routes(&self.transient_routes(replica), index);
+            context.host.insert_routes(&self.transient_routes(incarnation_id), index);
         }
     }
 }
@@ -150,7 +159,8 @@ impl Sets {
         let lasting = self.transport.lasting_members();
         let awaited = self.with_replication(now, |replication| {
             let node = &replication.node;
-            let is_last = |it: &ReplicaId| node.replicas().all(|other| other.name != it.name || other <= it);
+            let is_last =
+                |it: &IncarnationId| node.replicas().all(|other| other.name != it.name || other <= it);
             let is_any_down = node
                 .members_in(|state| !state.is_live())
                 .any(|it| !node.has_left(it) && lasting.contains(&it.name) && is_last(it));
@@ -161,7 +171,8 @@ impl Sets {
                 absent.filter(|it| it.name != node.me().name && !node.has_left(it)).collect();
             self.transport.note_absent(&absent, now);
             replication.awaited.names.extend(unheard.iter().cloned());
-            let known = replication.awaited.replicas.keys().map(|replica| replica.name.clone());
+            let known =
+                replication.awaited.incarnation_ids.keys().map(|incarnation_id| incarnation_id.name.clone());
             let awaited: Vec<NodeName> = known.chain(unheard.into_iter().filter(|_| is_in_time)).collect();
             let is_any_away = is_any_missing || is_any_down || !awaited.is_empty();
             let was_any_away = std::mem::replace(&mut replication.awaited.is_any_away, is_any_away);

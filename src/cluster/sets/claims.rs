@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::time::Instant;
 
-use rumormq_gossip::{Entry, NodeName, ReplicaId, Stamp, Winner, Written};
+use rumormq_gossip::{Entry, IncarnationId, NodeName, Stamp, Winner, Written};
 use serde::{Deserialize, Serialize};
 
 use super::Sets;
@@ -87,7 +87,7 @@ pub struct Claimed {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Claim {
     /// The node that has made the claim.
-    pub owner: ReplicaId,
+    pub owner: IncarnationId,
     /// The time at which it was made.
     pub stamp: Stamp,
     /// Its content.
@@ -290,8 +290,10 @@ impl Sets {
     /// order, each with the owner's name. It reads only the claims of these nodes.
     pub fn sessions_of_absent_nodes(&self, prefix: &str, limit: usize) -> Vec<(String, String)> {
         let (live, node) = (self.live_names(), self.node());
-        let absent = node.replicas().filter(|replica| !live.contains(&replica.name));
-        let keys = absent.flat_map(|replica| node.elements_of(SESSIONS, replica)).map(|claim| claim.key());
+        let absent = node.replicas().filter(|incarnation_id| !live.contains(&incarnation_id.name));
+        let keys = absent
+            .flat_map(|incarnation_id| node.elements_of(SESSIONS, incarnation_id))
+            .map(|claim| claim.key());
         let mut first = BTreeSet::new();
         for key in keys.filter(|key| key.starts_with(prefix.as_bytes())) {
             if (first.len() < limit || first.last() > Some(&key)) && first.insert(key) && first.len() > limit
@@ -311,19 +313,21 @@ impl Sets {
     /// Returns the clients whose persistent sessions live nodes own. It takes the lock once for each client.
     pub fn lasting_sessions_of_live_nodes(&self) -> Vec<String> {
         let live = self.live_names();
-        let replicas: BTreeSet<_> = self.node().replicas().cloned().collect_set();
+        let incarnation_ids: BTreeSet<_> = self.node().replicas().cloned().collect_set();
         // A session that moves during this scan is not missed: its previous claim is pruned only later.
-        let claims =
-            replicas.into_iter().chain([self.context.me()]).flat_map(|it| self.lasting_sessions_of(&it));
+        let claims = incarnation_ids
+            .into_iter()
+            .chain([self.context.me()])
+            .flat_map(|it| self.lasting_sessions_of(&it));
         let clients: BTreeSet<String> = claims.map(|(id, _)| id).collect_set();
         let lasts = |claim: Claim| live.contains(&claim.owner.name) && !claim.value.is_transient;
         clients.into_iter().filter(|id| self.session_owner(id).is_some_and(lasts)).collect()
     }
 
     /// Returns roughly how many sessions an incarnation owns. It reads all claims of that incarnation.
-    pub fn claims_of(&self, replica: &ReplicaId) -> usize {
+    pub fn claims_of(&self, incarnation_id: &IncarnationId) -> usize {
         self.node()
-            .elements_of(SESSIONS, replica)
+            .elements_of(SESSIONS, incarnation_id)
             .filter_map(Entry::read)
             .filter(|it| it.value().is_some())
             .count()
@@ -331,9 +335,12 @@ impl Sets {
 
     /// Returns the persistent sessions that an incarnation has claimed, with the stamps. Other nodes may have newer
     /// claims.
-    pub(in crate::cluster) fn lasting_sessions_of(&self, replica: &ReplicaId) -> Vec<(String, Stamp)> {
+    pub(in crate::cluster) fn lasting_sessions_of(
+        &self,
+        incarnation_id: &IncarnationId,
+    ) -> Vec<(String, Stamp)> {
         let node = self.node();
-        let claims = node.elements_of(SESSIONS, replica).filter_map(Entry::read);
+        let claims = node.elements_of(SESSIONS, incarnation_id).filter_map(Entry::read);
         let lasting =
             claims.filter(|it| it.value().is_some_and(|value| !ClaimValue::read(value).is_transient));
         lasting.map(|claim| (String::from_utf8_lossy(claim.key()).into_owned(), claim.stamp())).collect()

@@ -6,7 +6,7 @@
 use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
 
-use rumormq_gossip::{Incarnation, NodeName, ReplicaId};
+use rumormq_gossip::{Incarnation, IncarnationId, NodeName};
 
 use super::Sets;
 use crate::cluster::sites::MEMBERS_MAX;
@@ -18,7 +18,7 @@ use crate::thin::ThinCollect;
 pub(super) struct UnseenStarts(BTreeMap<NodeName, Incarnation>, BTreeMap<NodeName, Incarnation>);
 
 impl UnseenStarts {
-    pub fn new(stored: &[ReplicaId]) -> UnseenStarts {
+    pub fn new(stored: &[IncarnationId]) -> UnseenStarts {
         UnseenStarts(
             stored.iter().map(|start| (start.name.clone(), start.incarnation)).collect(),
             BTreeMap::new(),
@@ -26,7 +26,7 @@ impl UnseenStarts {
     }
 
     /// Adds a node that is still a member, although the replicated sets have dropped its incarnation.
-    pub fn insert(&mut self, start: &ReplicaId) {
+    pub fn insert(&mut self, start: &IncarnationId) {
         if self.0.len() < MEMBERS_MAX {
             self.0.insert(start.name.clone(), start.incarnation);
         }
@@ -46,12 +46,12 @@ impl UnseenStarts {
     }
 
     /// Returns whether the table has a later incarnation of the node than `start`.
-    pub fn has_later(&self, start: &ReplicaId) -> bool {
+    pub fn has_later(&self, start: &IncarnationId) -> bool {
         self.0.get(&start.name) > Some(&start.incarnation)
     }
 
-    fn get(&self, name: &NodeName) -> Option<ReplicaId> {
-        self.0.get(name).map(|incarnation| ReplicaId { name: name.clone(), incarnation: *incarnation })
+    fn get(&self, name: &NodeName) -> Option<IncarnationId> {
+        self.0.get(name).map(|incarnation| IncarnationId { name: name.clone(), incarnation: *incarnation })
     }
 }
 
@@ -59,9 +59,9 @@ impl Sets {
     /// Returns whether the node with this name has left for good, and has not been started again.
     pub(crate) fn has_left(&self, name: &NodeName) -> bool {
         let replication = self.replication.lock();
-        let any = || ReplicaId { name: name.clone(), incarnation: Incarnation(0) };
+        let any = || IncarnationId { name: name.clone(), incarnation: Incarnation(0) };
         replication.node.has_left(&replication.unseen.get(name).unwrap_or_else(any))
-            && replication.node.replicas().all(|replica| replica.name != *name)
+            && replication.node.replicas().all(|incarnation_id| incarnation_id.name != *name)
     }
 
     /// Returns the members that are not in the replicated sets: they have been unreachable for `forget_after`, or since
@@ -87,17 +87,20 @@ impl Sets {
     }
 
     /// Returns the last incarnation of each member that has left, the latest departure first.
-    pub(crate) fn departed(&self) -> Vec<ReplicaId> {
+    pub(crate) fn departed(&self) -> Vec<IncarnationId> {
         self.node().left().collect()
     }
 
     /// Returns the last known incarnation of each member that this node has met.
-    pub(crate) fn last_starts(&self) -> Vec<ReplicaId> {
+    pub(crate) fn last_starts(&self) -> Vec<IncarnationId> {
         self.last_starts_of(self.transport.known_peers().iter().map(|member| &member.name))
     }
 
     /// Returns the last incarnation of each of these nodes, if any is known.
-    pub(crate) fn last_starts_of<'a>(&self, names: impl IntoIterator<Item = &'a NodeName>) -> Vec<ReplicaId> {
+    pub(crate) fn last_starts_of<'a>(
+        &self,
+        names: impl IntoIterator<Item = &'a NodeName>,
+    ) -> Vec<IncarnationId> {
         let replication = self.replication.lock();
         let in_sets: BTreeMap<_, _> =
             replication.node.replicas().map(|start| (&start.name, start)).collect_map();
@@ -106,12 +109,12 @@ impl Sets {
     }
 
     /// Notes the last incarnation that a peer knows of a member that is down or unreachable.
-    pub(crate) fn note_last_start(&self, start: &ReplicaId) {
+    pub(crate) fn note_last_start(&self, start: &IncarnationId) {
         let mut replication = self.replication.lock();
         let (node, unseen) = (&replication.node, &replication.unseen);
         let is_news = unseen.0.get(&start.name) < Some(&start.incarnation)
             && !node.has_left(start)
-            && node.replicas().chain([node.me()]).all(|replica| replica.name != start.name);
+            && node.replicas().chain([node.me()]).all(|incarnation_id| incarnation_id.name != start.name);
         if is_news && start.incarnation <= Incarnation::MAX_HEARSAY && unseen.0.len() < MEMBERS_MAX {
             replication.unseen.0.insert(start.name.clone(), start.incarnation);
             drop(replication);

@@ -6,7 +6,7 @@
 use std::collections::BTreeMap;
 use std::time::Instant;
 
-use rumormq_gossip::{Incarnation, MemberState, NodeName, ReplicaId};
+use rumormq_gossip::{Incarnation, IncarnationId, MemberState, NodeName};
 
 use super::replication::Replication;
 use super::{ACCESS, Sets};
@@ -28,7 +28,7 @@ impl Replication {
         stored.and_then(|it| postcard::from_bytes(it.entry.value()?).ok()).unwrap_or_default()
     }
 
-    fn evidence(&self, start: &ReplicaId, context: &ClusterContext, now: Instant) -> StartEvidence {
+    fn evidence(&self, start: &IncarnationId, context: &ClusterContext, now: Instant) -> StartEvidence {
         let (member, state) = (context.members.published_by(start), self.node.member_state(start));
         let has_gone_on = member.keepers.present.is_none() && member.keepers.former.is_some();
         let copy = member
@@ -49,7 +49,7 @@ impl Replication {
 
     /// Reports the loss of a node without a data directory whose last incarnation is forgotten by timeout. Only the
     /// live member with the lowest name reports it.
-    pub(super) fn report_if_diskless(&self, start: &ReplicaId, context: &ClusterContext, now: Instant) {
+    pub(super) fn report_if_diskless(&self, start: &IncarnationId, context: &ClusterContext, now: Instant) {
         let me = self.node.me();
         if context.members.published_by(start).is_diskless == Some(true)
             && self.node.replicas().chain([me]).all(|it| it.name != start.name || it <= start)
@@ -68,12 +68,12 @@ impl Sets {
         name: &NodeName,
         further: Vec<Incarnation>,
         now: Instant,
-    ) -> BTreeMap<ReplicaId, StartEvidence> {
+    ) -> BTreeMap<IncarnationId, StartEvidence> {
         let replication = self.replication.lock();
         let in_sets = replication.node.replicas().filter(|it| it.name == *name).map(|it| it.incarnation);
         let all = in_sets.chain(further).chain(replication.unseen.last_missed(name));
         let starts = all
-            .map(|incarnation| ReplicaId { name: name.clone(), incarnation })
+            .map(|incarnation| IncarnationId { name: name.clone(), incarnation })
             .filter(|it| !replication.node.has_left(it));
         starts.map(|start| (start.clone(), replication.evidence(&start, &self.context, now))).collect()
     }
@@ -91,7 +91,12 @@ impl Sets {
     }
 
     /// Tells all nodes that this node has taken over the replica of the incarnation `of`.
-    pub(in crate::cluster) fn write_receipt(&self, of: &ReplicaId, evidence: &StartEvidence, now: Instant) {
+    pub(in crate::cluster) fn write_receipt(
+        &self,
+        of: &IncarnationId,
+        evidence: &StartEvidence,
+        now: Instant,
+    ) {
         let mut receipts = self.replication.lock().receipts(&of.name);
         receipts.insert(of.incarnation, (evidence.copy, evidence.end));
         while receipts.len() > RECEIPTS_MAX {

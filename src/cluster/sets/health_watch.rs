@@ -39,8 +39,8 @@ impl HealthWatch {
     fn report_ways(&mut self, snapshot: &ClusterStatus, news: &mut Vec<News>) {
         let mut ways: BTreeMap<NodeName, LinkState> = BTreeMap::new();
         let others = snapshot.members.iter().filter(|member| member.replica.name != snapshot.me.name);
-        for MemberStatus { replica, link, .. } in others {
-            let way = ways.entry(replica.name.clone()).or_insert(LinkState::None);
+        for MemberStatus { replica: incarnation_id, link, .. } in others {
+            let way = ways.entry(incarnation_id.name.clone()).or_insert(LinkState::None);
             if *link != LinkState::None {
                 *way = link.clone();
             }
@@ -113,17 +113,17 @@ impl HealthWatch {
 
 #[cfg(test)]
 mod tests {
-    use rumormq_gossip::{Incarnation, ReplicaId};
+    use rumormq_gossip::{Incarnation, IncarnationId};
 
     use super::*;
 
-    fn replica(name: &str) -> ReplicaId {
-        ReplicaId { name: NodeName::parse(name).unwrap(), incarnation: Incarnation(1) }
+    fn incarnation_id(name: &str) -> IncarnationId {
+        IncarnationId { name: NodeName::parse(name).unwrap(), incarnation: Incarnation(1) }
     }
 
     fn snapshot(links: &[(&str, LinkState)]) -> ClusterStatus {
         let member = |(name, link): &(&str, LinkState)| MemberStatus {
-            replica: replica(name),
+            replica: incarnation_id(name),
             link: link.clone(),
             state: None,
             visible: true,
@@ -131,7 +131,7 @@ mod tests {
             lanes: Vec::new(),
         };
         ClusterStatus {
-            me: replica("a@h"),
+            me: incarnation_id("a@h"),
             heads: Vec::new(),
             members: links.iter().map(member).collect(),
             name_conflicts: 0,
@@ -159,7 +159,7 @@ mod tests {
         let direct = || LinkState::Direct;
         assert_eq!(poll_news(&[("b@h", direct()), ("c@h", LinkState::None)]), ["b@h: linked"]);
         assert_eq!(poll_news(&[("b@h", direct()), ("c@h", LinkState::None)]), [""; 0]);
-        let relayed = || LinkState::Relayed(replica("c@h"));
+        let relayed = || LinkState::Relayed(incarnation_id("c@h"));
         assert_eq!(
             poll_news(&[("b@h", relayed()), ("c@h", direct())]),
             ["b@h: link lost; reached through c@h", "c@h: linked"]

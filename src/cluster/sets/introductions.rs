@@ -6,7 +6,7 @@ use std::collections::HashMap;
 use std::sync::Arc;
 use std::time::Instant;
 
-use rumormq_gossip::ReplicaId;
+use rumormq_gossip::IncarnationId;
 use serde::{Deserialize, Serialize};
 
 use super::Sets;
@@ -26,7 +26,7 @@ const RESTS: Backoff = Backoff::from_millis(500, 30_000);
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Introduction {
     /// The member.
-    pub replica: ReplicaId,
+    pub incarnation_id: IncarnationId,
     /// Its addresses.
     pub addresses: Addresses,
 }
@@ -70,7 +70,7 @@ impl Sets {
         let links = self.context.peers.all().into_iter().filter_map(|peer| Some((peer.link()?, peer)));
         let linked: Vec<(Arc<Link>, Arc<Peer>)> = links.collect();
         introduced.retain(|id| linked.iter().any(|(link, _)| link.id == id));
-        let known = self.context.members.look_up(linked.iter().map(|(link, _)| &link.replica));
+        let known = self.context.members.look_up(linked.iter().map(|(link, _)| &link.incarnation_id));
         if known.iter().flatten().all(|(_, alive)| *alive) {
             return;
         }
@@ -85,17 +85,19 @@ impl Sets {
             }
             let node = self.node();
             let graph = node.link_graph();
-            due.retain(|place| !graph.is_reported(&link.replica, &linked[*place].0.replica, now));
+            due.retain(|place| {
+                !graph.is_reported(&link.incarnation_id, &linked[*place].0.incarnation_id, now)
+            });
             drop(node);
             let introductions: Vec<Introduction> = due
                 .into_iter()
                 .filter_map(|place| {
                     let (addresses, _) = known[place].clone()?;
-                    Some(Introduction { replica: linked[place].0.replica.clone(), addresses })
+                    Some(Introduction { incarnation_id: linked[place].0.incarnation_id.clone(), addresses })
                 })
                 .collect();
             if !introductions.is_empty() {
-                peer.send_on_link(&link.replica, |out| {
+                peer.send_on_link(&link.incarnation_id, |out| {
                     append_skippable(out, kind::INTRODUCTIONS, &introductions);
                 });
             }
@@ -107,8 +109,8 @@ impl Sets {
     pub(crate) fn handle_introductions(&self, introductions: Vec<Introduction>) {
         let node = self.node();
         for introduction in introductions.into_iter().take(INTRODUCED_MAX) {
-            if node.is_member(&introduction.replica) {
-                self.context.members.note_introduction(introduction.replica, introduction.addresses);
+            if node.is_member(&introduction.incarnation_id) {
+                self.context.members.note_introduction(introduction.incarnation_id, introduction.addresses);
             }
         }
     }

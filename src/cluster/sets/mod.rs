@@ -35,7 +35,7 @@ use std::sync::{Arc, Weak};
 use std::time::{Duration, Instant};
 
 use parking_lot::{Mutex, MutexGuard};
-use rumormq_gossip::{Node, ReplicaId, SetId, Winner};
+use rumormq_gossip::{IncarnationId, Node, SetId, Winner};
 use tokio::sync::Notify;
 
 use crate::cluster::context::ClusterContext;
@@ -120,7 +120,7 @@ impl Sets {
 
     /// Waits until this node knows the routes of `owner` up to `sequence`. Returns `false` if they do not arrive in
     /// time. The routes of a node that is no longer a member do not count.
-    pub(in crate::cluster) async fn learns_routes(&self, owner: &ReplicaId, sequence: u64) -> bool {
+    pub(in crate::cluster) async fn learns_routes(&self, owner: &IncarnationId, sequence: u64) -> bool {
         let deadline = clock::now() + ROUTES_PATIENCE + 8 * self.context.round_trip_to(owner);
         self.changed
             .wait_while(deadline, || !self.replication.lock().knows_routes(owner, sequence & !LOCAL))
@@ -148,7 +148,7 @@ impl Sets {
         now: Instant,
     ) -> Option<rumormq_gossip::Message> {
         // WAN links are replaced under this lock, so the link cannot change between the check and the poll.
-        let (mut replication, to) = (self.replication.lock(), &line.link.replica);
+        let (mut replication, to) = (self.replication.lock(), &line.link.incarnation_id);
         self.context.sites.line_to(to).filter(|present| Arc::ptr_eq(present, line))?;
         replication.node.poll_line(to, is_urgent, now)
     }

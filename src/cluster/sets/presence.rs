@@ -4,7 +4,7 @@
 use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
 use std::time::{Duration, Instant};
 
-use rumormq_gossip::{MemberState, NodeName, ReplicaId};
+use rumormq_gossip::{IncarnationId, MemberState, NodeName};
 
 use super::Sets;
 use crate::cluster::link::SPOKEN;
@@ -19,9 +19,9 @@ const CHANGES_WITHIN: Duration = Duration::from_secs(5);
 /// The other origins of which publishes may still come.
 pub(crate) struct Presence {
     /// The origins, by the number that identifies each in its publishes.
-    pub replicas: HashMap<u64, ReplicaId>,
+    pub incarnation_ids: HashMap<u64, IncarnationId>,
     /// For each origin, the nodes that send its undelivered messages in its place. This node may be among them.
-    pub heirs: BTreeMap<u64, Vec<ReplicaId>>,
+    pub heirs: BTreeMap<u64, Vec<IncarnationId>>,
     /// The origins that have ended, and for which all nodes that hold their undelivered messages are known.
     pub ended: HashSet<u64>,
     /// The origins that are in the replicated sets.
@@ -46,7 +46,7 @@ pub(super) struct EndedOrigins {
     /// When an incarnation last ceased to be a member.
     last: Option<Instant>,
     /// The ended origins for which a further heir (a node that holds their undelivered messages) may turn up.
-    uncertain: BTreeSet<ReplicaId>,
+    uncertain: BTreeSet<IncarnationId>,
     /// Like `uncertain`, for origins that are known only by number, because a moved session still waits for them.
     named: BTreeSet<u64>,
     /// The origins whose heirs (nodes that hold their undelivered messages) are all known, by answers in this `epoch`.
@@ -54,7 +54,7 @@ pub(super) struct EndedOrigins {
     /// Grows whenever a member is met or ends, because either can change who holds an origin's undelivered messages.
     epoch: u64,
     /// Pairs of an origin and a node that sends the origin's undelivered messages in its place.
-    heirs: Vec<(ReplicaId, ReplicaId)>,
+    heirs: Vec<(IncarnationId, IncarnationId)>,
 }
 
 impl EndedOrigins {
@@ -86,16 +86,16 @@ impl Presence {
     /// Returns whether no more publishes can come from this origin: its node has restarted, has left or was forgotten,
     /// and no other node holds its undelivered messages.
     pub fn is_gone(&self, origin: u64) -> bool {
-        self.ended.contains(&origin) && !self.replicas.contains_key(&origin)
+        self.ended.contains(&origin) && !self.incarnation_ids.contains_key(&origin)
     }
 }
 
 impl Sets {
     /// Returns the other origins from which publishes may still come, by the number that identifies each in its
     /// publishes.
-    pub(crate) fn present_replicas(&self) -> HashMap<u64, ReplicaId> {
-        let numbered = |replica: &ReplicaId| (origin_of(replica), replica.clone());
-        let mut present: HashMap<u64, ReplicaId> = {
+    pub(crate) fn present_replicas(&self) -> HashMap<u64, IncarnationId> {
+        let numbered = |incarnation_id: &IncarnationId| (origin_of(incarnation_id), incarnation_id.clone());
+        let mut present: HashMap<u64, IncarnationId> = {
             let ended = self.ended.lock();
             let inherited = ended.heirs.iter().map(|(origin, _)| origin);
             ended.uncertain.iter().chain(inherited).map(numbered).collect()
@@ -109,7 +109,7 @@ impl Sets {
     /// Notes origins that are known only from the disk, or from a node that delivers in their place. Publishes from
     /// them are expected until all members have answered: gossip may reveal such nodes late, and a session that moves
     /// meanwhile fetches only from expected origins.
-    pub(crate) fn note_uncertain(&self, origins: impl IntoIterator<Item = ReplicaId>) {
+    pub(crate) fn note_uncertain(&self, origins: impl IntoIterator<Item = IncarnationId>) {
         self.ended.lock().uncertain.extend(origins);
     }
 
@@ -137,36 +137,36 @@ impl Sets {
     }
 
     /// Returns whether an incarnation is in the replicated sets.
-    pub(crate) fn is_member(&self, replica: &ReplicaId) -> bool {
-        self.node().is_member(replica)
+    pub(crate) fn is_member(&self, incarnation_id: &IncarnationId) -> bool {
+        self.node().is_member(incarnation_id)
     }
 
     /// Returns whether an incarnation is a member, and this node has its routes up to the sequence number `routes`.
-    pub(crate) fn has_routes_of(&self, replica: &ReplicaId, routes: u64) -> bool {
+    pub(crate) fn has_routes_of(&self, incarnation_id: &IncarnationId, routes: u64) -> bool {
         let replication = self.replication.lock();
-        replication.node.is_member(replica) && replication.knows_routes(replica, routes)
+        replication.node.is_member(incarnation_id) && replication.knows_routes(incarnation_id, routes)
     }
 
     /// Returns the origin number of the latest incarnation of each other member.
     pub(crate) fn member_origins(&self) -> Vec<u64> {
         let node = self.node();
-        let others = node.replicas().filter(|replica| replica.name != node.me().name);
-        let latest: BTreeMap<&NodeName, &ReplicaId> =
-            others.map(|replica| (&replica.name, replica)).collect_map();
+        let others = node.replicas().filter(|incarnation_id| incarnation_id.name != node.me().name);
+        let latest: BTreeMap<&NodeName, &IncarnationId> =
+            others.map(|incarnation_id| (&incarnation_id.name, incarnation_id)).collect_map();
         latest.into_values().map(origin_of).collect()
     }
 
     /// Returns whether this node has everything that nodes which may return have written to the replicated sets.
     pub(crate) fn is_current(&self, presence: &Presence) -> bool {
         let node = self.node();
-        let is_live = |replica| node.member_state(replica).is_some_and(MemberState::is_live);
+        let is_live = |incarnation_id| node.member_state(incarnation_id).is_some_and(MemberState::is_live);
         presence.is_complete && node.converged() && node.replicas().all(is_live)
     }
 
     /// Returns whether this node has just met a member, whose changes may still be on their way.
     pub(crate) fn has_met_lately(&self, now: Instant) -> bool {
         let met = self.ended.lock().met;
-        let is_back = |replica: &ReplicaId| self.context.answers(replica);
+        let is_back = |incarnation_id: &IncarnationId| self.context.answers(incarnation_id);
         now < met + CHANGES_WITHIN || self.node().members_in(|state| state == MemberState::Dead).any(is_back)
     }
 
@@ -184,15 +184,15 @@ impl Sets {
 
     /// Returns whether an incarnation will not deliver its messages any more: it counts as dead, stopped or left, or
     /// its node was restarted.
-    pub(crate) fn is_gone(&self, holder: &ReplicaId) -> bool {
-        self.context.peers.link_to(&holder.name).is_some_and(|link| link.replica != *holder)
+    pub(crate) fn is_gone(&self, holder: &IncarnationId) -> bool {
+        self.context.peers.link_to(&holder.name).is_some_and(|link| link.incarnation_id != *holder)
             || !self.node().member_state(holder).is_some_and(MemberState::is_live)
     }
 
     /// Returns the members whose last incarnation is known to run the previous release.
     pub fn members_of_release_before(&self) -> BTreeSet<NodeName> {
-        let starts: Vec<ReplicaId> = self.node().replicas().cloned().collect();
-        let last = starts.chunk_by(|one, next| one.name == next.name).filter_map(<[ReplicaId]>::last);
+        let starts: Vec<IncarnationId> = self.node().replicas().cloned().collect();
+        let last = starts.chunk_by(|one, next| one.name == next.name).filter_map(<[IncarnationId]>::last);
         last.filter(|it| it.name != *self.context.name_of_node())
             .filter(|it| self.context.protocol_of(it).is_some_and(|protocol| protocol < SPOKEN.max))
             .map(|it| it.name.clone())
@@ -205,9 +205,9 @@ impl Sets {
         let mut starts: BTreeSet<_> =
             self.streams.inbound().all().into_iter().map(|(start, _)| start).collect_set();
         starts.extend(self.present_replicas().into_values());
-        let is_named = |start: &&ReplicaId| named.contains(&origin_of(start));
+        let is_named = |start: &&IncarnationId| named.contains(&origin_of(start));
         let last: BTreeMap<_, _> = starts.iter().filter(is_named).map(|it| (&it.name, it)).collect_map();
-        let is_unheard = |start: &&ReplicaId| {
+        let is_unheard = |start: &&IncarnationId| {
             start.name != *self.context.name_of_node()
                 && last.get(&start.name).is_none_or(|last| last < start)
         };
@@ -220,36 +220,45 @@ impl Sets {
     /// `positions` has the positions that `of` had recorded. For other origins, the position is zero.
     pub fn origins_after(
         &self,
-        positions: &BTreeMap<ReplicaId, StreamPosition>,
-        of: &ReplicaId,
+        positions: &BTreeMap<IncarnationId, StreamPosition>,
+        of: &IncarnationId,
     ) -> BTreeMap<u64, StreamPosition> {
         // Include all origins in `positions`: just after its start, this node may not know whose messages still exist.
-        let named = positions.keys().map(|replica| (origin_of(replica), replica.clone()));
-        let others = self.present_replicas().into_iter().chain(named).filter(|(_, replica)| replica != of);
+        let named =
+            positions.keys().map(|incarnation_id| (origin_of(incarnation_id), incarnation_id.clone()));
+        let others = self
+            .present_replicas()
+            .into_iter()
+            .chain(named)
+            .filter(|(_, incarnation_id)| incarnation_id != of);
         let all = others.chain([(self.streams.number(), self.context.me())]);
-        all.map(|(origin, replica)| (origin, positions.get(&replica).copied().unwrap_or_default()))
-            .collect_map()
+        all.map(|(origin, incarnation_id)| {
+            (origin, positions.get(&incarnation_id).copied().unwrap_or_default())
+        })
+        .collect_map()
     }
 
     /// Returns the incarnations of a node that are in the replicated sets, the oldest first.
-    pub(crate) fn starts_of(&self, name: &NodeName) -> Vec<ReplicaId> {
+    pub(crate) fn starts_of(&self, name: &NodeName) -> Vec<IncarnationId> {
         self.node().replicas().filter(|start| start.name == *name).cloned().collect()
     }
 
     /// Returns whether the member with this name answers, or `None` if there is no such member.
     pub fn member_answers(&self, name: &NodeName) -> Option<bool> {
-        let replicas = self.starts_of(name);
-        let is_member = !replicas.is_empty()
+        let incarnation_ids = self.starts_of(name);
+        let is_member = !incarnation_ids.is_empty()
             || self.transport.recent_members(clock::now()).contains(name)
             || self.transport.lasting_members().contains(name);
         let is_me = name == self.context.name_of_node();
-        (is_me || is_member).then(|| is_me || replicas.iter().any(|replica| self.context.answers(replica)))
+        (is_me || is_member).then(|| {
+            is_me || incarnation_ids.iter().any(|incarnation_id| self.context.answers(incarnation_id))
+        })
     }
 
     /// Returns the members that were met lately or are in the replicated sets.
     pub(crate) fn member_names(&self, now: Instant) -> BTreeSet<NodeName> {
         let mut members = self.transport.recent_members(now);
-        members.extend(self.node().replicas().map(|replica| replica.name.clone()));
+        members.extend(self.node().replicas().map(|incarnation_id| incarnation_id.name.clone()));
         members
     }
 
@@ -262,9 +271,9 @@ impl Sets {
 
     /// Returns the origins from which publishes may still come, and the nodes that deliver in place of ended ones.
     pub(crate) fn presence(&self, now: Instant) -> Presence {
-        let replicas = self.present_replicas();
-        let members: HashSet<ReplicaId> = self.node().replicas().cloned().collect();
-        let names: HashSet<&NodeName> = members.iter().map(|replica| &replica.name).collect();
+        let incarnation_ids = self.present_replicas();
+        let members: HashSet<IncarnationId> = self.node().replicas().cloned().collect();
+        let names: HashSet<&NodeName> = members.iter().map(|incarnation_id| &incarnation_id.name).collect();
         let knows_all = self.transport.is_ready()
             && self.transport.recent_members(now).iter().all(|name| names.contains(name));
         let origins = self.ended.lock();
@@ -276,7 +285,7 @@ impl Sets {
             .for_each(|(origin, heir)| heirs.entry(origin_of(origin)).or_default().push(heir.clone()));
         let members: HashSet<u64> = members.iter().map(origin_of).chain([self.streams.number()]).collect();
         let ended = origins.certain.difference(&members).copied().filter(|_| knows_all).collect();
-        Presence { replicas, heirs, ended, members, is_complete }
+        Presence { incarnation_ids, heirs, ended, members, is_complete }
     }
 
     /// Returns whether the gossip of a newly met member is still missing. That member may hold undelivered messages of
@@ -297,17 +306,20 @@ impl Sets {
         drop(ended);
         if !doubts.origins.is_empty() {
             let had = self.streams.inbound().all().into_iter().map(|(origin, _)| origin);
-            for replica in had.chain(self.present_replicas().into_values()) {
-                doubts.origins.entry(origin_of(&replica)).and_modify(|name| *name = Some(replica.name));
+            for incarnation_id in had.chain(self.present_replicas().into_values()) {
+                doubts
+                    .origins
+                    .entry(origin_of(&incarnation_id))
+                    .and_modify(|name| *name = Some(incarnation_id.name));
             }
         }
         doubts
     }
 
     /// Notes that an incarnation is no member any more.
-    pub(super) fn note_ended(&self, replica: ReplicaId, now: Instant) {
+    pub(super) fn note_ended(&self, incarnation_id: IncarnationId, now: Instant) {
         let mut ended = self.ended.lock();
-        ended.uncertain.insert(replica);
+        ended.uncertain.insert(incarnation_id);
         ended.begin_epoch();
         ended.last = Some(now);
         drop(ended);

@@ -6,7 +6,7 @@
 
 use std::time::{Duration, Instant};
 
-use rumormq_gossip::{ReplicaId, Stamp};
+use rumormq_gossip::{IncarnationId, Stamp};
 
 use super::{SESSIONS, Sets};
 use crate::machine::clock;
@@ -14,7 +14,7 @@ use crate::machine::clock;
 impl Sets {
     /// Records for all nodes that a keeper has published the wills of the node `of` that have no persistent session.
     /// This covers connections with claims up to `claim`, and will delays up to `delay`.
-    pub fn note_wills_published(&self, of: &ReplicaId, claim: Stamp, delay: Duration, now: Instant) {
+    pub fn note_wills_published(&self, of: &IncarnationId, claim: Stamp, delay: Duration, now: Instant) {
         let claim = self.wills_published(of).map_or(claim, |(former, _)| former.max(claim));
         let remark = postcard::to_stdvec(&(claim, delay)).expect("numbers can be encoded");
         self.with_replication(now, |it| {
@@ -23,11 +23,11 @@ impl Sets {
     }
 
     /// Returns up to which claim and which will delay a keeper has published the wills of the node `of`.
-    pub(crate) fn wills_published(&self, of: &ReplicaId) -> Option<(Stamp, Duration)> {
+    pub(crate) fn wills_published(&self, of: &IncarnationId) -> Option<(Stamp, Duration)> {
         postcard::from_bytes(self.node().latest(SESSIONS, key(of).as_bytes())?.entry.remark()).ok()
     }
 }
 
-fn key(of: &ReplicaId) -> String {
+fn key(of: &IncarnationId) -> String {
     format!("\0wills/{of}")
 }

@@ -7,7 +7,7 @@ use std::sync::{Arc, Weak};
 use std::time::{Duration, Instant};
 
 use rumormq_gossip::{
-    Digest, Event, Head, Incarnation, MemberState, MemberStatus, Message, Node, NodeName, ReplicaId,
+    Digest, Event, Head, Incarnation, IncarnationId, MemberState, MemberStatus, Message, Node, NodeName,
     RestartReason, SetId,
 };
 use tokio::sync::watch;
@@ -50,17 +50,17 @@ pub struct Replication {
     /// Whether the set of retained messages that stay within the site has ever been used.
     pub(super) has_local_retained: bool,
     /// The incarnations whose entries in the set of sites have changed since the last review of the sites.
-    pub changed_entries: BTreeSet<ReplicaId>,
+    pub changed_entries: BTreeSet<IncarnationId>,
     /// The members whose links have changed.
-    pub changed_links: BTreeSet<ReplicaId>,
+    pub changed_links: BTreeSet<IncarnationId>,
     /// The callbacks that wait until other nodes have this node's changes.
     waiting: BTreeMap<(SetId, u64), Vec<WhenSettled>>,
     /// The members whose latest routes this node lacks. It learns of them from a peer's HELLO when a link opens.
-    missing_routes: BTreeMap<ReplicaId, MissingRoutes>,
+    missing_routes: BTreeMap<IncarnationId, MissingRoutes>,
     /// When the task for periodic work will run next.
     planned: Option<Instant>,
     /// The former incarnation, if this node has just begun a new one.
-    restarted: Option<ReplicaId>,
+    restarted: Option<IncarnationId>,
     /// Since when all known changes have been applied. It is checked once a round.
     converged_since: Option<Instant>,
 }
@@ -86,12 +86,12 @@ const HOLD_MAX: Duration = Duration::from_secs(120);
 struct Effects {
     routed: Vec<(WhenSettled, usize)>,
     confirmed: Vec<Receipt>,
-    gone: Vec<ReplicaId>,
+    gone: Vec<IncarnationId>,
     /// Names of nodes that have left for good.
     left: Vec<NodeName>,
     /// Nodes of which no incarnation is known any more.
     abandoned: Vec<Arc<Peer>>,
-    restarted: Option<ReplicaId>,
+    restarted: Option<IncarnationId>,
     /// Whether a member is alive that was dead or unknown.
     has_met: bool,
     /// Whether a member's state, its links or its entry in the set of sites has changed.
@@ -102,7 +102,7 @@ struct Effects {
 impl Replication {
     /// Creates empty sets.
     pub fn new(config: &ClusterConfig, now: Instant) -> Replication {
-        let mut node = Node::new(config.gossip.clone(), config.replica.clone(), &SETS, now);
+        let mut node = Node::new(config.gossip.clone(), config.incarnation_id.clone(), &SETS, now);
         node.restore_left(&config.departed);
         node.limit_lead(crate::cluster::time::LEAD_MAX);
         node.handle_wall_clock(clock::cluster_ms());
@@ -172,19 +172,24 @@ impl Replication {
             [ROUTES, LOCAL_ROUTES]
                 .map(|of| heads.iter().find(|(set, _)| *set == of).map_or(0, |(_, head)| head.seq))
         };
-        let written: Vec<_> =
-            hello.applied.iter().map(|(replica, heads)| (replica.clone(), of_routes(heads))).collect();
+        let written: Vec<_> = hello
+            .applied
+            .iter()
+            .map(|(incarnation_id, heads)| (incarnation_id.clone(), of_routes(heads)))
+            .collect();
         let open = if link.is_quiet() { Node::handle_quiet_link_up } else { Node::handle_link_up };
-        if !open(&mut self.node, link.replica.clone(), hello, now) {
+        if !open(&mut self.node, link.incarnation_id.clone(), hello, now) {
             return false;
         }
         // Wait for the routes of all members that the peer knows. A session may have moved from the peer to a third
         // node, whose route must arrive before the peer's is removed.
-        for (replica, written) in
+        for (incarnation_id, written) in
             written.into_iter().filter(|(it, _)| self.node.is_member(it) && it != self.node.me())
         {
-            self.missing_routes.entry(replica).or_insert(MissingRoutes { written, patience }).written =
-                written;
+            self.missing_routes
+                .entry(incarnation_id)
+                .or_insert(MissingRoutes { written, patience })
+                .written = written;
         }
         true
     }
@@ -192,19 +197,20 @@ impl Replication {
     /// Makes publishes wait, at most until `patience`, for news of the routes of this site's members that seem dead.
     /// One of them may have taken the sessions of a member that left while this node was partitioned.
     fn await_greeting(&mut self, patience: Instant) {
-        let is_dead = |replica: &&ReplicaId| {
-            self.node.member_state(replica) == Some(MemberState::Dead) && !self.node.is_far(replica)
+        let is_dead = |incarnation_id: &&IncarnationId| {
+            self.node.member_state(incarnation_id) == Some(MemberState::Dead)
+                && !self.node.is_far(incarnation_id)
         };
-        for replica in self.node.replicas().filter(is_dead) {
+        for incarnation_id in self.node.replicas().filter(is_dead) {
             self.missing_routes
-                .entry(replica.clone())
+                .entry(incarnation_id.clone())
                 .or_insert(MissingRoutes { written: [u64::MAX, 0], patience });
         }
     }
 
     /// Returns whether this node has the routes of `owner` up to `sequence`, and its site-local routes as far as a
     /// HELLO has named them. Also returns `true` if `owner` is no member.
-    pub(super) fn knows_routes(&self, owner: &ReplicaId, sequence: u64) -> bool {
+    pub(super) fn knows_routes(&self, owner: &IncarnationId, sequence: u64) -> bool {
         let applied = |set| self.node.applied(set, owner).map_or(0, |head| head.seq);
         let local = self.missing_routes.get(owner).map_or(0, |routes| routes.written[1]);
         !self.node.is_member(owner) || applied(ROUTES) >= sequence && applied(LOCAL_ROUTES) >= local
@@ -282,9 +288,9 @@ impl Replication {
                 .for_each(|line| line.link.wake.notify_one());
         }
         // Only now, with their routes out of the trie, may the indexes of the ended incarnations be released for reuse.
-        for replica in &effects.gone {
-            self.missing_routes.remove(replica);
-            effects.abandoned.extend(self.handle_gone(replica, peers, &mut effects.confirmed, now));
+        for incarnation_id in &effects.gone {
+            self.missing_routes.remove(incarnation_id);
+            effects.abandoned.extend(self.handle_gone(incarnation_id, peers, &mut effects.confirmed, now));
         }
         effects.restarted = std::mem::take(&mut self.restarted);
         effects
@@ -302,24 +308,24 @@ impl Replication {
         effects.changes_topology |=
             matches!(event, Event::Member { .. } | Event::Changed { set: SITES | LINKS, .. });
         match event {
-            Event::Changed { set: SITES, replica, .. } => {
+            Event::Changed { set: SITES, replica: incarnation_id, .. } => {
                 peers.note_sites();
-                self.changed_entries.insert(replica);
+                self.changed_entries.insert(incarnation_id);
             }
-            Event::Changed { set: LINKS, replica, .. } => {
-                peers.note_site_if_new(&replica.name, None);
-                self.changed_links.insert(replica);
+            Event::Changed { set: LINKS, replica: incarnation_id, .. } => {
+                peers.note_site_if_new(&incarnation_id.name, None);
+                self.changed_links.insert(incarnation_id);
             }
-            Event::Changed { set, replica, change } => {
+            Event::Changed { set, replica: incarnation_id, change } => {
                 if set == LOCAL_ROUTES {
-                    peers.note_site_if_new(&replica.name, None);
+                    peers.note_site_if_new(&incarnation_id.name, None);
                 }
-                let Some(index) = peers.index_of(&replica) else {
-                    tracing::warn!(%replica, "too many replicas have routes, so those of this one are ignored: give nodes a --data-dir and fixed names, so that they return as the same replica");
+                let Some(index) = peers.index_of(&incarnation_id) else {
+                    tracing::warn!(replica = %incarnation_id, "too many replicas have routes, so those of this one are ignored: give nodes a --data-dir and fixed names, so that they return as the same replica");
                     return;
                 };
-                tracing::trace!(%replica, added = change.added.len(), removed = change.removed.len(), "routes change");
-                apply_to_routes(&change, &replica, index, host);
+                tracing::trace!(replica = %incarnation_id, added = change.added.len(), removed = change.removed.len(), "routes change");
+                apply_to_routes(&change, &incarnation_id, index, host);
             }
             Event::Settled { set, seq, missed } => {
                 if let RETAINED | LOCAL_RETAINED = set {
@@ -329,10 +335,11 @@ impl Replication {
                     effects.routed.push((then, missed.len()));
                 }
             }
-            Event::Member { replica, from, to } => {
+            Event::Member { replica: incarnation_id, from, to } => {
                 counters.member_transitions.with_label_values(&[state_label(to)]).inc();
-                let is_later =
-                    |other: &ReplicaId| other.name == replica.name && other.incarnation > replica.incarnation;
+                let is_later = |other: &IncarnationId| {
+                    other.name == incarnation_id.name && other.incarnation > incarnation_id.incarnation
+                };
                 let text = match from {
                     _ if to.is_none()
                         && self.node.members_in(|_| true).chain([self.node.me()]).any(is_later) =>
@@ -343,51 +350,51 @@ impl Replication {
                     None => format!("is {}", state_label(to)),
                 };
                 if to == Some(MemberState::Dead) && from.is_some_and(MemberState::is_live) {
-                    tracing::warn!(member = %replica, "the member {text}: check its machine and the network");
+                    tracing::warn!(member = %incarnation_id, "the member {text}: check its machine and the network");
                 } else {
-                    tracing::info!(member = %replica, "the member {text}");
+                    tracing::info!(member = %incarnation_id, "the member {text}");
                 }
-                let node = Some(replica.name.clone());
+                let node = Some(incarnation_id.name.clone());
                 effects.news.push(News { subject: EventSubject::Member, node, text });
                 match to {
                     Some(MemberState::Left) | None => {
-                        if !self.unseen.has_later(&replica) {
-                            let is_missing = !self.node.has_left(&replica)
+                        if !self.unseen.has_later(&incarnation_id) {
+                            let is_missing = !self.node.has_left(&incarnation_id)
                                 && self
                                     .node
                                     .replicas()
                                     .chain([self.node.me()])
-                                    .all(|it| it.name != replica.name)
-                                && context.members.published_by(&replica).is_diskless != Some(true);
+                                    .all(|it| it.name != incarnation_id.name)
+                                && context.members.published_by(&incarnation_id).is_diskless != Some(true);
                             if is_missing {
-                                self.unseen.insert(&replica)
+                                self.unseen.insert(&incarnation_id)
                             } else {
-                                self.unseen.remove(&replica.name)
+                                self.unseen.remove(&incarnation_id.name)
                             }
                         }
-                        if to.is_some() && !self.unseen.has_later(&replica) {
-                            effects.left.push(replica.name.clone());
+                        if to.is_some() && !self.unseen.has_later(&incarnation_id) {
+                            effects.left.push(incarnation_id.name.clone());
                             self.await_greeting(now + context.config.puback_timeout);
                         }
-                        effects.gone.push(replica);
+                        effects.gone.push(incarnation_id);
                     }
                     Some(state) => {
                         if state.is_live() {
-                            self.unseen.remove(&replica.name);
-                            self.handle_return(&replica, context);
+                            self.unseen.remove(&incarnation_id.name);
+                            self.handle_return(&incarnation_id, context);
                         }
                         effects.has_met |= state.is_live() && !from.is_some_and(MemberState::is_live);
-                        if let Some(peer) = peers.find(&replica.name)
-                            && peer.destination().is_none_or(|present| present == replica)
+                        if let Some(peer) = peers.find(&incarnation_id.name)
+                            && peer.destination().is_none_or(|present| present == incarnation_id)
                         {
                             peer.handle_liveness(state.is_live(), now, &mut effects.confirmed);
                         }
                     }
                 }
             }
-            Event::Diverged { set, replica } => {
+            Event::Diverged { set, replica: incarnation_id } => {
                 let set = SETS[usize::from(set.0)].name;
-                tracing::error!(%replica, set, "this node's copy of the replica's changes was wrong and is fetched again: you need not do anything, but please report this");
+                tracing::error!(replica = %incarnation_id, set, "this node's copy of the replica's changes was wrong and is fetched again: you need not do anything, but please report this");
             }
             Event::Conflict { older, newer } => {
                 tracing::error!(%older, %newer, "two nodes have one name: stop one of them, and start it under another --node");
@@ -518,9 +525,9 @@ impl Effects {
             let has_left = self.left.contains(peer.name()) || sets.has_left(peer.name());
             sets.abandon_buffer(&peer, has_left, now);
         }
-        for replica in self.gone {
-            sets.context.members.forget(&replica);
-            sets.note_ended(replica, now);
+        for incarnation_id in self.gone {
+            sets.context.members.forget(&incarnation_id);
+            sets.note_ended(incarnation_id, now);
         }
         for name in self.left {
             sets.transport.forget_member(&name);
@@ -547,25 +554,26 @@ impl Replication {
     /// is known, the peer is removed and returned. The caller must drop the peer's buffer while it holds no lock.
     fn handle_gone(
         &self,
-        replica: &ReplicaId,
+        incarnation_id: &IncarnationId,
         peers: &Peers,
         confirmed: &mut Vec<Receipt>,
         now: Instant,
     ) -> Option<Arc<Peer>> {
-        peers.release_index(replica);
+        peers.release_index(incarnation_id);
         let with_name = |other: &MemberStatus| {
-            other.replica.name == replica.name
-                && other.replica != *replica
+            other.replica.name == incarnation_id.name
+                && other.replica != *incarnation_id
                 && other.state != Some(MemberState::Left)
         };
         // This node's own entry among the peers stays: it may hold publishes for the sessions of earlier incarnations.
-        let is_kept = replica.name == self.node.me().name;
-        let has_rejoined = self.node.has_left(replica) && self.unseen.has_later(replica);
+        let is_kept = incarnation_id.name == self.node.me().name;
+        let has_rejoined = self.node.has_left(incarnation_id) && self.unseen.has_later(incarnation_id);
         let others: Vec<_> = self.node.members(now).into_iter().filter(with_name).collect();
         if is_kept || has_rejoined || !others.is_empty() {
             // End a relayed path that still leads to the ended incarnation, or publishers would wait for it.
-            if let Some(peer) =
-                peers.find(&replica.name).filter(|it| it.has_way_to(replica) && it.link().is_none())
+            if let Some(peer) = peers
+                .find(&incarnation_id.name)
+                .filter(|it| it.has_way_to(incarnation_id) && it.link().is_none())
             {
                 peer.end_route();
                 peer.handle_liveness(false, now, confirmed);
@@ -577,7 +585,7 @@ impl Replication {
             }
             return None;
         }
-        let peer = peers.remove(&replica.name)?;
+        let peer = peers.remove(&incarnation_id.name)?;
         peer.end_route();
         peer.handle_liveness(false, now, confirmed);
         // Close the link. If the node still runs, the next HELLO tells it that it was forgotten.

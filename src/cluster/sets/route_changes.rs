@@ -2,7 +2,7 @@
 
 use std::collections::HashSet;
 
-use rumormq_gossip::{Change, ReplicaId};
+use rumormq_gossip::{Change, IncarnationId};
 
 use super::interest::{filter_of, members_of};
 use crate::cluster::host::Host;
@@ -12,9 +12,14 @@ use crate::router::{PeerIndex, PeerMembers};
 /// Most routes that are added together. The router is faster with many, and these take about 1 MiB meanwhile.
 const ROUTES_AT_ONCE: usize = 16_384;
 
-/// Adds and removes the routes of `replica`, which has the index `peer`.
-pub(super) fn apply_to_routes(change: &Change, replica: &ReplicaId, peer: PeerIndex, host: &dyn Host) {
-    let identity = identity_of(replica.name.as_str());
+/// Adds and removes the routes of `incarnation_id`, which has the index `peer`.
+pub(super) fn apply_to_routes(
+    change: &Change,
+    incarnation_id: &IncarnationId,
+    peer: PeerIndex,
+    host: &dyn Host,
+) {
+    let identity = identity_of(incarnation_id.name.as_str());
     // Add routes first. A route that has a new value, or was only removed for a moment, must not be missing in between.
     let mut gone: HashSet<&[u8]> = change.removed.iter().map(|(_, element)| element.key()).collect();
     for added in change.added.chunks(ROUTES_AT_ONCE) {

@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::time::{Duration, Instant};
 
 use rumormq_gossip::{
-    Counters, Head, LinkState, MemberState, MemberStatus, NodeName, ReplicaId, SetHash, SetId,
+    Counters, Head, IncarnationId, LinkState, MemberState, MemberStatus, NodeName, SetHash, SetId,
 };
 
 use super::Sets;
@@ -18,7 +18,7 @@ use crate::thin::ThinCollect;
 #[derive(Clone, Debug)]
 pub struct ClusterStatus {
     /// This incarnation of this node.
-    pub me: ReplicaId,
+    pub me: IncarnationId,
     /// For each replicated set, the sequence number and the hash of this node's own changes.
     pub heads: Vec<(SetId, Head)>,
     /// The other members, by name and incarnation.
@@ -64,8 +64,8 @@ impl Sets {
         let mut members = node.members(now);
         for member in &mut members {
             let relay = self.context.peers.find(&member.replica.name).and_then(|peer| peer.first_hop());
-            if let Some((replica, via)) = relay
-                && replica == member.replica
+            if let Some((incarnation_id, via)) = relay
+                && incarnation_id == member.replica
             {
                 member.link = LinkState::Relayed(via);
             }
@@ -92,7 +92,7 @@ impl Sets {
         let node = self.node();
         node.members_in(MemberState::is_live)
             .chain([node.me()])
-            .map(|replica| replica.name.clone())
+            .map(|incarnation_id| incarnation_id.name.clone())
             .collect_set()
     }
 
@@ -102,13 +102,13 @@ impl Sets {
         let node = self.node();
         let me = node.me().clone();
         let not_left = |state| state != MemberState::Left;
-        let others: Vec<ReplicaId> = node.members_in(not_left).cloned().collect();
+        let others: Vec<IncarnationId> = node.members_in(not_left).cloned().collect();
         drop(node);
         let known = self.context.members.look_up(others.iter());
         let others = others.into_iter().zip(known);
         let mut addresses = BTreeMap::<_, Option<_>>::new();
-        for (replica, known) in others {
-            let address = addresses.entry(replica.name).or_default();
+        for (incarnation_id, known) in others {
+            let address = addresses.entry(incarnation_id.name).or_default();
             *address = known.and_then(|(it, _)| it.http).or(address.take());
         }
         addresses.insert(me.name, self.transport.locator.advertised().http);
@@ -125,32 +125,33 @@ impl Sets {
     /// Replication waits for `visit`, so it should filter before it copies.
     pub fn for_each_route(&self, away: bool, mut visit: impl FnMut(&str, &NodeName, Option<u32>)) {
         let node = self.node();
-        for (replica, element) in node.elements(ROUTES, away).chain(node.elements(LOCAL_ROUTES, away)) {
-            if away && node.is_visible(replica) {
+        for (incarnation_id, element) in node.elements(ROUTES, away).chain(node.elements(LOCAL_ROUTES, away))
+        {
+            if away && node.is_visible(incarnation_id) {
                 continue;
             }
             if let Ok(filter) = std::str::from_utf8(element.key()) {
-                visit(filter, &replica.name, member_count(filter, element.value()));
+                visit(filter, &incarnation_id.name, member_count(filter, element.value()));
             }
         }
     }
 
     /// Returns the incarnations that these trie indexes stand for: the live ones, and those that are down or
     /// unreachable.
-    pub fn replicas_by_presence(
+    pub fn incarnations_by_presence(
         &self,
         indices: impl IntoIterator<Item = PeerIndex>,
-    ) -> (BTreeMap<PeerIndex, ReplicaId>, BTreeMap<PeerIndex, ReplicaId>) {
-        let mut replicas: BTreeMap<PeerIndex, ReplicaId> = BTreeMap::new();
+    ) -> (BTreeMap<PeerIndex, IncarnationId>, BTreeMap<PeerIndex, IncarnationId>) {
+        let mut incarnation_ids: BTreeMap<PeerIndex, IncarnationId> = BTreeMap::new();
         for index in indices {
-            if let Entry::Vacant(place) = replicas.entry(index)
-                && let Some(replica) = self.context.peers.replica(index)
+            if let Entry::Vacant(place) = incarnation_ids.entry(index)
+                && let Some(incarnation_id) = self.context.peers.incarnation_id(index)
             {
-                place.insert(replica);
+                place.insert(incarnation_id);
             }
         }
         let node = self.node();
-        replicas.into_iter().partition(|(_, replica)| node.is_visible(replica))
+        incarnation_ids.into_iter().partition(|(_, incarnation_id)| node.is_visible(incarnation_id))
     }
 
     /// Returns whether all linked peers have applied everything that this node has written.
@@ -184,12 +185,12 @@ impl Sets {
 
     /// Returns the other members by name, each with its newest live incarnation, or `None` if it should be alive and is
     /// not. The members that were `met` include those from before this node's start, which the sets may not know.
-    pub(crate) fn askable(&self, mut met: BTreeSet<NodeName>) -> BTreeMap<NodeName, Option<ReplicaId>> {
+    pub(crate) fn askable(&self, mut met: BTreeSet<NodeName>) -> BTreeMap<NodeName, Option<IncarnationId>> {
         let snapshot = self.status(clock::now());
         for member in &snapshot.members {
             met.remove(&member.replica.name);
         }
-        let mut members: BTreeMap<NodeName, Option<ReplicaId>> =
+        let mut members: BTreeMap<NodeName, Option<IncarnationId>> =
             met.into_iter().map(|name| (name, None)).collect_map();
         for member in snapshot.members.iter().filter(|member| member.replica.name != snapshot.me.name) {
             let name = member.replica.name.clone();

@@ -5,7 +5,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Instant;
 
-use rumormq_gossip::{Incarnation, MemberState, NodeName, ReplicaId, SetId};
+use rumormq_gossip::{Incarnation, IncarnationId, MemberState, NodeName, SetId};
 
 use super::Sets;
 use super::interest::{LOCAL_ROUTES, ROUTES, SESSIONS, filter_of};
@@ -44,7 +44,7 @@ impl Sets {
         })
     }
 
-    fn starts_with_routes(&self, name: &NodeName, now: Instant) -> impl Iterator<Item = ReplicaId> {
+    fn starts_with_routes(&self, name: &NodeName, now: Instant) -> impl Iterator<Item = IncarnationId> {
         let members = self.node().members(now);
         members.into_iter().filter(move |member| member.replica.name == *name).filter_map(|member| {
             let is_linked = self.context.has_way_to(&member.replica);
@@ -65,7 +65,7 @@ impl Sets {
     /// Returns the members' routes and claims whose first transfer is under way, each with a number that falls as
     /// pieces arrive. A node that remembers its cluster leaves out other sites: it keeps their messages instead of
     /// waiting.
-    pub(crate) fn arriving_lanes(&self) -> Vec<((SetId, ReplicaId), u64)> {
+    pub(crate) fn arriving_lanes(&self) -> Vec<((SetId, IncarnationId), u64)> {
         let node = self.node();
         let awaited = node.replicas().filter(|it| self.context.config.known.is_empty() || !node.is_far(it));
         let lanes = awaited.flat_map(|it| [ROUTES, LOCAL_ROUTES, SESSIONS].map(|set| (set, it)));
@@ -82,7 +82,9 @@ impl Sets {
     pub fn unheard_members(&self) -> Vec<NodeName> {
         let mut names: Vec<NodeName> = self.unknown.lock().nodes.keys().cloned().collect();
         let node = self.node();
-        names.retain(|name| node.replicas().chain([node.me()]).all(|replica| replica.name != *name));
+        names.retain(|name| {
+            node.replicas().chain([node.me()]).all(|incarnation_id| incarnation_id.name != *name)
+        });
         names
     }
 
@@ -263,7 +265,7 @@ impl Sets {
                 continue;
             }
             self.unroute_all_to(name);
-            let is_member = self.node().replicas().any(|replica| replica.name == *name);
+            let is_member = self.node().replicas().any(|incarnation_id| incarnation_id.name == *name);
             if let Some(peer) = (!is_member).then(|| self.context.peers.remove(name)).flatten() {
                 self.abandon_buffer(&peer, has_left, now);
             }
@@ -272,6 +274,6 @@ impl Sets {
 }
 
 /// Returns the placeholder incarnation under which a node with unknown routes has its route for all topics.
-fn stand_in(name: &NodeName) -> ReplicaId {
-    ReplicaId { name: name.clone(), incarnation: Incarnation(1) }
+fn stand_in(name: &NodeName) -> IncarnationId {
+    IncarnationId { name: name.clone(), incarnation: Incarnation(1) }
 }

@@ -4,7 +4,7 @@
 use std::collections::HashMap;
 use std::time::Instant;
 
-use rumormq_gossip::ReplicaId;
+use rumormq_gossip::IncarnationId;
 
 use super::Sets;
 use super::interest::EXCLUSIVE;
@@ -12,11 +12,11 @@ use crate::machine::clock;
 
 /// The node of each claimed connection, by user and by client identifier.
 #[derive(Debug, Default)]
-pub(super) struct UserConnections(HashMap<Box<str>, HashMap<Box<str>, ReplicaId>>);
+pub(super) struct UserConnections(HashMap<Box<str>, HashMap<Box<str>, IncarnationId>>);
 
 impl UserConnections {
     /// Notes the node that has the claim with this key. Other keys of the set are ignored.
-    pub fn handle_claim(&mut self, key: &[u8], node: Option<&ReplicaId>) {
+    pub fn handle_claim(&mut self, key: &[u8], node: Option<&IncarnationId>) {
         let names = str::from_utf8(key).ok().and_then(|key| key.strip_prefix('\0')?.split_once('\0'));
         let Some((user, id)) = names else { return };
         let clients = self.0.entry(user.into()).or_default();
@@ -37,7 +37,7 @@ impl Sets {
         let Some(clients) = replication.user_connections.0.get(user).filter(|it| it.len() >= limit) else {
             return true;
         };
-        let is_live = |node: &ReplicaId| replication.node.is_visible(node);
+        let is_live = |node: &IncarnationId| replication.node.is_visible(node);
         // A client that is already connected may always reconnect, even if the limit has been lowered since.
         clients.get(id).is_some_and(is_live)
             || clients.values().filter(|node| is_live(node)).nth(limit.max(1) - 1).is_none()

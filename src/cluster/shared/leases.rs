@@ -1,7 +1,7 @@
 //! Carries messages between nodes about leases (attempts to have a queue's job done) and about idle members of groups.
 //! The broker makes all decisions.
 
-use rumormq_gossip::ReplicaId;
+use rumormq_gossip::IncarnationId;
 
 use super::SharedCopies;
 use crate::cluster::wire::forward::append_small;
@@ -14,7 +14,7 @@ impl SharedCopies {
     /// Passes those outcomes to the broker that concern queue jobs sent to workers. Other outcomes are ignored.
     pub(super) fn report_leases(
         &self,
-        from: &ReplicaId,
+        from: &IncarnationId,
         outcomes: impl IntoIterator<Item = (u64, ShareOutcome)>,
     ) {
         let of_lease = |(copy, outcome)| Some((LeaseId::of_copy(copy)?, outcome));
@@ -33,7 +33,7 @@ impl SharedCopies {
     }
 
     /// Removes the queue jobs with these leases from the stream to `node`. `leases` must be sorted.
-    pub fn revoke_leases(&self, node: &ReplicaId, leases: &[LeaseId]) {
+    pub fn revoke_leases(&self, node: &IncarnationId, leases: &[LeaseId]) {
         if let Some(peer) = self.context.peers.find(&node.name) {
             peer.stream()
                 .revoke(|copy| LeaseId::of_copy(copy).is_some_and(|it| leases.binary_search(&it).is_ok()));
@@ -41,7 +41,7 @@ impl SharedCopies {
     }
 
     /// Returns whether a node of this name is a member, reachable or not.
-    pub fn knows(&self, node: &ReplicaId) -> bool {
+    pub fn knows(&self, node: &IncarnationId) -> bool {
         self.context.peers.find(&node.name).is_some()
     }
 
@@ -57,7 +57,7 @@ impl SharedCopies {
     }
 
     /// Tells a node the load of the members that a group has on this one.
-    pub fn tell_load(&self, to: &ReplicaId, share: &SubscriptionFilter, members: MemberLoad) {
+    pub fn tell_load(&self, to: &IncarnationId, share: &SubscriptionFilter, members: MemberLoad) {
         if let Some(peer) = self.context.peers.find(&to.name) {
             peer.send(to, |out| {
                 append_small(out, kind::REBALANCE, &Rebalance { share: share.clone(), members })

@@ -7,7 +7,7 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::Instant;
 
 use parking_lot::Mutex;
-use rumormq_gossip::ReplicaId;
+use rumormq_gossip::IncarnationId;
 use tokio::sync::Notify;
 
 use super::named_backlogs::{AppendedJob, NamedBacklogs};
@@ -59,14 +59,15 @@ pub struct KeptShare {
 
 impl SharedCopies {
     pub(crate) fn new(context: Arc<ClusterContext>, sets: Arc<Sets>) -> SharedCopies {
-        let waiting = NamedBacklogs::new(context.blocks().clone(), context.config.replica.incarnation.0);
+        let waiting =
+            NamedBacklogs::new(context.blocks().clone(), context.config.incarnation_id.incarnation.0);
         let table =
             Mutex::new(Table { held: UnacknowledgedShares::default(), waiting, due: BTreeSet::new() });
         SharedCopies { context, sets, table, held_bytes: 0.into(), waiting: 0.into(), wake: Notify::new() }
     }
 
     /// Keeps a copy of a message that `holder` gets for one of its members, or adds it to its group's backlog.
-    pub fn keep(&self, mut kept: SharedMessage, holder: Option<&ReplicaId>) -> KeptShare {
+    pub fn keep(&self, mut kept: SharedMessage, holder: Option<&IncarnationId>) -> KeptShare {
         self.change(|Table { held, waiting, .. }| {
             let mut result = KeptShare::default();
             waiting.place(&mut kept);
@@ -148,7 +149,7 @@ impl SharedCopies {
     }
 
     /// Returns the incarnations that have at least this many bytes of a group's messages.
-    pub fn loads(&self, share: &SubscriptionFilter, bytes: usize) -> Vec<(ReplicaId, GroupLoad)> {
+    pub fn loads(&self, share: &SubscriptionFilter, bytes: usize) -> Vec<(IncarnationId, GroupLoad)> {
         if self.held_bytes() < bytes {
             return Vec::new();
         }
@@ -191,7 +192,7 @@ impl SharedCopies {
     }
 
     /// Handles a report of another node on the messages that it got for its members.
-    pub(crate) fn handle_share_report(&self, from: &ReplicaId, report: &ShareReport, now: Instant) {
+    pub(crate) fn handle_share_report(&self, from: &IncarnationId, report: &ShareReport, now: Instant) {
         self.report_leases(from, report.outcomes.iter().copied());
         let mut returned = Vec::new();
         self.change(|table| {
@@ -253,16 +254,16 @@ impl SharedCopies {
     /// message's origin is told that this node has it now.
     pub fn accept_token(&self, portable: PortableToken) -> DeliveryToken {
         let share = Arc::new(portable.share);
-        let Some((replica, copy)) = portable.copy else { return DeliveryToken::local(share) };
-        if replica == self.context.me() {
+        let Some((incarnation_id, copy)) = portable.copy else { return DeliveryToken::local(share) };
+        if incarnation_id == self.context.me() {
             // The message came from this node, and the session that has arrived contains it. No copy is needed.
             self.change(|table| table.held.take(copy));
-            self.report_leases(&replica, [(copy, ShareOutcome::Consumed)]);
+            self.report_leases(&incarnation_id, [(copy, ShareOutcome::Consumed)]);
             return DeliveryToken::local(share);
         }
-        match self.context.peers.find(&replica.name) {
+        match self.context.peers.find(&incarnation_id.name) {
             Some(peer) => {
-                let origin = PeerOrigin { peer, replica };
+                let origin = PeerOrigin { peer, incarnation_id };
                 origin.report(copy, ShareOutcome::Moved);
                 DeliveryToken::of_copy(share, Arc::new(origin), copy)
             }
@@ -273,7 +274,7 @@ impl SharedCopies {
     /// Returns the origins that will themselves redeliver the shared-subscription messages which they had sent to
     /// `holder`. They do so only when `holder` is gone. Origins in other sites are left out: they learn of that late,
     /// and may fail first.
-    pub fn origins_that_share_again(&self, holder: &ReplicaId) -> Vec<u64> {
+    pub fn origins_that_share_again(&self, holder: &IncarnationId) -> Vec<u64> {
         let mut origins = self.context.reachable();
         origins.push(self.context.me());
         origins.retain(|origin| !self.context.is_far(&origin.name) && self.sets.is_gone(holder));
@@ -282,7 +283,7 @@ impl SharedCopies {
 
     /// Chooses other members for messages whose node is gone.
     pub(crate) fn share_again(&self, now: Instant) {
-        let holders: Vec<ReplicaId> = self.change(|Table { held, waiting, .. }| {
+        let holders: Vec<IncarnationId> = self.change(|Table { held, waiting, .. }| {
             waiting.forget_idle(|share| held.loads(share).next().is_some());
             held.holders().cloned().collect()
         });

@@ -1,7 +1,7 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use rumormq_gossip::{Incarnation, NodeName, ReplicaId};
+use rumormq_gossip::{Incarnation, IncarnationId, NodeName};
 
 use super::unacknowledged_shares::{GroupLoad, UnacknowledgedShares};
 use crate::backlog::{Blocks, Budget, Entry, Run};
@@ -12,8 +12,8 @@ use crate::topic::{SubscriptionFilter, Topic};
 
 use super::*;
 
-fn replica(name: &str) -> ReplicaId {
-    ReplicaId { name: NodeName::parse(name).expect("a name"), incarnation: Incarnation(1) }
+fn incarnation_id(name: &str) -> IncarnationId {
+    IncarnationId { name: NodeName::parse(name).expect("a name"), incarnation: Incarnation(1) }
 }
 
 fn share() -> Arc<SubscriptionFilter> {
@@ -33,7 +33,7 @@ fn number(entry: &GroupEntry) -> u32 {
 
 #[test]
 fn a_copy_is_kept_until_its_holder_reports_on_it() {
-    let (a, b, mut held) = (replica("a@h"), replica("b@h"), UnacknowledgedShares::default());
+    let (a, b, mut held) = (incarnation_id("a@h"), incarnation_id("b@h"), UnacknowledgedShares::default());
     let copies = [1, 2, 3, 4].map(|number| held.keep(kept(number), &a));
     assert!(held.handle_report(&a, copies[0], ShareOutcome::Consumed).is_some());
     assert!(held.handle_report(&b, copies[1], ShareOutcome::Returned).is_none(), "not its to say");
@@ -52,7 +52,7 @@ fn a_copy_is_kept_until_its_holder_reports_on_it() {
 
 #[test]
 fn the_oldest_copies_are_dropped_and_never_the_newest() {
-    let (a, b, mut held) = (replica("a@h"), replica("b@h"), UnacknowledgedShares::default());
+    let (a, b, mut held) = (incarnation_id("a@h"), incarnation_id("b@h"), UnacknowledgedShares::default());
     let copies = [held.keep(kept(1), &b), held.keep(kept(2), &a), held.keep(kept(3), &b)];
     assert!(held.drop_oldest() && held.take(copies[0]).is_none());
     assert!(held.drop_oldest() && !held.drop_oldest());
@@ -61,7 +61,7 @@ fn the_oldest_copies_are_dropped_and_never_the_newest() {
 
 #[test]
 fn a_message_without_a_copy_is_lost_unless_a_member_acknowledges_it() {
-    let (a, b, mut held) = (replica("a@h"), replica("b@h"), UnacknowledgedShares::default());
+    let (a, b, mut held) = (incarnation_id("a@h"), incarnation_id("b@h"), UnacknowledgedShares::default());
     let copies = [1, 2, 3, 4, 5].map(|number| held.keep(kept(number), &a));
     while held.drop_oldest() {}
     for (holder, copy, outcome, lost) in [

@@ -4,7 +4,7 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use rumormq_gossip::ReplicaId;
+use rumormq_gossip::IncarnationId;
 
 use crate::backlog::Entry;
 use crate::cluster::host::SharedMessage;
@@ -15,7 +15,7 @@ use crate::topic::SubscriptionFilter;
 /// order.
 #[derive(Debug, Default)]
 pub struct UnacknowledgedShares {
-    held: BTreeMap<ReplicaId, Held>,
+    held: BTreeMap<IncarnationId, Held>,
     last_copy: u64,
     bytes: usize,
     /// The messages that need another member, and whose copies were dropped.
@@ -45,7 +45,7 @@ pub struct GroupLoad {
 
 impl UnacknowledgedShares {
     /// Keeps a copy of a message that `holder` gets. Returns the number of the copy.
-    pub fn keep(&mut self, kept: SharedMessage, holder: &ReplicaId) -> u64 {
+    pub fn keep(&mut self, kept: SharedMessage, holder: &IncarnationId) -> u64 {
         self.last_copy += 1;
         self.insert(holder, self.last_copy, kept);
         self.last_copy
@@ -55,7 +55,7 @@ impl UnacknowledgedShares {
     /// is none, or the message has only moved to `holder`.
     pub fn handle_report(
         &mut self,
-        holder: &ReplicaId,
+        holder: &IncarnationId,
         copy: u64,
         outcome: ShareOutcome,
     ) -> Option<SharedMessage> {
@@ -93,12 +93,12 @@ impl UnacknowledgedShares {
     }
 
     /// Takes the copies of messages that never reached this holder.
-    pub fn take_copies(&mut self, holder: &ReplicaId, copies: &[u64]) -> Vec<SharedMessage> {
+    pub fn take_copies(&mut self, holder: &IncarnationId, copies: &[u64]) -> Vec<SharedMessage> {
         copies.iter().filter_map(|copy| self.handle_report(holder, *copy, ShareOutcome::Returned)).collect()
     }
 
     /// Takes the copies of all messages that this holder has, by number.
-    pub fn take_held(&mut self, holder: &ReplicaId) -> BTreeMap<u64, SharedMessage> {
+    pub fn take_held(&mut self, holder: &IncarnationId) -> BTreeMap<u64, SharedMessage> {
         let Held { copies: taken, uncopied, .. } = self.held.remove(holder).unwrap_or_default();
         self.lost.extend(uncopied.into_values());
         self.bytes -= taken.values().map(|kept| kept.entry.size()).sum::<usize>();
@@ -127,7 +127,7 @@ impl UnacknowledgedShares {
     }
 
     /// Returns the incarnations that have messages.
-    pub fn holders(&self) -> impl Iterator<Item = &ReplicaId> {
+    pub fn holders(&self) -> impl Iterator<Item = &IncarnationId> {
         self.held.keys()
     }
 
@@ -135,7 +135,7 @@ impl UnacknowledgedShares {
     pub fn loads<'a>(
         &'a self,
         share: &'a SubscriptionFilter,
-    ) -> impl Iterator<Item = (&'a ReplicaId, GroupLoad)> {
+    ) -> impl Iterator<Item = (&'a IncarnationId, GroupLoad)> {
         self.held.iter().filter_map(move |(holder, held)| Some((holder, *held.loads.get(share)?)))
     }
 
@@ -149,7 +149,7 @@ impl UnacknowledgedShares {
         self.bytes
     }
 
-    fn insert(&mut self, holder: &ReplicaId, copy: u64, kept: SharedMessage) {
+    fn insert(&mut self, holder: &IncarnationId, copy: u64, kept: SharedMessage) {
         self.bytes += kept.entry.size();
         match self.held.get_mut(holder) {
             Some(held) => held.insert(copy, kept),

@@ -4,14 +4,14 @@
 use std::collections::BTreeMap;
 use std::net::SocketAddr;
 
-use rumormq_gossip::ReplicaId;
+use rumormq_gossip::IncarnationId;
 use serde::{Deserialize, Serialize};
 
 use super::config::{SiteGreeting, SiteName};
 use crate::thin::ThinCollect;
 
 /// The facts that each incarnation has published for other sites: its site, its WAN links and the members that it sees.
-pub type Directory = BTreeMap<ReplicaId, NodeEntry>;
+pub type Directory = BTreeMap<IncarnationId, NodeEntry>;
 
 /// The facts that other sites know of a node.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -20,9 +20,9 @@ pub struct NodeEntry {
     /// The keys and values that the node gossips within its site, except for its progress in the replicated sets.
     pub announced: BTreeMap<String, String>,
     /// The node's WAN links, by the node at the other end.
-    pub lines: BTreeMap<ReplicaId, LineEntry>,
+    pub lines: BTreeMap<IncarnationId, LineEntry>,
     /// The states of the other members of the node's site. Only a node with a WAN link lists them.
-    pub sees: BTreeMap<ReplicaId, Seen>,
+    pub sees: BTreeMap<IncarnationId, Seen>,
 }
 
 /// A node's site and address.
@@ -60,8 +60,8 @@ pub enum Seen {
 enum Key {
     Placement,
     Announced(String),
-    Line(ReplicaId),
-    Sees(ReplicaId),
+    Line(IncarnationId),
+    Sees(IncarnationId),
 }
 
 impl Seen {

@@ -1,13 +1,16 @@
 use std::time::{Duration, Instant};
 
-use rumormq_gossip::{Incarnation, NodeName, ReplicaId};
+use rumormq_gossip::{Incarnation, IncarnationId, NodeName};
 
 use super::dialing::{DialTarget, SiteDialer};
 use super::directory::{Directory, LineEntry, NodeEntry, Placement, Seen};
 use super::topology::far_members;
 
-fn node(site: usize, number: usize) -> ReplicaId {
-    ReplicaId { name: NodeName::parse(&format!("s{site}n{number}@h")).unwrap(), incarnation: Incarnation(1) }
+fn node(site: usize, number: usize) -> IncarnationId {
+    IncarnationId {
+        name: NodeName::parse(&format!("s{site}n{number}@h")).unwrap(),
+        incarnation: Incarnation(1),
+    }
 }
 
 /// Returns sites of this size. The first node of each has a WAN link of 100 ms to the first of the next.

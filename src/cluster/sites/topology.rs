@@ -8,7 +8,7 @@ use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::time::Duration;
 
-use rumormq_gossip::{NodeName, ReplicaId};
+use rumormq_gossip::{IncarnationId, NodeName};
 
 use super::config::SiteName;
 use super::directory::{Directory, LineEntry, NodeEntry, Seen};
@@ -18,8 +18,8 @@ use crate::thin::{ThinCollect, ThinSort};
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Route {
     /// The node of this site that has the first WAN link of the path. `far_end` is the other end of that link.
-    pub holder: ReplicaId,
-    pub far_end: ReplicaId,
+    pub holder: IncarnationId,
+    pub far_end: IncarnationId,
     /// A hash that changes when any WAN link on the path is replaced.
     pub path: u64,
     pub round_trip: Duration,
@@ -39,8 +39,8 @@ pub struct FarMember {
 pub fn far_members<'a>(
     directory: &'a Directory,
     site: &SiteName,
-    near: impl Iterator<Item = &'a ReplicaId>,
-) -> BTreeMap<ReplicaId, FarMember> {
+    near: impl Iterator<Item = &'a IncarnationId>,
+) -> BTreeMap<IncarnationId, FarMember> {
     let others = directory.iter().filter(|(_, entry)| entry.placement.site != *site);
     let unreached = |site: &SiteName| FarMember { site: site.clone(), seen: None, route: None };
     let mut members: BTreeMap<_, _> =
@@ -60,16 +60,17 @@ pub fn far_members<'a>(
         route.round_trip += Duration::from_millis(line.round_trip_ms.into());
         reached_sites.insert(&entry.placement.site);
         let mut holders = Vec::new();
-        for (replica, seen) in
-            entry.sees.iter().map(|(replica, seen)| (replica, *seen)).chain([(end, Seen::Live)])
+        for (incarnation_id, seen) in
+            entry.sees.iter().map(|(incarnation_id, seen)| (incarnation_id, *seen)).chain([(end, Seen::Live)])
         {
-            if directory.get(replica).is_some_and(|it| it.placement.site != entry.placement.site) {
+            if directory.get(incarnation_id).is_some_and(|it| it.placement.site != entry.placement.site) {
                 continue;
             }
-            let member = members.entry(replica.clone()).or_insert_with(|| unreached(&entry.placement.site));
+            let member =
+                members.entry(incarnation_id.clone()).or_insert_with(|| unreached(&entry.placement.site));
             if member.route.is_none() {
                 (member.seen, member.route) = (Some(seen), seen.is_there().then(|| route.clone()));
-                holders.extend(seen.is_there().then_some(replica));
+                holders.extend(seen.is_there().then_some(incarnation_id));
             }
         }
         next.extend(
@@ -86,8 +87,8 @@ pub fn far_members<'a>(
 /// Returns the WAN links of these nodes that both ends report, the latest first.
 pub fn lines_of<'a>(
     directory: &'a Directory,
-    holders: impl Iterator<Item = &'a ReplicaId>,
-) -> Vec<(&'a ReplicaId, &'a ReplicaId, LineEntry)> {
+    holders: impl Iterator<Item = &'a IncarnationId>,
+) -> Vec<(&'a IncarnationId, &'a IncarnationId, LineEntry)> {
     let mut lines = Vec::new();
     for (holder, entry) in holders.filter_map(|holder| directory.get_key_value(holder)) {
         // The identifiers are not compared: the two ends may briefly report different WAN links while one replaces
@@ -105,12 +106,12 @@ pub fn lines_of<'a>(
 /// to a node of that site which reaches `end`.
 pub fn is_replaced<'a>(
     directory: &'a Directory,
-    near: impl Iterator<Item = &'a ReplicaId>,
-    end: &ReplicaId,
+    near: impl Iterator<Item = &'a IncarnationId>,
+    end: &IncarnationId,
     id: u64,
 ) -> bool {
-    let is_beside = |other: &ReplicaId| {
-        let sees = |one: &ReplicaId, other: &ReplicaId| {
+    let is_beside = |other: &IncarnationId| {
+        let sees = |one: &IncarnationId, other: &IncarnationId| {
             directory.get(one).and_then(|it| it.sees.get(other)) == Some(&Seen::Live)
         };
         other.name == end.name || sees(other, end) && sees(end, other)
@@ -119,9 +120,18 @@ pub fn is_replaced<'a>(
 }
 
 /// Returns the incarnations whose changes to the replicated sets reach `end` without its WAN link to `me`.
-pub fn reached_otherwise(directory: &Directory, me: &ReplicaId, end: &ReplicaId) -> BTreeSet<ReplicaId> {
+pub fn reached_otherwise(
+    directory: &Directory,
+    me: &IncarnationId,
+    end: &IncarnationId,
+) -> BTreeSet<IncarnationId> {
     let Some(entry) = directory.get(end) else { return BTreeSet::new() };
-    let near = entry.sees.iter().filter(|(_, seen)| seen.is_there()).map(|(replica, _)| replica).chain([end]);
+    let near = entry
+        .sees
+        .iter()
+        .filter(|(_, seen)| seen.is_there())
+        .map(|(incarnation_id, _)| incarnation_id)
+        .chain([end]);
     let far = far_members(directory, &entry.placement.site, near.clone());
     let own_site = directory.get(me).map(|entry| &entry.placement.site);
     // Members of this site never count: a second WAN link between the two sites is being replaced, and may lose
@@ -131,7 +141,7 @@ pub fn reached_otherwise(directory: &Directory, me: &ReplicaId, end: &ReplicaId)
     };
     far.into_iter()
         .filter(|(_, member)| goes_around(member))
-        .map(|(replica, _)| replica)
+        .map(|(incarnation_id, _)| incarnation_id)
         .chain(near.cloned())
         .collect_set()
 }
@@ -140,15 +150,15 @@ pub fn reached_otherwise(directory: &Directory, me: &ReplicaId, end: &ReplicaId)
 /// the members of all sites that can be reached.
 pub fn kept_apart<'a>(
     directory: &'a Directory,
-    reached: impl Iterator<Item = &'a ReplicaId>,
+    reached: impl Iterator<Item = &'a IncarnationId>,
 ) -> BTreeMap<SiteName, BTreeSet<NodeName>> {
-    let mut holders: BTreeMap<&SiteName, BTreeMap<&ReplicaId, &NodeEntry>> = BTreeMap::new();
+    let mut holders: BTreeMap<&SiteName, BTreeMap<&IncarnationId, &NodeEntry>> = BTreeMap::new();
     let ends = lines_of(directory, reached).into_iter().flat_map(|(holder, end, _)| [holder, end]);
     for (holder, entry) in ends.filter_map(|end| directory.get_key_value(end)) {
         holders.entry(&entry.placement.site).or_default().insert(holder, entry);
     }
     let sees =
-        |entry: &NodeEntry, other: &ReplicaId| entry.sees.get(other).is_some_and(|seen| seen.is_there());
+        |entry: &NodeEntry, other: &IncarnationId| entry.sees.get(other).is_some_and(|seen| seen.is_there());
     let mut apart: BTreeMap<SiteName, BTreeSet<NodeName>> = BTreeMap::new();
     for (site, holders) in holders {
         for (one, entry) in &holders {

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 
 use parking_lot::Mutex;
-use rumormq_gossip::{Incarnation, ReplicaId};
+use rumormq_gossip::{Incarnation, IncarnationId};
 
 use crate::cluster::wire::forward::{ForwardAck, ForwardSkip};
 use crate::cluster::wire::origin_of;
@@ -209,7 +209,7 @@ impl HighWater {
 /// All streams to this node, by origin.
 #[derive(Debug, Default)]
 pub struct InboundStreams {
-    streams: Mutex<BTreeMap<ReplicaId, Received>>,
+    streams: Mutex<BTreeMap<IncarnationId, Received>>,
     /// Whether sessions are stored. Then origins keep forwards until they are stored.
     are_stored: AtomicBool,
     /// Whether origins keep all forwards, see [`InboundStreams::hold`].
@@ -224,7 +224,7 @@ pub struct InboundStreams {
 impl InboundStreams {
     /// Notes that sessions are stored from now on. The streams continue after `positions`, which the node had reached
     /// before it was restarted.
-    pub fn begin_storing(&self, positions: impl Iterator<Item = (ReplicaId, StreamPosition)>) {
+    pub fn begin_storing(&self, positions: impl Iterator<Item = (IncarnationId, StreamPosition)>) {
         self.are_stored.store(true, Ordering::Release);
         let high_water = |position: StreamPosition| HighWater {
             sequence: position.sequence,
@@ -263,11 +263,11 @@ impl InboundStreams {
 
     /// Records which members were reachable when this node finished recovering from its restart. An older origin that
     /// is not among them may later bring both a replica of an earlier incarnation and the messages for it.
-    pub fn note_settled(&self, me: &ReplicaId, members: BTreeSet<u64>) {
+    pub fn note_settled(&self, me: &IncarnationId, members: BTreeSet<u64>) {
         *self.settled_with.lock() = Some((me.incarnation, members));
     }
 
-    fn was_out_of_reach(&self, origin: &ReplicaId) -> bool {
+    fn was_out_of_reach(&self, origin: &IncarnationId) -> bool {
         let settled_with = self.settled_with.lock();
         settled_with
             .as_ref()
@@ -294,7 +294,7 @@ impl InboundStreams {
     }
 
     /// Returns the stream of `origin`.
-    pub fn stream(&self, origin: &ReplicaId) -> Received {
+    pub fn stream(&self, origin: &IncarnationId) -> Received {
         let new = || {
             let stored = self.are_stored.load(Ordering::Acquire).then_some(0);
             let held = (self.are_held() || self.needed.lock().contains(&origin_of(origin))).then_some(0);
@@ -305,17 +305,17 @@ impl InboundStreams {
     }
 
     /// Returns all streams.
-    pub fn all(&self) -> Vec<(ReplicaId, Received)> {
+    pub fn all(&self) -> Vec<(IncarnationId, Received)> {
         self.streams.lock().iter().map(|(origin, received)| (origin.clone(), received.clone())).collect()
     }
 
     /// Returns the stream of `origin`, if it has one.
-    pub fn find(&self, origin: &ReplicaId) -> Option<Received> {
+    pub fn find(&self, origin: &IncarnationId) -> Option<Received> {
         self.streams.lock().get(origin).cloned()
     }
 
     /// Returns the last forward received of each stream, for HELLO.
-    pub fn received(&self) -> BTreeMap<ReplicaId, u64> {
+    pub fn received(&self) -> BTreeMap<IncarnationId, u64> {
         self.streams
             .lock()
             .iter()
@@ -324,8 +324,8 @@ impl InboundStreams {
     }
 
     /// Forgets the oldest streams of origins that have ended, if there are too many.
-    pub fn forget_ended(&self, is_present: impl Fn(&ReplicaId) -> bool) {
-        let mut ended: Vec<ReplicaId> = self.streams.lock().keys().cloned().collect();
+    pub fn forget_ended(&self, is_present: impl Fn(&IncarnationId) -> bool) {
+        let mut ended: Vec<IncarnationId> = self.streams.lock().keys().cloned().collect();
         ended.retain(|origin| !is_present(origin));
         ended.thin_sort_by_key(|origin| std::cmp::Reverse(origin.incarnation));
         for origin in ended.iter().skip(ENDED_MAX) {

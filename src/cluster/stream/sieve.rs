@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use rumormq_gossip::ReplicaId;
+use rumormq_gossip::IncarnationId;
 
 use crate::cluster::host::Host;
 use crate::router::PeerIndex;
@@ -16,17 +16,17 @@ pub enum Sieve {
     /// Nothing is sent until the destination's routes are known.
     Closed,
     /// Only the forwards that match the routes of this incarnation of the destination are sent.
-    Open(ReplicaId, PeerIndex, Arc<dyn Host>),
+    Open(IncarnationId, PeerIndex, Arc<dyn Host>),
 }
 
 impl Sieve {
     /// Returns whether nothing may be sent to this incarnation.
     #[inline]
-    pub fn is_closed_for(&self, to: Option<&ReplicaId>) -> bool {
+    pub fn is_closed_for(&self, to: Option<&IncarnationId>) -> bool {
         match self {
             Sieve::Off => false,
             Sieve::Closed => true,
-            Sieve::Open(replica, ..) => to != Some(replica),
+            Sieve::Open(incarnation_id, ..) => to != Some(incarnation_id),
         }
     }
 

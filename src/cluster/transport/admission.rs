@@ -4,7 +4,7 @@ use std::net::SocketAddr;
 use std::sync::atomic::Ordering;
 use std::time::{Duration, Instant};
 
-use rumormq_gossip::{Digest, ReplicaId};
+use rumormq_gossip::{Digest, IncarnationId};
 
 use super::ClusterTransport;
 use super::handshakes::Handshakes;
@@ -24,15 +24,15 @@ impl ClusterTransport {
     pub(crate) fn check_name(
         &self,
         gossip: &Digest,
-        me: &ReplicaId,
+        me: &IncarnationId,
         handshake: Duration,
         now: Instant,
     ) -> Result<(), LinkError> {
         const ASK_AGAIN_AFTER: Duration = Duration::from_millis(2500);
         // The peer may list this process itself: on a link that was dialled at the same time, or on one from before
         // this node took a later incarnation number.
-        let own = [me.incarnation, self.context.config.replica.incarnation];
-        let is_other = |peer: &&ReplicaId| peer.name == me.name && !own.contains(&peer.incarnation);
+        let own = [me.incarnation, self.context.config.incarnation_id.incarnation];
+        let is_other = |peer: &&IncarnationId| peer.name == me.name && !own.contains(&peer.incarnation);
         let Some(holder) = gossip.links.iter().map(|link| &link.peer).find(is_other) else { return Ok(()) };
         if self.is_ready() {
             self.note_second_start(holder, now);
@@ -46,7 +46,7 @@ impl ClusterTransport {
     }
 
     /// Notes that the incarnation `start` seems to run at the same time as another node with the same name.
-    pub(crate) fn note_second_start(&self, start: &ReplicaId, now: Instant) {
+    pub(crate) fn note_second_start(&self, start: &IncarnationId, now: Instant) {
         self.refusal_log.note(Conflict::SameName, start.to_string(), now);
     }
 

@@ -92,9 +92,12 @@ impl ClusterTransport {
         }
         while let Ok(Some(answer)) = timeout_at((began + patience).into(), questions.join_next()).await {
             let Ok(Some(hello)) = answer else { continue };
-            time.handle_reading(&hello.replica.name, hello.clock_reading(), clock::since(began));
+            time.handle_reading(&hello.incarnation_id.name, hello.clock_reading(), clock::since(began));
             time.decide(1 + known.len());
-            starts.extend((!self.context.is_far(&hello.replica.name)).then_some(hello.replica.incarnation.0));
+            starts.extend(
+                (!self.context.is_far(&hello.incarnation_id.name))
+                    .then_some(hello.incarnation_id.incarnation.0),
+            );
             // Stop waiting once the time is confirmed and, if needed, a member is found that ran throughout the
             // downtime.
             if time.is_confirmed() && (!needs_witness || starts.iter().any(|it| *it <= last_ms)) {

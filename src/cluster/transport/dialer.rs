@@ -10,7 +10,7 @@ use std::time::{Duration, Instant};
 use parking_lot::Mutex;
 use rumormq_gossip::chitchat::Spell;
 use rumormq_gossip::probe::Health;
-use rumormq_gossip::{MemberState, Node, NodeName, ReplicaId};
+use rumormq_gossip::{IncarnationId, MemberState, Node, NodeName};
 
 use super::ClusterTransport;
 use crate::cluster::membership::Link;
@@ -228,25 +228,26 @@ impl ClusterTransport {
         let mut members = BTreeMap::from_iter(found.into_iter().map(|name| (name, stranger)));
         let me = self.context.me();
         let addresses = self.context.members.addresses();
-        for (replica, address, beats) in addresses {
-            let vouched = node.vouches_for(&replica, now);
-            let target = match node.member_state(&replica) {
-                _ if replica.name == me.name || node.has_left(&replica) => None,
-                _ if node.is_far(&replica) || self.context.is_far(&replica.name) => None,
+        for (incarnation_id, address, beats) in addresses {
+            let vouched = node.vouches_for(&incarnation_id, now);
+            let target = match node.member_state(&incarnation_id) {
+                _ if incarnation_id.name == me.name || node.has_left(&incarnation_id) => None,
+                _ if node.is_far(&incarnation_id) || self.context.is_far(&incarnation_id.name) => None,
                 Some(MemberState::Stopped | MemberState::Left) => None,
                 // In a large cluster, a live member is dialled only if it is an assigned neighbour or gets publishes.
                 // Every node dials dead members, because any link brings them back.
                 Some(MemberState::Alive | MemberState::Suspect)
-                    if !node.wants_link(&replica.name) && !self.demand.is_for(&replica.name) =>
+                    if !node.wants_link(&incarnation_id.name)
+                        && !self.demand.is_for(&incarnation_id.name) =>
                 {
                     None
                 }
-                _ => self.member_target(&replica, address, beats, vouched, now),
+                _ => self.member_target(&incarnation_id, address, beats, vouched, now),
             };
             // The newest incarnation of a name comes last, so its result wins.
             match target {
-                Some(target) => members.insert(replica.name.clone(), target),
-                None => members.remove(&replica.name),
+                Some(target) => members.insert(incarnation_id.name.clone(), target),
+                None => members.remove(&incarnation_id.name),
             };
         }
         members
@@ -269,18 +270,20 @@ impl ClusterTransport {
 
     fn member_target(
         &self,
-        replica: &ReplicaId,
+        incarnation_id: &IncarnationId,
         address: SocketAddr,
         beats: bool,
         vouched: bool,
         now: Instant,
     ) -> Option<MemberTarget> {
         let address = Some(address);
-        let has_moved = self.locator.book().changed(&replica.name).is_some_and(|at| now < at + MOVE_LASTS);
+        let has_moved =
+            self.locator.book().changed(&incarnation_id.name).is_some_and(|at| now < at + MOVE_LASTS);
         let spell = self
-            .heard(replica, now)
+            .heard(incarnation_id, now)
             .filter(|spell| now.saturating_duration_since(spell.last) < DATAGRAM_SPEAKS);
-        let (me, peer) = (&self.context.config.replica.name, self.context.peers.find(&replica.name));
+        let (me, peer) =
+            (&self.context.config.incarnation_id.name, self.context.peers.find(&incarnation_id.name));
         let link = peer.as_ref().and_then(|peer| peer.link());
         let best = peer.as_ref().map_or(Transport::Tcp, |peer| peer.gauge.lock().best_transport());
         let network = link.as_ref().map_or_else(|| self.conditions(), |link| link.pings.lock().network);
@@ -290,7 +293,7 @@ impl ClusterTransport {
         // If only UDP has stopped working, a link over TCP must be there before the member is taken for dead.
         let may_lack_udp = |link: &Link| {
             link.transport == Transport::Quic
-                && self.health(replica).is_some_and(|health| health != Health::Alive)
+                && self.health(incarnation_id).is_some_and(|health| health != Health::Alive)
                 && now > link.heard() + COURTESY + 4 * network.delay
         };
         let needs_link = |link: &Link| {
@@ -302,7 +305,7 @@ impl ClusterTransport {
                 })
         };
         let held = link.as_ref().is_some_and(|link| link.dialled_by == *me);
-        let courtesy = if *me > replica.name && !(held && link.as_deref().is_some_and(may_lack_udp)) {
+        let courtesy = if *me > incarnation_id.name && !(held && link.as_deref().is_some_and(may_lack_udp)) {
             COURTESY + (8 * network.pause()).min(16 * COURTESY)
         } else {
             Duration::ZERO
@@ -328,7 +331,9 @@ impl ClusterTransport {
             _ if has_moved => (Urgency::Live, self.seed_plan()),
             // A member that is reached through relays is dialled rarely. An answered probe will show when a link may
             // work again.
-            None if beats && self.context.path_to(replica).is_some() => (Urgency::Reached, DialPlan::Tcp),
+            None if beats && self.context.path_to(incarnation_id).is_some() => {
+                (Urgency::Reached, DialPlan::Tcp)
+            }
             _ if beats || vouched => (Urgency::Live, self.seed_plan()),
             _ => (Urgency::Dead, DialPlan::Tcp),
         };

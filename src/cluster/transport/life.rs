@@ -8,7 +8,7 @@ use std::time::{Duration, Instant};
 
 use parking_lot::Mutex;
 use rumormq_gossip::chitchat::{Datagrams, Links, Membership, MembershipConfig, StartError};
-use rumormq_gossip::{LinkState, MemberState, MemberStatus, Node, ReplicaId, SetId};
+use rumormq_gossip::{IncarnationId, LinkState, MemberState, MemberStatus, Node, SetId};
 use tokio::sync::watch;
 use tokio::task::AbortHandle;
 
@@ -52,7 +52,7 @@ pub(super) struct Life {
 )]
 pub struct NameTaken {
     /// The node that has the name.
-    pub holder: ReplicaId,
+    pub holder: IncarnationId,
     /// The address of the node that has reported the conflict: the node with the same name, or one of its peers.
     pub address: SocketAddr,
 }
@@ -166,7 +166,12 @@ impl ClusterTransport {
         };
         let has_met_sites = || {
             !node.awaits_line_greeting()
-                && self.context.sites.lines().iter().all(|line| self.context.is_reachable(&line.link.replica))
+                && self
+                    .context
+                    .sites
+                    .lines()
+                    .iter()
+                    .all(|line| self.context.is_reachable(&line.link.incarnation_id))
         };
         let met_all = || {
             let vouched = |member: &MemberStatus| node.vouches_for(&member.replica, now);
@@ -233,7 +238,7 @@ impl ClusterTransport {
     /// Another node has this name.
     pub async fn ready(
         &self,
-        arriving: impl Fn() -> Vec<((SetId, ReplicaId), u64)>,
+        arriving: impl Fn() -> Vec<((SetId, IncarnationId), u64)>,
     ) -> Result<(), NameTaken> {
         let mut ready = self.life.ready.subscribe();
         let joined = async {
@@ -305,8 +310,8 @@ impl ClusterTransport {
         for peer in self.context.peers.all() {
             // Nodes of other sites get no GOODBYE. They learn of the stop from the replicated sets, after this node's
             // last changes.
-            if let Some(replica) = peer.destination().filter(|_| !peer.is_far()) {
-                peer.send(&replica, |out| {
+            if let Some(incarnation_id) = peer.destination().filter(|_| !peer.is_far()) {
+                peer.send(&incarnation_id, |out| {
                     let _ = frame::append(out, kind::GOODBYE, true, |_| ());
                 });
             }

@@ -73,9 +73,9 @@ impl ClusterTransport {
         for peer in others {
             let Some(link) = peer.link() else { continue };
             let in_use = self.demand.is_for(peer.name());
-            node.use_link(&link.replica, in_use);
-            if !in_use && peer.is_drained() && node.is_spare(&link.replica, now) {
-                tracing::debug!(peer = %link.replica, "link closed because it is not needed");
+            node.use_link(&link.incarnation_id, in_use);
+            if !in_use && peer.is_drained() && node.is_spare(&link.incarnation_id, now) {
+                tracing::debug!(peer = %link.incarnation_id, "link closed because it is not needed");
                 link.closed.notify_one();
             }
         }

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use std::time::Instant;
 
 use parking_lot::{Mutex, MutexGuard};
-use rumormq_gossip::ReplicaId;
+use rumormq_gossip::IncarnationId;
 use rumormq_gossip::chitchat::{Datagrams, Observation};
 
 use crate::cluster::addresses::{
@@ -89,14 +89,15 @@ impl Locator {
         };
         let source = || hello.listens_at.iter().copied().find(is_source);
         if let Some(address) = dialled.then_some(remote).or_else(source) {
-            self.book().handle_link(&hello.replica, address, &hello.listens_at);
+            self.book().handle_link(&hello.incarnation_id, address, &hello.listens_at);
         }
     }
 
     /// Redirects gossip to the current addresses of the members, and forgets former members. Called periodically.
     pub(crate) fn redirect_gossip(&self) {
         let (members, mut book) = (self.context.members.addresses(), self.book());
-        let names: BTreeSet<_> = members.iter().map(|(replica, ..)| &replica.name).collect_set();
+        let names: BTreeSet<_> =
+            members.iter().map(|(incarnation_id, ..)| &incarnation_id.name).collect_set();
         book.retain(|name| names.contains(name));
         self.redirections
             .replace(members.iter().map(|(it, at, _)| (*at, book.gossip_addresses(&it.name, *at))));
@@ -109,7 +110,7 @@ impl Locator {
     }
 
     /// Returns the address from which membership gossip sees the datagrams of a member come.
-    pub(super) fn sender(&self, member: &ReplicaId) -> Option<SocketAddr> {
+    pub(super) fn sender(&self, member: &IncarnationId) -> Option<SocketAddr> {
         let advertised = self.context.members.address_of(member)?;
         let first = *self.book().gossip_addresses(&member.name, advertised).first()?;
         Some(self.redirections.sender(first))
@@ -120,7 +121,7 @@ impl Locator {
     /// that the operator has configured.
     pub(super) fn to_remember(
         &self,
-        member: &ReplicaId,
+        member: &IncarnationId,
         advertised: String,
         worked: Option<SocketAddr>,
     ) -> String {

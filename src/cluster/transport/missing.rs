@@ -18,7 +18,7 @@ const TRIED_WITHIN: Duration = Duration::from_secs(15);
 impl ClusterTransport {
     /// Notes a complete handshake with a member, even if another link to it is preferred.
     pub(crate) fn note_handshake(&self, hello: &Hello, remote: SocketAddr, dialled: bool) {
-        let name = &hello.replica.name;
+        let name = &hello.incarnation_id.name;
         self.known_peers.lock().note_link(name, dialled.then_some(remote));
         self.refusal_log.forget(&remote.ip().to_string());
         let mut book = self.locator.book();

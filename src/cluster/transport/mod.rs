@@ -27,7 +27,7 @@ use std::time::Instant;
 use parking_lot::{Mutex, RwLock};
 use rumormq_gossip::chitchat::{GossipCounters, Membership};
 use rumormq_gossip::seal::ClusterKeys;
-use rumormq_gossip::{NodeName, ReplicaId};
+use rumormq_gossip::{IncarnationId, NodeName};
 use tokio::sync::Notify;
 
 use crate::cluster::addresses::MDNS_SEED;
@@ -193,18 +193,18 @@ impl ClusterTransport {
 
     /// Remembers members that are down or unreachable and that this node has never met, so that its next incarnation
     /// waits for them too.
-    pub(super) fn note_absent(&self, absent: &[&ReplicaId], now: Instant) {
+    pub(super) fn note_absent(&self, absent: &[&IncarnationId], now: Instant) {
         let addresses = self.context.members.look_up(absent.iter().copied());
         let mut known_peers = self.known_peers.lock();
-        for (replica, (addresses, _)) in
+        for (incarnation_id, (addresses, _)) in
             absent.iter().zip(addresses).filter_map(|(it, known)| Some((it, known?)))
         {
-            if !known_peers.contains(&replica.name) {
-                known_peers.note(&replica.name, &addresses.cluster, now, clock::cluster_ms());
+            if !known_peers.contains(&incarnation_id.name) {
+                known_peers.note(&incarnation_id.name, &addresses.cluster, now, clock::cluster_ms());
                 known_peers.note_announced(
-                    &replica.name,
+                    &incarnation_id.name,
                     Vec::new(),
-                    self.context.members.published_by(replica).is_diskless,
+                    self.context.members.published_by(incarnation_id).is_diskless,
                 );
                 self.identity_changed.notify_one();
             }
@@ -218,14 +218,14 @@ impl ClusterTransport {
 
     /// Updates the remembered addresses and last-seen times of the present members, and expires old entries.
     pub(super) fn note_present(&self, now: Instant) {
-        let present = self.context.members.present(|replica| self.context.has_way_to(replica));
+        let present = self.context.members.present(|incarnation_id| self.context.has_way_to(incarnation_id));
         let present = Vec::from_iter(present.into_iter().map(|(it, advertised, is_diskless)| {
             let address =
                 self.locator.to_remember(&it, advertised, self.hints_of(&it.name).worked.first().copied());
             let further = self.locator.book().candidates(&it.name, None);
             (it.name, address, further, is_diskless)
         }));
-        let me = &self.context.config.replica.name;
+        let me = &self.context.config.incarnation_id.name;
         let mut known_peers = self.known_peers.lock();
         let mut changed = known_peers.expire(now);
         for (name, address, further, is_diskless) in present.into_iter().filter(|(name, ..)| name != me) {
@@ -239,7 +239,9 @@ impl ClusterTransport {
             self.context.changes.note();
             self.identity_changed.notify_one();
         }
-        names.extend(self.context.members.addresses().into_iter().map(|(replica, ..)| replica.name));
+        names.extend(
+            self.context.members.addresses().into_iter().map(|(incarnation_id, ..)| incarnation_id.name),
+        );
         self.context.peers.retain_sites(|name| name == me || names.contains(name));
         if (changed || self.context.has_sites())
             && let Some(membership) = &*self.membership.read()

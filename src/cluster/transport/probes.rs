@@ -2,7 +2,7 @@
 
 use std::time::{Duration, Instant};
 
-use rumormq_gossip::ReplicaId;
+use rumormq_gossip::IncarnationId;
 use rumormq_gossip::chitchat::{Membership, Spell};
 use rumormq_gossip::probe::{Conditions, Health};
 use tokio::time::error::Elapsed;
@@ -36,7 +36,7 @@ impl ClusterTransport {
     }
 
     /// Returns a member's health according to probes, or `None` if the member is not probed.
-    pub(crate) fn health(&self, member: &ReplicaId) -> Option<Health> {
+    pub(crate) fn health(&self, member: &IncarnationId) -> Option<Health> {
         self.membership.read().as_ref()?.health(member)
     }
 
@@ -46,7 +46,7 @@ impl ClusterTransport {
     }
 
     /// Probes a member at once.
-    pub(crate) fn doubt(&self, member: &ReplicaId) {
+    pub(crate) fn doubt(&self, member: &IncarnationId) {
         self.membership.read().iter().for_each(|membership| membership.doubt(member));
     }
 
@@ -56,18 +56,18 @@ impl ClusterTransport {
     }
 
     /// Handles a message of the membership that has come on a link or a path.
-    pub(crate) fn handle_membership(&self, from: &ReplicaId, message: &[u8]) {
+    pub(crate) fn handle_membership(&self, from: &IncarnationId, message: &[u8]) {
         self.membership.read().iter().for_each(|membership| membership.handle_message(from, message));
     }
 
     /// Returns whether datagrams of a member arrive.
-    pub(crate) fn hears(&self, member: &ReplicaId, now: Instant) -> bool {
+    pub(crate) fn hears(&self, member: &IncarnationId, now: Instant) -> bool {
         self.heard(member, now).is_some_and(|spell| now.saturating_duration_since(spell.last).as_secs() == 0)
     }
 
     /// Returns the latest unbroken period in which a member has answered probes. For a member of release 0.1.2, that is
     /// the period in which its datagrams have arrived.
-    pub(super) fn heard(&self, member: &ReplicaId, now: Instant) -> Option<Spell> {
+    pub(super) fn heard(&self, member: &IncarnationId, now: Instant) -> Option<Spell> {
         if self.health(member).is_some() {
             return Some(Spell { since: self.membership.read().as_ref()?.answers_since(member)?, last: now });
         }
@@ -77,7 +77,7 @@ impl ClusterTransport {
 
     /// Sends the heartbeats that nodes of release 0.1.2 need mainly to `neighbours`, because this node's datagrams do
     /// not reach all members.
-    pub(crate) fn gossip_with(&self, neighbours: &[&ReplicaId]) {
+    pub(crate) fn gossip_with(&self, neighbours: &[&IncarnationId]) {
         let addresses = neighbours.iter().filter_map(|it| self.context.members.address_of(it)).collect();
         self.membership.read().as_ref().inspect(|membership| membership.set_neighbours(addresses));
     }

@@ -66,10 +66,12 @@ impl ClusterTransport {
 
     /// Closes the links to all peers that are not in `nodes`. These peers must prove a current cookie to link again.
     pub fn end_links_except(&self, nodes: &[String]) {
-        for link in
-            self.context.connections().filter(|link| nodes.iter().all(|it| it != link.replica.name.as_str()))
+        for link in self
+            .context
+            .connections()
+            .filter(|link| nodes.iter().all(|it| it != link.incarnation_id.name.as_str()))
         {
-            tracing::info!(peer = %link.replica, "link ended: the peer does not have the new cookie");
+            tracing::info!(peer = %link.incarnation_id, "link ended: the peer does not have the new cookie");
             link.closed.notify_one();
         }
     }
@@ -79,7 +81,7 @@ impl ClusterTransport {
         let credentials = self.credentials();
         if credentials.tls.as_ref().is_some_and(|tls| tls.revoked.has_any(&link.certificates)) {
             tracing::warn!(
-                peer = %link.replica,
+                peer = %link.incarnation_id,
                 "link ended: the certificate of the peer is revoked; replace the cookie, which the peer still has, or give it \
                  a new certificate"
             );

@@ -1,6 +1,6 @@
 //! The keys and values that nodes announce about themselves by gossip.
 
-use rumormq_gossip::{Incarnation, NodeName, ReplicaId};
+use rumormq_gossip::{Incarnation, IncarnationId, NodeName};
 
 /// The longest value under [`HEIR_OF`].
 const ORIGINS_LEN_MAX: usize = 1000;
@@ -69,7 +69,7 @@ pub fn head_key(set: &str) -> String {
 }
 
 /// Encodes a list of origins as the value of the gossip key [`HEIR_OF`]. Origins beyond the length limit are left out.
-pub fn write_origins<'a>(origins: impl Iterator<Item = &'a ReplicaId>) -> String {
+pub fn write_origins<'a>(origins: impl Iterator<Item = &'a IncarnationId>) -> String {
     let mut text = String::new();
     for origin in origins.map(|origin| format!("{}/{} ", origin.incarnation.0, origin.name)) {
         if text.len() + origin.len() <= ORIGINS_LEN_MAX {
@@ -80,10 +80,10 @@ pub fn write_origins<'a>(origins: impl Iterator<Item = &'a ReplicaId>) -> String
 }
 
 /// Decodes the list of origins in the gossip key [`HEIR_OF`]. Malformed entries are skipped.
-pub fn read_origins(text: &str) -> Vec<ReplicaId> {
+pub fn read_origins(text: &str) -> Vec<IncarnationId> {
     let read = |origin: &str| {
         let (incarnation, name) = origin.split_once('/')?;
-        Some(ReplicaId {
+        Some(IncarnationId {
             name: NodeName::parse(name).ok()?,
             incarnation: Incarnation(incarnation.parse().ok()?),
         })

@@ -6,7 +6,7 @@
 
 use std::collections::BTreeMap;
 
-use rumormq_gossip::{NodeName, ReplicaId, Stamp};
+use rumormq_gossip::{IncarnationId, NodeName, Stamp};
 use serde::{Deserialize, Serialize};
 
 use super::forward::Publication;
@@ -95,7 +95,7 @@ pub enum CustodyMessage {
     Accounted(Accounted, FoundState),
     /// The last incarnations of members whose routes are not known. It is sent before an answer that names these
     /// members.
-    LastStarts(Vec<ReplicaId>),
+    LastStarts(Vec<IncarnationId>),
     /// Defers `WantBlock`: the sender has the block, but first forwards its messages to the receiver. Not in protocol
     /// 7.
     BlockLater(u64),
@@ -103,7 +103,7 @@ pub enum CustodyMessage {
     RoomForRecords(u64),
     /// How an incarnation has ended, and which replica it had. It is sent for each known incarnation of the node in
     /// question, and replaces `Evidence` after protocol 7.
-    StartEnded(ReplicaId, crate::custody::StartEvidence),
+    StartEnded(IncarnationId, crate::custody::StartEvidence),
 }
 
 /// The reason why a node asks all others what they hold.
@@ -136,14 +136,14 @@ pub struct TakenNotice {
     /// The keeper's number for the replica.
     pub copy: CopyId,
     /// The incarnation whose state the replica has.
-    pub of: ReplicaId,
+    pub of: IncarnationId,
     /// Wills that the sender has published.
     pub wills: Vec<PublishedWill>,
     /// If the whole replica is taken over: the number of its last delayed message, and how much of the receiver's disk
     /// is outdated by the takeover.
     pub whole: Option<(u64, Outdated)>,
     /// How far the replica's sessions had received the stream of each origin.
-    pub positions: BTreeMap<ReplicaId, StreamPosition>,
+    pub positions: BTreeMap<IncarnationId, StreamPosition>,
     /// The numbers of the replica's messages for shared subscriptions that the keeper delivers now, as ordered ranges.
     pub shares: Vec<std::ops::RangeInclusive<u64>>,
 }
@@ -182,10 +182,10 @@ impl Serialize for CopyMessage<'_> {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum HeirMessage {
     /// The next forwards of an origin's stream to the receiver. No earlier ones will come.
-    Forwards(ReplicaId, Vec<HeirForward>),
+    Forwards(IncarnationId, Vec<HeirForward>),
     /// The destination has accepted this origin's stream up to the first position, and no longer needs it up to the
     /// second.
-    Ack(ReplicaId, u64, u64),
+    Ack(IncarnationId, u64, u64),
 }
 
 /// A forward with its position in its stream.

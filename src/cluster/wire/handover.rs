@@ -3,7 +3,7 @@
 // This module handles input from other nodes, which must never cause a panic.
 #![cfg_attr(not(test), warn(clippy::expect_used, clippy::indexing_slicing, clippy::unwrap_used))]
 
-use rumormq_gossip::{ReplicaId, Stamp};
+use rumormq_gossip::{IncarnationId, Stamp};
 use serde::{Deserialize, Serialize};
 
 use crate::custody::PinId;
@@ -69,7 +69,7 @@ pub enum HandoverMessage {
         /// The number of the question.
         token: u64,
         /// The node that sessions have moved to.
-        owner: ReplicaId,
+        owner: IncarnationId,
         /// The sequence numbers of the changes with which `owner` added the sessions' routes. The highest counts.
         routes: Vec<u64>,
     },

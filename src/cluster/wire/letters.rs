@@ -7,7 +7,7 @@ use std::collections::VecDeque;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::{Duration, Instant};
 
-use rumormq_gossip::ReplicaId;
+use rumormq_gossip::IncarnationId;
 use serde::{Deserialize, Serialize};
 
 use super::{kind, relay};
@@ -29,7 +29,7 @@ pub struct LetterHead {
 /// The letters for one peer: numbered frames that are kept and repeated until the peer confirms them.
 #[derive(Debug)]
 pub struct LettersOut {
-    to: Option<ReplicaId>,
+    to: Option<IncarnationId>,
     log: VecDeque<(Instant, Vec<u8>)>,
     bytes: usize,
     /// The number of the first letter in the log.
@@ -41,7 +41,7 @@ pub struct LettersOut {
 /// Tracks the next expected number of one peer's letters (reliably sent frames), to accept each once and in order.
 #[derive(Debug, Default)]
 pub struct LettersIn {
-    from: Option<ReplicaId>,
+    from: Option<IncarnationId>,
     next: u64,
 }
 
@@ -56,7 +56,7 @@ impl Default for LettersOut {
 
 impl LettersOut {
     /// Queues a whole frame for the incarnation `to`. Frames queued for another incarnation are dropped.
-    pub fn push(&mut self, to: &ReplicaId, frame: Vec<u8>, now: Instant) {
+    pub fn push(&mut self, to: &IncarnationId, frame: Vec<u8>, now: Instant) {
         if self.to.as_ref() != Some(to) {
             self.forget_while(|_| true);
             self.to = Some(to.clone());
@@ -74,7 +74,7 @@ impl LettersOut {
 
     /// Appends the frames that were not sent on the current path yet, while `queue` has less than `limit` bytes. Does
     /// nothing unless they are for `to`, the incarnation at the end of the path.
-    pub fn send(&mut self, to: &ReplicaId, queue: &mut Vec<u8>, limit: usize) {
+    pub fn send(&mut self, to: &IncarnationId, queue: &mut Vec<u8>, limit: usize) {
         while self.to.as_ref() == Some(to)
             && queue.len() < limit
             && let Some((_, frame)) = self.log.get(self.sent)
@@ -92,7 +92,7 @@ impl LettersOut {
     }
 
     /// Drops the frames with numbers below `next`, which the peer has confirmed. Returns whether there were any.
-    pub fn handle_ack(&mut self, from: &ReplicaId, next: u64) -> bool {
+    pub fn handle_ack(&mut self, from: &IncarnationId, next: u64) -> bool {
         let first = self.first;
         if self.to.as_ref() == Some(from) {
             self.forget_while(|letters| letters.first < next);
@@ -127,7 +127,7 @@ impl LettersOut {
 
 impl LettersIn {
     /// Returns whether a numbered frame is the next in order, and counts it if so. The caller drops any other.
-    pub fn admit(&mut self, from: &ReplicaId, head: LetterHead) -> bool {
+    pub fn admit(&mut self, from: &IncarnationId, head: LetterHead) -> bool {
         if self.from.as_ref() != Some(from) {
             *self = LettersIn { from: Some(from.clone()), next: 0 };
         }
@@ -152,18 +152,18 @@ mod tests {
     use super::*;
     use crate::cluster::wire::frame::Frame;
 
-    fn replica(incarnation: u64) -> ReplicaId {
-        ReplicaId { name: NodeName::parse("a@h").expect("a name"), incarnation: Incarnation(incarnation) }
+    fn incarnation_id(incarnation: u64) -> IncarnationId {
+        IncarnationId { name: NodeName::parse("a@h").expect("a name"), incarnation: Incarnation(incarnation) }
     }
 
     /// Sends what is due, and returns the letters that the receiver admits of those that `arrives` lets through.
     fn carry(out: &mut LettersOut, to: &mut LettersIn, mut arrives: impl FnMut() -> bool) -> Vec<u8> {
         let (mut queue, mut admitted) = (Vec::new(), Vec::new());
-        out.send(&replica(1), &mut queue, usize::MAX);
+        out.send(&incarnation_id(1), &mut queue, usize::MAX);
         let mut rest = &queue[..];
         while let Some((frame, length)) = Frame::parse(rest).expect("a frame") {
             let (head, content) = relay::read(frame.body).expect("a head");
-            if arrives() && to.admit(&replica(9), head) {
+            if arrives() && to.admit(&incarnation_id(9), head) {
                 admitted.extend_from_slice(content);
             }
             rest = &rest[length..];
@@ -176,10 +176,10 @@ mod tests {
         fn letters_arrive_once_and_in_order_whatever_is_lost(steps in vec(any::<(bool, bool, bool)>(), 0..60)) {
             let (mut out, mut to, mut got, now) = (LettersOut::default(), LettersIn::default(), Vec::new(), Instant::now());
             for (number, (arrives, is_confirmed, rewinds)) in (0..).zip(&steps) {
-                out.push(&replica(1), vec![number], now);
+                out.push(&incarnation_id(1), vec![number], now);
                 got.extend(carry(&mut out, &mut to, || *arrives));
                 if *is_confirmed {
-                    out.handle_ack(&replica(1), to.next());
+                    out.handle_ack(&incarnation_id(1), to.next());
                 }
                 if *rewinds {
                     out.rewind();
@@ -194,16 +194,16 @@ mod tests {
     #[test]
     fn letters_that_are_given_up_hold_back_no_later_one() {
         let (mut out, mut to, now) = (LettersOut::default(), LettersIn::default(), Instant::now());
-        out.push(&replica(1), vec![1], now);
+        out.push(&incarnation_id(1), vec![1], now);
         assert_eq!(carry(&mut out, &mut to, || false), [0; 0]);
         out.expire(now + AGE_MAX);
-        out.push(&replica(1), vec![2], now + AGE_MAX);
+        out.push(&incarnation_id(1), vec![2], now + AGE_MAX);
         assert_eq!(carry(&mut out, &mut to, || true), [2]);
         // The sender has forgotten the node, and meets it again.
         let mut anew = LettersOut::default();
-        anew.push(&replica(2), vec![3], now);
+        anew.push(&incarnation_id(2), vec![3], now);
         assert_eq!(carry(&mut anew, &mut to, || true), [0; 0], "it is for another incarnation");
-        anew.push(&replica(1), vec![4], now);
+        anew.push(&incarnation_id(1), vec![4], now);
         assert_eq!(carry(&mut anew, &mut to, || true), [4]);
     }
 }

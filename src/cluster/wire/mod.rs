@@ -16,7 +16,7 @@ mod rebalance;
 pub mod relay;
 mod share_reports;
 
-use rumormq_gossip::ReplicaId;
+use rumormq_gossip::IncarnationId;
 
 use crate::router::Choice;
 pub use announced::{
@@ -30,8 +30,8 @@ pub use rebalance::{MemberLoad, Rebalance};
 pub use share_reports::{ShareReport, ShareReportAck, ShareReports};
 
 /// Returns the number that identifies an incarnation as the origin of publishes. It is the same on all nodes (FNV-1a).
-pub fn origin_of(replica: &ReplicaId) -> u64 {
-    let bytes = replica.name.as_str().bytes().chain(replica.incarnation.0.to_le_bytes());
+pub fn origin_of(incarnation_id: &IncarnationId) -> u64 {
+    let bytes = incarnation_id.name.as_str().bytes().chain(incarnation_id.incarnation.0.to_le_bytes());
     bytes.fold(0xcbf2_9ce4_8422_2325, |hash, byte| (hash ^ u64::from(byte)).wrapping_mul(0x100_0000_01b3))
 }
 

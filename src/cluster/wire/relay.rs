@@ -3,7 +3,7 @@
 // This module handles input from other nodes, which must never cause a panic.
 #![cfg_attr(not(test), warn(clippy::expect_used, clippy::indexing_slicing, clippy::unwrap_used))]
 
-use rumormq_gossip::ReplicaId;
+use rumormq_gossip::IncarnationId;
 use serde::{Deserialize, Serialize};
 
 use super::frame::{self, FrameError};
@@ -46,19 +46,19 @@ const HOPS_MAX: u8 = 128;
 /// The two ends of routed frames.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct RoutedHead {
-    pub from: ReplicaId,
-    pub to: ReplicaId,
+    pub from: IncarnationId,
+    pub to: IncarnationId,
     /// The number of further hops that the frames may take.
     pub hops: u8,
 }
 
 impl RoutedHead {
-    pub fn new(from: ReplicaId, to: ReplicaId) -> RoutedHead {
+    pub fn new(from: IncarnationId, to: IncarnationId) -> RoutedHead {
         RoutedHead { from, to, hops: HOPS_MAX }
     }
 
     /// Returns the header for frames that go only to `to`, the other end of a link. Both its ends are set to `to`.
-    pub fn direct(to: ReplicaId) -> RoutedHead {
+    pub fn direct(to: IncarnationId) -> RoutedHead {
         RoutedHead::new(to.clone(), to)
     }
 

@@ -3,7 +3,7 @@
 
 use std::collections::VecDeque;
 
-use rumormq_gossip::ReplicaId;
+use rumormq_gossip::IncarnationId;
 use serde::{Deserialize, Serialize};
 
 use crate::message::ShareOutcome;
@@ -40,7 +40,7 @@ impl ShareReport {
 /// The outcomes of one origin's messages for shared subscriptions, kept until the origin confirms them.
 #[derive(Debug, Default)]
 pub struct ShareReports {
-    origin: Option<ReplicaId>,
+    origin: Option<IncarnationId>,
     log: VecDeque<(u64, ShareOutcome)>,
     /// The number of confirmed reports, which are those before the first in the log.
     heard: u64,
@@ -56,7 +56,7 @@ impl ShareReports {
 
     /// Queues the outcome of the message that `origin` keeps as number `copy`. Returns how many older reports were
     /// dropped for lack of room.
-    pub fn push(&mut self, origin: &ReplicaId, copy: u64, outcome: ShareOutcome) -> u64 {
+    pub fn push(&mut self, origin: &IncarnationId, copy: u64, outcome: ShareOutcome) -> u64 {
         match &self.origin {
             Some(current) if current == origin => {}
             // An earlier incarnation needs no report: the messages that it kept are gone with it.
@@ -72,10 +72,10 @@ impl ShareReports {
     }
 
     /// Notes that a link to this incarnation is up. Everything that it has not confirmed is sent again.
-    pub fn handle_link_up(&mut self, replica: &ReplicaId) {
-        if self.origin.as_ref() != Some(replica) {
+    pub fn handle_link_up(&mut self, incarnation_id: &IncarnationId) {
+        if self.origin.as_ref() != Some(incarnation_id) {
             // Each incarnation numbers its messages anew, so it must get no report that was meant for an earlier one.
-            *self = ShareReports { origin: Some(replica.clone()), ..ShareReports::default() };
+            *self = ShareReports { origin: Some(incarnation_id.clone()), ..ShareReports::default() };
         }
         self.sent = 0;
     }
@@ -127,14 +127,14 @@ mod tests {
 
     use super::*;
 
-    fn replica(incarnation: u64) -> ReplicaId {
+    fn incarnation_id(incarnation: u64) -> IncarnationId {
         let name = NodeName::parse("a@h").expect("a name");
-        ReplicaId { name, incarnation: Incarnation(incarnation) }
+        IncarnationId { name, incarnation: Incarnation(incarnation) }
     }
 
     #[test]
     fn what_was_not_confirmed_is_told_again_on_the_next_link() {
-        let (origin, mut reports) = (replica(1), ShareReports::default());
+        let (origin, mut reports) = (incarnation_id(1), ShareReports::default());
         for copy in 1..=3 {
             reports.push(&origin, copy, ShareOutcome::Consumed);
         }
@@ -169,10 +169,10 @@ mod tests {
     #[test]
     fn a_new_incarnation_hears_nothing_of_the_former_ones_copies() {
         let mut reports = ShareReports::default();
-        reports.push(&replica(1), 1, ShareOutcome::Consumed);
-        reports.handle_link_up(&replica(2));
-        reports.push(&replica(2), 7, ShareOutcome::Returned);
-        reports.push(&replica(1), 2, ShareOutcome::Consumed);
+        reports.push(&incarnation_id(1), 1, ShareOutcome::Consumed);
+        reports.handle_link_up(&incarnation_id(2));
+        reports.push(&incarnation_id(2), 7, ShareOutcome::Returned);
+        reports.push(&incarnation_id(1), 2, ShareOutcome::Consumed);
         assert_eq!(
             reports.poll_send(false),
             Some(ShareReport { first: 1, outcomes: vec![(7, ShareOutcome::Returned)] })
@@ -183,7 +183,7 @@ mod tests {
     #[test]
     fn acknowledgements_of_what_was_not_sent_confirm_nothing() {
         let mut reports = ShareReports::default();
-        reports.push(&replica(1), 1, ShareOutcome::Consumed);
+        reports.push(&incarnation_id(1), 1, ShareOutcome::Consumed);
         reports.handle_ack(ShareReportAck { through: u64::MAX });
         assert_eq!(reports.poll_send(false).map(|told| told.outcomes.len()), Some(1));
     }
@@ -191,8 +191,8 @@ mod tests {
     #[test]
     fn a_new_incarnation_gets_no_report_on_a_copy_of_the_one_before() {
         let mut reports = ShareReports::default();
-        reports.handle_link_up(&replica(2));
-        reports.push(&replica(1), 1, ShareOutcome::Consumed);
+        reports.handle_link_up(&incarnation_id(2));
+        reports.push(&incarnation_id(1), 1, ShareOutcome::Consumed);
         assert_eq!(reports.poll_send(false), None);
     }
 }

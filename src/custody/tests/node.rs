@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::{Duration, Instant};
 
-use rumormq_gossip::ReplicaId;
+use rumormq_gossip::IncarnationId;
 
 use crate::custody::{
     CopyHead, CopyId, CopyStage, FoundState, Keeper, KeptCopy, Life, LifeTimes, Outdated, Pace, ReturnAnswer,
@@ -18,7 +18,7 @@ const TIMES: LifeTimes = LifeTimes {
 
 /// One incarnation of a node, with its disk.
 pub struct Node {
-    pub me: ReplicaId,
+    pub me: IncarnationId,
     pub process: Process,
     pub disk: Disk,
     pub found: FoundState,
@@ -28,7 +28,7 @@ pub struct Node {
     pub rounds: Rounds<ReturnAnswer>,
     pub keeper: Keeper,
     /// The keeper that takes its batches, and the replica there.
-    pub own_copy: Option<(ReplicaId, CopyId)>,
+    pub own_copy: Option<(IncarnationId, CopyId)>,
     /// Whether it keeps its publishes for the sessions of its earlier incarnations.
     pub keeps_publishes: bool,
 }
@@ -54,7 +54,7 @@ pub struct Disk {
 pub struct State {
     pub messages: BTreeSet<u32>,
     /// The last batch of each incarnation from which this state descends.
-    pub batches: BTreeMap<ReplicaId, u64>,
+    pub batches: BTreeMap<IncarnationId, u64>,
 }
 
 pub struct Copy {
@@ -63,7 +63,7 @@ pub struct Copy {
 }
 
 impl Node {
-    pub fn start(me: ReplicaId, disk: Disk, now: Instant) -> Node {
+    pub fn start(me: IncarnationId, disk: Disk, now: Instant) -> Node {
         let (mut life, batches) = (Life::new(TIMES), Vec::from_iter(disk.state.batches.clone()));
         if !batches.is_empty() {
             life.handle_restored();
@@ -92,7 +92,7 @@ impl Node {
 }
 
 impl Copy {
-    pub fn new(id: CopyId, of: &ReplicaId, state: State) -> Copy {
+    pub fn new(id: CopyId, of: &IncarnationId, state: State) -> Copy {
         let head = CopyHead {
             of: of.clone(),
             series: id,
@@ -120,7 +120,7 @@ impl Copy {
         Copy { kept, state }
     }
 
-    pub fn outdates(&self, last: Option<&(ReplicaId, u64)>) -> Outdated {
+    pub fn outdates(&self, last: Option<&(IncarnationId, u64)>) -> Outdated {
         let descends = last.is_none_or(|(start, batch)| self.state.batches.get(start) >= Some(batch));
         if descends { Outdated::Sessions } else { Outdated::Nothing }
     }

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::{Duration, Instant};
 
-use rumormq_gossip::{Incarnation, NodeName, ReplicaId};
+use rumormq_gossip::{Incarnation, IncarnationId, NodeName};
 
 use super::node::{Copy, Disk, Node, Process};
 use crate::custody::{
@@ -16,17 +16,17 @@ pub struct World {
     nodes: Vec<Node>,
     cut_off: BTreeSet<usize>,
     /// The incarnations whose routes count, with the keepers that they have named.
-    routed: BTreeMap<ReplicaId, KeeperNames>,
+    routed: BTreeMap<IncarnationId, KeeperNames>,
     /// The last complete replica of each incarnation.
-    whole: BTreeMap<ReplicaId, u64>,
+    whole: BTreeMap<IncarnationId, u64>,
     /// The incarnations whose replicas were taken over, and those that were recovered or reported lost.
-    taken: BTreeSet<ReplicaId>,
-    accounted: BTreeSet<ReplicaId>,
+    taken: BTreeSet<IncarnationId>,
+    accounted: BTreeSet<IncarnationId>,
     /// The acknowledged messages, without those whose only place was destroyed.
     owed: BTreeSet<u32>,
     has_lost_disk: bool,
     /// The node that is being forgotten, and the incarnation that was told so.
-    forgetting: Option<(usize, ReplicaId, Takeover)>,
+    forgetting: Option<(usize, IncarnationId, Takeover)>,
     numbers: u32,
 }
 
@@ -65,8 +65,9 @@ impl Fault {
 impl World {
     pub fn new(count: usize) -> World {
         let now = Instant::now();
-        let nodes =
-            (0..count).map(|at| Node::start(replica(&format!("n{at}@h")), Disk::default(), now)).collect();
+        let nodes = (0..count)
+            .map(|at| Node::start(incarnation_id(&format!("n{at}@h")), Disk::default(), now))
+            .collect();
         let (cut_off, routed, whole, taken, accounted, owed) = Default::default();
         let mut world = World {
             now,
@@ -209,7 +210,7 @@ impl World {
             .filter(|Copy { kept, .. }| kept.is_untaken() && self.whole[&kept.head.of] == kept.head.series)
     }
 
-    fn earlier_starts(&self, of: &ReplicaId) -> Vec<ReplicaId> {
+    fn earlier_starts(&self, of: &IncarnationId) -> Vec<IncarnationId> {
         self.routed.keys().filter(|start| start.name == of.name && *start != of).cloned().collect()
     }
 
@@ -217,7 +218,7 @@ impl World {
 
     fn restart(&mut self, at: usize, process: Process) {
         let Node { me, disk, .. } = &mut self.nodes[at];
-        let me = ReplicaId { incarnation: Incarnation(me.incarnation.0 + 1), ..me.clone() };
+        let me = IncarnationId { incarnation: Incarnation(me.incarnation.0 + 1), ..me.clone() };
         self.nodes[at] = Node { process, ..Node::start(me, std::mem::take(disk), self.now) };
         self.join(at);
     }
@@ -304,7 +305,10 @@ impl World {
             given.insert(self.nodes[other].me.clone(), self.answer_return(other, at));
         }
         if self.nodes[at].process == Process::Strays {
-            given.insert(replica("stranger@h"), ReturnAnswer { is_whole: true, ..ReturnAnswer::default() });
+            given.insert(
+                incarnation_id("stranger@h"),
+                ReturnAnswer { is_whole: true, ..ReturnAnswer::default() },
+            );
             absent.clear();
         }
         let node = &mut self.nodes[at];
@@ -464,6 +468,6 @@ impl World {
     }
 }
 
-fn replica(name: &str) -> ReplicaId {
-    ReplicaId { name: NodeName::parse(name).expect("a name"), incarnation: Incarnation(1) }
+fn incarnation_id(name: &str) -> IncarnationId {
+    IncarnationId { name: NodeName::parse(name).expect("a name"), incarnation: Incarnation(1) }
 }

@@ -80,7 +80,9 @@ impl Page {
             "clock_skew_seconds",
             "How far a member's clock was ahead when its link came up.",
             &["peer"],
-            skews.iter().map(|(replica, skew)| (vec![replica.name.as_str()], *skew as f64 / 1e3)),
+            skews
+                .iter()
+                .map(|(incarnation_id, skew)| (vec![incarnation_id.name.as_str()], *skew as f64 / 1e3)),
         );
     }
 

@@ -4,19 +4,19 @@ use std::collections::BTreeMap;
 use std::time::{Duration, UNIX_EPOCH};
 
 use rumormq::cluster::link::{Addresses, Established, Hello, LinkCredentials, SPOKEN, shake_hands};
-use rumormq_gossip::{Digest, Incarnation, NodeName, ReplicaId};
+use rumormq_gossip::{Digest, Incarnation, IncarnationId, NodeName};
 use support::processes::{Launch, await_converged};
 use tokio::net::{TcpListener, TcpStream};
 use tokio::runtime::Runtime;
 
-fn replica(name: &str, incarnation: u64) -> ReplicaId {
-    ReplicaId { name: NodeName::parse(name).expect("a name"), incarnation: Incarnation(incarnation) }
+fn incarnation_id(name: &str, incarnation: u64) -> IncarnationId {
+    IncarnationId { name: NodeName::parse(name).expect("a name"), incarnation: Incarnation(incarnation) }
 }
 
 /// Plays a peer that remembers these starts, for the next node that connects. Returns the link to the node.
-fn greet(runtime: &Runtime, listener: &TcpListener, remembered: &[ReplicaId]) -> Established<TcpStream> {
+fn greet(runtime: &Runtime, listener: &TcpListener, remembered: &[IncarnationId]) -> Established<TcpStream> {
     let gossip = Digest {
-        applied: remembered.iter().map(|replica| (replica.clone(), Vec::new())).collect(),
+        applied: remembered.iter().map(|incarnation_id| (incarnation_id.clone(), Vec::new())).collect(),
         ..Digest::default()
     };
     let hello = Hello {
@@ -25,7 +25,7 @@ fn greet(runtime: &Runtime, listener: &TcpListener, remembered: &[ReplicaId]) ->
         listens_at: Vec::new(),
         cluster: "rumormq".to_owned(),
         protocol: SPOKEN,
-        replica: replica("peer@127.0.0.1", 1),
+        incarnation_id: incarnation_id("peer@127.0.0.1", 1),
         addresses: Addresses { cluster: "127.0.0.1:9".to_owned(), mqtt: None, http: None },
         gossip: postcard::to_stdvec(&gossip).expect("it can be written"),
         forwards_received: BTreeMap::new(),
@@ -49,11 +49,11 @@ fn a_start_with_a_clock_that_is_behind_counts_as_the_latest() {
     let ahead = (UNIX_EPOCH.elapsed().expect("a clock") + Duration::from_secs(3600)).as_millis() as u64;
     // Impossible incarnations are ignored.
     let remembered = [1, ahead, Incarnation::MAX_HEARSAY.0 + 1, u64::MAX];
-    let remembered = remembered.map(|incarnation| replica("n1@127.0.0.1", incarnation));
-    let first = greet(&runtime, &listener, &remembered).hello.replica;
+    let remembered = remembered.map(|incarnation| incarnation_id("n1@127.0.0.1", incarnation));
+    let first = greet(&runtime, &listener, &remembered).hello.incarnation_id;
     assert!(first.incarnation.0 < ahead, "it learns of the other start here");
     let link = greet(&runtime, &listener, &[]);
-    assert_eq!(link.hello.replica, replica("n1@127.0.0.1", ahead + 1));
+    assert_eq!(link.hello.incarnation_id, incarnation_id("n1@127.0.0.1", ahead + 1));
     let node = node.join().expect("it starts");
     drop(link);
     assert_eq!(node.incarnation(), ahead + 1);

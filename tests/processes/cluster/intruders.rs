@@ -9,7 +9,7 @@ use rumormq::cluster::link::{
 };
 use rumormq::cluster::wire::{frame, kind};
 use rumormq_gossip::seal::{ClusterKeys, Cookie};
-use rumormq_gossip::{Incarnation, NodeName, ReplicaId};
+use rumormq_gossip::{Incarnation, IncarnationId, NodeName};
 use support::client::Q1;
 use support::processes::{Launch, PATIENCE, Process, await_converged, awaits};
 
@@ -70,7 +70,7 @@ fn hello(name: &str, cluster: &str) -> Hello {
         listens_at: Vec::new(),
         cluster: cluster.to_owned(),
         protocol: SPOKEN,
-        replica: ReplicaId {
+        incarnation_id: IncarnationId {
             name: NodeName::parse(name).expect("a name"),
             incarnation: Incarnation(u64::MAX / 2),
         },

@@ -12,7 +12,7 @@ use std::net::TcpStream;
 use rumormq::cluster::link::{Addresses, Hello, Preamble, ProtocolRange, SPOKEN};
 use rumormq::cluster::wire::{frame, kind};
 use rumormq::codec::packet::{Packet, Publish, QoS};
-use rumormq_gossip::{Incarnation, NodeName, ReplicaId};
+use rumormq_gossip::{Incarnation, IncarnationId, NodeName};
 use serde_json::json;
 use support::client::{Client, Q0, Q1, Q2, ack, lasting, options, publish};
 use support::processes::{Launch, PATIENCE, Process, await_converged, awaits};
@@ -256,7 +256,7 @@ fn greet(node: &Process, protocol: ProtocolRange) -> TcpStream {
         listens_at: Vec::new(),
         cluster: "rumormq".to_owned(),
         protocol,
-        replica: ReplicaId {
+        incarnation_id: IncarnationId {
             name: NodeName::parse("n9@127.0.0.1").expect("a name"),
             incarnation: Incarnation(1),
         },

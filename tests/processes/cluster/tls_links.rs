@@ -10,7 +10,7 @@ use rumormq::cluster::link::{
 };
 use rumormq::codec::packet::QoS::{AtMostOnce, ExactlyOnce};
 use rumormq_gossip::seal::LinkPsk;
-use rumormq_gossip::{Incarnation, NodeName, ReplicaId};
+use rumormq_gossip::{Incarnation, IncarnationId, NodeName};
 use support::certificates::{Authority, Identity};
 use support::client::Q1;
 use support::processes::netns::Network;
@@ -50,7 +50,7 @@ fn hello(node: &str) -> Hello {
         listens_at: Vec::new(),
         cluster: "rumormq".to_owned(),
         protocol: SPOKEN,
-        replica: ReplicaId { name: name(node), incarnation: Incarnation(1) },
+        incarnation_id: IncarnationId { name: name(node), incarnation: Incarnation(1) },
         addresses: Addresses { cluster: "127.0.0.1:9".to_owned(), mqtt: None, http: None },
         gossip: postcard::to_stdvec(&rumormq_gossip::Digest::default()).expect("it can be written"),
         forwards_received: BTreeMap::new(),
@@ -115,7 +115,7 @@ fn both_ends_check_each_other() {
     let (dialler, acceptor) = meet(&a, &b);
     let (dialler, acceptor) = (dialler.expect("let in"), acceptor.expect("let in"));
     assert_eq!(
-        (dialler.hello.replica.name, acceptor.hello.replica.name),
+        (dialler.hello.incarnation_id.name, acceptor.hello.incarnation_id.name),
         (name("b@127.0.0.1"), name("a@127.0.0.1"))
     );
     assert!(dialler.sealer.is_none() && dialler.opener.is_none(), "nothing is sealed twice");

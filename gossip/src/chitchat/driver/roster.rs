@@ -7,7 +7,7 @@ use std::time::Instant;
 use ::chitchat::{Chitchat, ChitchatId, NodeState};
 
 use super::{Driver, Known};
-use crate::ReplicaId;
+use crate::IncarnationId;
 use crate::chitchat::observer::{Liveness, Sighting};
 use crate::chitchat::{generation, session};
 use crate::probe::{Health, MemberId, WayKind};
@@ -15,8 +15,11 @@ use crate::probe::{Health, MemberId, WayKind};
 impl Driver {
     /// Takes over the application's present ways.
     pub(super) fn read_ways(&mut self, now: Instant) {
-        let ways =
-            self.links.ways().into_iter().map(|(replica, way)| (MemberId::of(&replica), (replica, way)));
+        let ways = self
+            .links
+            .ways()
+            .into_iter()
+            .map(|(incarnation_id, way)| (MemberId::of(&incarnation_id), (incarnation_id, way)));
         let former = std::mem::replace(&mut self.ways, ways.collect());
         for id in former.keys().chain(self.ways.keys()) {
             self.shared.detector().handle_way(*id, self.ways.get(id).map(|(_, way)| *way), now);
@@ -37,14 +40,18 @@ impl Driver {
         self.remove_long_dead(chitchat, now);
         self.version = chitchat.self_node_state().max_version();
         self.shared.codec().admission.retain_known(chitchat.node_states().keys());
-        let named =
-            chitchat.node_states().iter().filter_map(|(id, state)| Some((generation::replica(id)?, state)));
-        let states: Vec<_> = named.map(|(replica, state)| (MemberId::of(&replica), replica, state)).collect();
+        let named = chitchat
+            .node_states()
+            .iter()
+            .filter_map(|(id, state)| Some((generation::incarnation_id(id)?, state)));
+        let states: Vec<_> = named
+            .map(|(incarnation_id, state)| (MemberId::of(&incarnation_id), incarnation_id, state))
+            .collect();
         self.add_members(&states, now);
         self.follow_detector(None, now);
         self.is_stale = false;
-        let sightings = states.into_iter().map(|(id, replica, state)| Sighting {
-            replica,
+        let sightings = states.into_iter().map(|(id, incarnation_id, state)| Sighting {
+            replica: incarnation_id,
             generation: state.chitchat_id().generation_id,
             health: self.health(id),
             cluster_addr: state.chitchat_id().gossip_advertise_addr,
@@ -70,14 +77,15 @@ impl Driver {
         self.seeds.handle_members(&contacted.map(|(_, member)| member.address).collect(), is_alone, now);
     }
 
-    fn add_members(&mut self, states: &[(MemberId, ReplicaId, &NodeState)], now: Instant) {
+    fn add_members(&mut self, states: &[(MemberId, IncarnationId, &NodeState)], now: Instant) {
         let mut detector = self.shared.detector();
         // chitchat orders the starts of a node by their generation.
-        let newest: BTreeMap<_, _> = states.iter().map(|(id, replica, _)| (&replica.name, *id)).collect();
-        for (id, replica, state) in states.iter().filter(|(id, ..)| *id != self.me) {
+        let newest: BTreeMap<_, _> =
+            states.iter().map(|(id, incarnation_id, _)| (&incarnation_id.name, *id)).collect();
+        for (id, incarnation_id, state) in states.iter().filter(|(id, ..)| *id != self.me) {
             let ChitchatId { generation_id, gossip_advertise_addr: address, .. } = *state.chitchat_id();
             self.members.entry(*id).or_insert_with(|| Known {
-                replica: replica.clone(),
+                incarnation_id: incarnation_id.clone(),
                 address,
                 trickles: Default::default(),
             });
@@ -87,7 +95,7 @@ impl Driver {
             }
             detector.handle_member(*id, now);
             detector.handle_way(*id, self.ways.get(id).map(|(_, way)| *way), now);
-            if newest.get(&replica.name) != Some(id) {
+            if newest.get(&incarnation_id.name) != Some(id) {
                 detector.handle_superseded(*id, now);
             }
         }
@@ -99,8 +107,9 @@ impl Driver {
         let gone: BTreeSet<_> = long_dead.filter(|id| !self.health(*id).is_live()).collect();
         if !gone.is_empty() {
             gone.iter().for_each(|id| self.shared.codec().admission.exclude(*id));
-            let goes =
-                |id: &ChitchatId| generation::replica(id).is_some_and(|it| gone.contains(&MemberId::of(&it)));
+            let goes = |id: &ChitchatId| {
+                generation::incarnation_id(id).is_some_and(|it| gone.contains(&MemberId::of(&it)))
+            };
             session::remove_members(chitchat, goes);
         }
     }

@@ -10,10 +10,11 @@ use std::time::Duration;
 
 use proptest::prelude::*;
 use rumormq_gossip::{
-    Config, Delta, Digest, Event, Frontier, Head, Incarnation, Interval, LaneLimits, LinkReport, LinkState,
-    MemberState, Message, MessageError, Node, Observation, Pull, ReplicaId, RestartReason, SetId, Status,
+    Config, Delta, Digest, Event, Frontier, Head, Incarnation, IncarnationId, Interval, LaneLimits,
+    LinkReport, LinkState, MemberState, Message, MessageError, Node, Observation, Pull, RestartReason, SetId,
+    Status,
 };
-use script::{ROUTES, SETS, Script, replica};
+use script::{ROUTES, SETS, Script, incarnation_id};
 
 #[test]
 fn a_change_is_sent_to_linked_peers_at_once_and_settles() {
@@ -282,7 +283,7 @@ fn routes_of_dead_members_are_hidden_and_of_left_ones_dropped() {
     script.observe("a", &c, false, Status::Left);
     let events = script.take_events("a");
     assert!(
-        matches!(&events[1], Event::Changed { replica, change, .. } if *replica == c && change.removed.len() == 1)
+        matches!(&events[1], Event::Changed { replica: incarnation_id, change, .. } if *incarnation_id == c && change.removed.len() == 1)
     );
     // A node that has not heard of the departure does not bring the replica back, and is told of it.
     script.pass(Duration::from_secs(10), &[]);
@@ -301,7 +302,7 @@ fn an_old_incarnation_matches_until_the_new_one_is_complete() {
     let old = script.me("b");
     script.unlink("a", "b");
 
-    let (new, now) = (replica("b", 2), script.now);
+    let (new, now) = (incarnation_id("b", 2), script.now);
     let mut restarted = Node::new(Config::default(), new.clone(), &SETS, now);
     restarted.insert(ROUTES, b"both", b"1", now);
     restarted.insert(ROUTES, b"new", b"1", now);
@@ -318,8 +319,8 @@ fn an_old_incarnation_matches_until_the_new_one_is_complete() {
         .take_events("a")
         .into_iter()
         .filter_map(|event| match event {
-            Event::Changed { replica, change, .. } => {
-                Some((replica.incarnation.0, change.added.len(), change.removed.len()))
+            Event::Changed { replica: incarnation_id, change, .. } => {
+                Some((incarnation_id.incarnation.0, change.added.len(), change.removed.len()))
             }
             _ => None,
         })
@@ -349,7 +350,7 @@ fn a_member_that_stops_or_leaves_does_not_return_as_the_same_incarnation() {
     assert_eq!(script.nodes["a"].member_state(&b), Some(MemberState::Stopped));
     assert_eq!(script.nodes["a"].member_state(&c), None);
 
-    let next = replica("b", 2);
+    let next = incarnation_id("b", 2);
     script.observe("a", &next, true, Status::Running);
     assert_eq!(script.nodes["a"].member_state(&next), Some(MemberState::Alive));
     script.observe("a", &b, false, Status::Left);
@@ -357,10 +358,10 @@ fn a_member_that_stops_or_leaves_does_not_return_as_the_same_incarnation() {
 }
 
 /// Returns how often the application was told that a replica is dropped.
-fn drops(events: &[Event], of: &ReplicaId) -> usize {
+fn drops(events: &[Event], of: &IncarnationId) -> usize {
     let is_drop = |event: &&Event| match event {
-        Event::Member { replica, to, .. } => {
-            replica == of && to.is_none_or(|state| state == MemberState::Left)
+        Event::Member { replica: incarnation_id, to, .. } => {
+            incarnation_id == of && to.is_none_or(|state| state == MemberState::Left)
         }
         _ => false,
     };
@@ -369,7 +370,7 @@ fn drops(events: &[Event], of: &ReplicaId) -> usize {
 
 /// Creates a case of hearsay: `b` has the lane of `a`, which has gone, and `d` gets the lane from `b` and never hears
 /// of `a` otherwise.
-fn hearsay(config: Config) -> (Script, ReplicaId) {
+fn hearsay(config: Config) -> (Script, IncarnationId) {
     let mut script = Script::with_config(&["a", "b", "d"], config);
     script.link("a", "b");
     (0..10).for_each(|n| {
@@ -399,7 +400,7 @@ fn a_replica_known_only_through_others_is_dropped_with_an_event() {
     let (mut script, a) = hearsay(config.clone());
     script.link("b", "d");
     script.pass(Duration::from_millis(100), &[]);
-    let newer = ReplicaId { incarnation: Incarnation(2), ..a.clone() };
+    let newer = IncarnationId { incarnation: Incarnation(2), ..a.clone() };
     let heads = (0..SETS.len()).map(|set| (SetId(set as u8), Head::default())).collect();
     let observation = Observation { replica: newer, alive: true, status: Status::Running, heads };
     let now = script.now;
@@ -486,7 +487,7 @@ fn a_start_that_others_consider_old_continues_as_a_later_one() {
     let config = Config { forget_after: Duration::from_secs(60), ..Config::default() };
     for remembered in ["dead", "forgotten", "left"] {
         let mut script = Script::with_config(&["a", "b"], config.clone());
-        let former = replica("b", 100);
+        let former = incarnation_id("b", 100);
         script.observe("a", &former, true, Status::Running);
         match remembered {
             "left" => script.observe("a", &former, true, Status::Left),
@@ -497,7 +498,7 @@ fn a_start_that_others_consider_old_continues_as_a_later_one() {
         script.insert("b", "x");
         script.take_events("b");
         script.link("a", "b");
-        script.observe("a", &replica("b", 1), true, Status::Running);
+        script.observe("a", &incarnation_id("b", 1), true, Status::Running);
         script.pass(Duration::from_secs(8), &[]);
         let events = script.take_events("b");
         let restarts: Vec<&Event> =
@@ -521,7 +522,7 @@ fn a_start_that_others_consider_old_continues_as_a_later_one() {
 #[test]
 fn a_name_used_twice_is_detected_by_heartbeats_alone() {
     let mut script = Script::new(&["a", "b"]);
-    let older = replica("b", 0);
+    let older = incarnation_id("b", 0);
     script.link("a", "b");
     script.observe_all_alive();
     script.observe("a", &older, true, Status::Running);
@@ -531,7 +532,7 @@ fn a_name_used_twice_is_detected_by_heartbeats_alone() {
         script.observe(at, &older, true, Status::Running);
         script.pass(Duration::from_secs(8), &[]);
         assert_eq!(script.nodes[at].name_conflicts(), 1, "{at}");
-        let conflict = Event::Conflict { older: older.clone(), newer: replica("b", 1) };
+        let conflict = Event::Conflict { older: older.clone(), newer: incarnation_id("b", 1) };
         assert_eq!(script.take_events(at).iter().filter(|event| **event == conflict).count(), 1);
         script.observe(at, &older, false, Status::Running);
         script.pass(Duration::from_secs(1), &[]);
@@ -544,7 +545,7 @@ fn a_name_used_twice_is_detected_by_heartbeats_alone() {
 #[test]
 fn a_live_node_that_others_consider_left_continues_as_a_later_start() {
     let mut script = Script::new(&["a", "b"]);
-    script.observe("a", &replica("b", 1), true, Status::Left);
+    script.observe("a", &incarnation_id("b", 1), true, Status::Left);
     script.insert("b", "x");
     script.link("a", "b");
     let restart = Event::RestartLane { reason: RestartReason::Outdone, after: Incarnation(1) };
@@ -560,13 +561,13 @@ fn a_live_node_that_others_consider_left_continues_as_a_later_start() {
 #[test]
 fn a_restart_with_a_clock_behind_is_no_conflict() {
     let mut script = Script::new(&["a", "b"]);
-    let (before, now) = (replica("b", 5), script.now);
+    let (before, now) = (incarnation_id("b", 5), script.now);
     assert!(script.node("a").handle_link_up(before, Digest::default(), now));
     script.link("a", "b");
     script.pass(Duration::from_millis(600), &[]);
     let events = script.take_events("b");
     assert!(!events.iter().any(|event| matches!(event, Event::Conflict { .. })), "{events:?}");
-    script.node("a").handle_link_down(&replica("b", 5), now);
+    script.node("a").handle_link_down(&incarnation_id("b", 5), now);
     script.pass(Duration::from_secs(10), &[]);
     let restart = Event::RestartLane { reason: RestartReason::Outdone, after: Incarnation(5) };
     assert!(script.take_events("b").contains(&restart));
@@ -575,7 +576,7 @@ fn a_restart_with_a_clock_behind_is_no_conflict() {
 #[test]
 fn routes_of_a_previous_start_are_spread_until_the_next_one_is_known() {
     let mut script = Script::new(&["a", "b", "c"]);
-    let (first, second) = (replica("b", 1), replica("b", 2));
+    let (first, second) = (incarnation_id("b", 1), incarnation_id("b", 2));
     script.insert("b", "x");
     script.link("a", "b");
     script.unlink("a", "b");
@@ -599,11 +600,11 @@ fn routes_of_a_previous_start_are_spread_until_the_next_one_is_known() {
 #[test]
 fn routes_of_earlier_starts_are_dropped_when_a_node_leaves() {
     let mut script = Script::new(&["a", "b"]);
-    let first = replica("b", 1);
+    let first = incarnation_id("b", 1);
     script.insert("b", "x");
     script.link("a", "b");
     script.observe("a", &first, true, Status::Running);
-    script.observe("a", &replica("b", 2), true, Status::Left);
+    script.observe("a", &incarnation_id("b", 2), true, Status::Left);
     assert!(script.nodes["a"].is_member(&first), "it answers");
     script.unlink("a", "b");
     script.observe("a", &first, false, Status::Running);
@@ -624,7 +625,7 @@ fn impossible_incarnations_are_ignored() {
     let (b, now) = (script.me("b"), script.now);
     for name in ["a", "c"] {
         for incarnation in [Incarnation::MAX_HEARSAY.0 + 1, Incarnation::MAX.0, u64::MAX] {
-            let made_up = replica(name, incarnation);
+            let made_up = incarnation_id(name, incarnation);
             let digest = Digest {
                 applied: vec![(made_up.clone(), vec![(ROUTES, Head { seq: 7, ..Head::default() })])],
                 left: vec![made_up.clone()],
@@ -642,7 +643,7 @@ fn impossible_incarnations_are_ignored() {
     assert_eq!((script.keys("a"), script.keys("b")), (vec!["x".to_owned()], vec!["x".to_owned()]));
 
     // A node outdoes the highest incarnation that it believes, and then takes part as before.
-    let digest = Digest { left: vec![replica("c", Incarnation::MAX_HEARSAY.0)], ..Digest::default() };
+    let digest = Digest { left: vec![incarnation_id("c", Incarnation::MAX_HEARSAY.0)], ..Digest::default() };
     script.node("c").handle_message(&b, Message::Digest(Arc::new(digest)), now).unwrap();
     script.pump();
     let restart = Event::RestartLane { reason: RestartReason::Outdone, after: Incarnation::MAX_HEARSAY };
@@ -662,17 +663,17 @@ fn impossible_incarnations_are_ignored() {
 fn a_name_used_twice_is_reported_and_both_nodes_are_kept() {
     let mut script = Script::new(&["a", "b"]);
     let now = script.now;
-    script.nodes.insert("b2", Node::new(Config::default(), replica("b", 2), &SETS, now));
+    script.nodes.insert("b2", Node::new(Config::default(), incarnation_id("b", 2), &SETS, now));
     script.link("a", "b");
     script.link("a", "b2");
     script.insert("b", "x");
     script.insert("b2", "y");
     script.pass(Duration::from_secs(8), &[]);
     assert_eq!(script.keys("a"), ["x", "y"]);
-    let conflict = Event::Conflict { older: replica("b", 1), newer: replica("b", 2) };
+    let conflict = Event::Conflict { older: incarnation_id("b", 1), newer: incarnation_id("b", 2) };
     assert_eq!(script.take_events("a").iter().filter(|event| **event == conflict).count(), 1);
     assert_eq!(script.nodes["a"].name_conflicts(), 1);
-    script.observe("a", &replica("b", 2), true, Status::Stopped);
+    script.observe("a", &incarnation_id("b", 2), true, Status::Stopped);
     assert_eq!(script.nodes["a"].name_conflicts(), 0);
 }
 
@@ -685,7 +686,7 @@ fn an_incarnation_that_is_used_twice_begins_a_new_lane() {
     script.pump();
     script.unlink("a", "b");
     let now = script.now;
-    script.nodes.insert("b", Node::new(Config::default(), replica("b", 1), &SETS, now));
+    script.nodes.insert("b", Node::new(Config::default(), incarnation_id("b", 1), &SETS, now));
     script.link("a", "b");
     let restart = Event::RestartLane { reason: RestartReason::IncarnationReused, after: Incarnation(1) };
     assert!(script.take_events("b").contains(&restart));
@@ -737,7 +738,7 @@ fn malformed_messages_are_errors_and_unknown_sets_are_not() {
     let (a, b, now) = (script.me("a"), script.me("b"), script.now);
     let pull = |set, covered, version| {
         let from = Frontier { covered, version };
-        Message::Pull(Pull { set, replica: replica("b", 1), from, held: 0 })
+        Message::Pull(Pull { set, replica: incarnation_id("b", 1), from, held: 0 })
     };
     let refused = script.node("b").handle_message(&a, pull(ROUTES, 0, 0), now);
     assert_eq!(refused, Err(MessageError::NotLinked(a.clone())));
@@ -815,7 +816,7 @@ fn more_members_than_allowed_are_refused() {
     let config = Config { max_members: 2, ..Config::default() };
     let mut script = Script::with_config(&["a"], config);
     for name in ["b", "c", "d"] {
-        script.observe("a", &replica(name, 1), true, Status::Running);
+        script.observe("a", &incarnation_id(name, 1), true, Status::Running);
     }
     assert_eq!(script.nodes["a"].members(script.now).len(), 2);
     assert_eq!(script.nodes["a"].counters().members_refused, 1);
@@ -825,15 +826,16 @@ fn more_members_than_allowed_are_refused() {
 fn a_link_to_one_too_many_or_with_too_large_a_greeting_is_refused() {
     let mut script = Script::with_config(&["a"], Config { max_members: 2, ..Config::default() });
     let now = script.now;
-    let oversized = Digest { left: vec![replica("x", 1); 1000], ..Digest::default() };
-    assert!(!script.node("a").handle_link_up(replica("b", 1), oversized, now));
+    let oversized = Digest { left: vec![incarnation_id("x", 1); 1000], ..Digest::default() };
+    assert!(!script.node("a").handle_link_up(incarnation_id("b", 1), oversized, now));
     assert_eq!(script.nodes["a"].members(now), []);
-    assert!(script.node("a").handle_link_up(replica("b", 1), Digest::default(), now));
-    assert!(script.node("a").handle_link_up(replica("c", 1), Digest::default(), now));
-    assert!(!script.node("a").handle_link_up(replica("d", 1), Digest::default(), now));
-    assert!(!script.nodes["a"].link_graph().answers(&replica("d", 1), now));
+    assert!(script.node("a").handle_link_up(incarnation_id("b", 1), Digest::default(), now));
+    assert!(script.node("a").handle_link_up(incarnation_id("c", 1), Digest::default(), now));
+    assert!(!script.node("a").handle_link_up(incarnation_id("d", 1), Digest::default(), now));
+    assert!(!script.nodes["a"].link_graph().answers(&incarnation_id("d", 1), now));
     let sent = std::iter::from_fn(|| script.node("a").poll_transmit());
-    assert!(sent.into_iter().all(|(to, _)| to != replica("d", 1)));
-    let refused = script.node("a").handle_message(&replica("d", 1), Message::Digest(Default::default()), now);
-    assert_eq!(refused, Err(MessageError::NotLinked(replica("d", 1))));
+    assert!(sent.into_iter().all(|(to, _)| to != incarnation_id("d", 1)));
+    let refused =
+        script.node("a").handle_message(&incarnation_id("d", 1), Message::Digest(Default::default()), now);
+    assert_eq!(refused, Err(MessageError::NotLinked(incarnation_id("d", 1))));
 }

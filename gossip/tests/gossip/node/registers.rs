@@ -4,7 +4,7 @@ use std::time::{Duration, Instant};
 
 use rumormq_gossip::{Config, Event, MemberState, Message, Node, SetId, Stamp, Status, Winner, Written};
 
-use crate::node::script::{RETAINED, ROUTES, SESSIONS, SETS, Script, replica};
+use crate::node::script::{RETAINED, ROUTES, SESSIONS, SETS, Script, incarnation_id};
 
 const WALL_MS: u64 = 1_700_000_000_000;
 
@@ -261,7 +261,7 @@ fn a_node_that_restarts_with_its_data_has_its_stamps() {
     script.unlink("a", "c");
     script.nodes.remove("a");
     let now = script.now;
-    let mut restarted = Node::new(Config::default(), replica("a", 2), &SETS, now);
+    let mut restarted = Node::new(Config::default(), incarnation_id("a", 2), &SETS, now);
     assert!(restarted.restore(RETAINED, b"x", Some(b"1"), written.stamp, now).is_some());
     assert!(restarted.restore(RETAINED, b"y", None, cleared.stamp, now).is_some());
     assert_eq!(restarted.restore(RETAINED, b"y", Some(b"0"), Stamp::at_ms(1), now), None, "is older");
@@ -288,7 +288,7 @@ fn an_acknowledgement_does_not_overtake_earlier_writes() {
     let (route, now) = (script.insert("b", "filter"), script.now);
     script.node("b").await_settled(ROUTES, route, now);
     script.pump();
-    assert!(script.nodes["a"].applied(ROUTES, &replica("b", 1)).is_some_and(|head| head.seq == route));
+    assert!(script.nodes["a"].applied(ROUTES, &incarnation_id("b", 1)).is_some_and(|head| head.seq == route));
     assert_eq!(script.settled("b"), [], "the acknowledgement has come, the message not");
     assert_eq!(script.value("b", RETAINED, "x"), None);
     script.pass(Duration::from_secs(2), &[]);
@@ -312,7 +312,7 @@ fn a_change_of_a_stamped_set_settles_and_names_missing_peers() {
     let (written, now) = (script.write("a", SESSIONS, "x", "2"), script.now);
     script.node("a").await_settled(SESSIONS, written.seq, now);
     script.pass(Duration::from_millis(700), &["c"]);
-    assert_eq!(script.settled("a"), [(written.seq, vec![replica("c", 1)])]);
+    assert_eq!(script.settled("a"), [(written.seq, vec![incarnation_id("c", 1)])]);
 }
 
 #[test]
@@ -376,5 +376,5 @@ fn pages_are_in_order() {
 fn tombstones_must_outlive_an_absence() {
     let hour = Duration::from_secs(3600);
     let config = Config { forget_after: hour, tombstone_ttl: hour, ..Config::default() };
-    Node::new(config, replica("a", 1), &SETS, Instant::now());
+    Node::new(config, incarnation_id("a", 1), &SETS, Instant::now());
 }

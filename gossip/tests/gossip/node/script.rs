@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
 
 use rumormq_gossip::{
-    Config, Event, Incarnation, Node, NodeName, Observation, Orphans, ReplicaId, SetId, SetSpec, Status,
+    Config, Event, Incarnation, IncarnationId, Node, NodeName, Observation, Orphans, SetId, SetSpec, Status,
 };
 
 pub const ROUTES: SetId = SetId(0);
@@ -17,9 +17,9 @@ pub const SETS: [SetSpec; 3] = [
     SetSpec::stamped("retained", Orphans::Adopted),
 ];
 
-pub fn replica(name: &str, incarnation: u64) -> ReplicaId {
+pub fn incarnation_id(name: &str, incarnation: u64) -> IncarnationId {
     let name = NodeName::parse(&format!("{name}@host")).expect("is a name");
-    ReplicaId { name, incarnation: Incarnation(incarnation) }
+    IncarnationId { name, incarnation: Incarnation(incarnation) }
 }
 
 /// Nodes named by letters, and the links between them.
@@ -38,7 +38,7 @@ impl Script {
 
     pub fn with_config(names: &[&'static str], config: Config) -> Script {
         let now = Instant::now();
-        let node = |name| Node::new(config.clone(), replica(name, 1), &SETS, now);
+        let node = |name| Node::new(config.clone(), incarnation_id(name, 1), &SETS, now);
         Script {
             now,
             nodes: names.iter().map(|name| (*name, node(name))).collect(),
@@ -52,7 +52,7 @@ impl Script {
         self.nodes.get_mut(name).expect("is in the script")
     }
 
-    pub fn me(&self, name: &str) -> ReplicaId {
+    pub fn me(&self, name: &str) -> IncarnationId {
         self.nodes[name].me().clone()
     }
 
@@ -76,11 +76,11 @@ impl Script {
         self.pump();
     }
 
-    pub fn observe(&mut self, at: &str, replica: &ReplicaId, alive: bool, status: Status) {
+    pub fn observe(&mut self, at: &str, incarnation_id: &IncarnationId, alive: bool, status: Status) {
         let now = self.now;
         let heads =
-            self.nodes.values().find(|node| node.me() == replica).map(Node::heads).unwrap_or_default();
-        let observation = Observation { replica: replica.clone(), alive, status, heads };
+            self.nodes.values().find(|node| node.me() == incarnation_id).map(Node::heads).unwrap_or_default();
+        let observation = Observation { replica: incarnation_id.clone(), alive, status, heads };
         self.node(at).handle_observation(observation, now);
         self.pump();
     }
@@ -162,7 +162,7 @@ impl Script {
         self.events.remove(at).unwrap_or_default()
     }
 
-    pub fn settled(&mut self, at: &str) -> Vec<(u64, Vec<ReplicaId>)> {
+    pub fn settled(&mut self, at: &str) -> Vec<(u64, Vec<IncarnationId>)> {
         let settled = |event| match event {
             Event::Settled { seq, missed, .. } => Some((seq, missed)),
             _ => None,

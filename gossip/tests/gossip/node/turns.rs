@@ -4,13 +4,13 @@ use std::time::Duration;
 
 use rumormq_gossip::{Config, Event, Node, Stamp, Status};
 
-use crate::node::script::{ROUTES, SESSIONS, SETS, Script, replica};
+use crate::node::script::{ROUTES, SESSIONS, SETS, Script, incarnation_id};
 
 const KEYS: usize = 300;
 
 /// Starts `b` with a route and a claim for each key.
 fn start_b(script: &mut Script, incarnation: u64) {
-    let mut node = Node::new(config(), replica("b", incarnation), &SETS, script.now);
+    let mut node = Node::new(config(), incarnation_id("b", incarnation), &SETS, script.now);
     for key in (0..KEYS).map(|it| it.to_string()) {
         node.insert(ROUTES, key.as_bytes(), b"1", script.now);
         node.restore(SESSIONS, key.as_bytes(), Some(b"1"), Stamp(1), script.now);
@@ -44,7 +44,7 @@ fn a_restart_replaces_large_lanes_in_small_steps() {
     script.link("a", "b");
     script.observe_all_alive();
     script.unlink("a", "b");
-    script.observe("a", &replica("b", 1), false, Status::Stopped);
+    script.observe("a", &incarnation_id("b", 1), false, Status::Stopped);
     script.take_events("a");
 
     start_b(&mut script, 2);
@@ -56,21 +56,24 @@ fn a_restart_replaces_large_lanes_in_small_steps() {
         assert_eq!(sizes.iter().sum::<usize>(), KEYS);
         assert!(sizes.iter().all(|size| *size < KEYS / 4), "{sizes:?}");
     }
-    assert!(!script.node("a").is_member(&replica("b", 1)));
-    assert_eq!(script.node("a").winners(SESSIONS).filter(|it| it.replica == replica("b", 2)).count(), KEYS);
+    assert!(!script.node("a").is_member(&incarnation_id("b", 1)));
+    assert_eq!(
+        script.node("a").winners(SESSIONS).filter(|it| it.replica == incarnation_id("b", 2)).count(),
+        KEYS
+    );
 }
 
 #[test]
 fn a_lost_node_goes_in_small_steps_unless_another_one_is_away() {
     for is_another_away in [false, true] {
-        let (mut script, b) = (script(), replica("b", 1));
+        let (mut script, b) = (script(), incarnation_id("b", 1));
         script.link("a", "b");
         script.observe_all_alive();
         script.unlink("a", "b");
         script.observe("a", &b, false, Status::Stopped);
         if is_another_away {
-            script.observe("a", &replica("c", 1), true, Status::Running);
-            script.observe("a", &replica("c", 1), false, Status::Running);
+            script.observe("a", &incarnation_id("c", 1), true, Status::Running);
+            script.observe("a", &incarnation_id("c", 1), false, Status::Running);
         }
         script.take_events("a");
 

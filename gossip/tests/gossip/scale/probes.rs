@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, VecDeque};
 use std::time::{Duration, Instant};
 
 use rumormq_gossip::probe::{Detector, Health, Hop, MemberId, Summary};
-use rumormq_gossip::{Incarnation, NodeName, ReplicaId};
+use rumormq_gossip::{Incarnation, IncarnationId, NodeName};
 
 use crate::scale::traffic::size;
 
@@ -20,7 +20,7 @@ const MEASURED: Duration = Duration::from_secs(18);
 /// Returns the bytes a second that a node sends on average.
 pub fn idle_bytes_a_second(nodes: usize) -> f64 {
     let name = |host| NodeName::parse(&format!("rumormq@host{host}")).expect("is a name");
-    let id = |host| MemberId::of(&ReplicaId { name: name(host), incarnation: Incarnation(1) });
+    let id = |host| MemberId::of(&IncarnationId { name: name(host), incarnation: Incarnation(1) });
     let (ids, started) = (Vec::from_iter((0..nodes).map(id)), Instant::now());
     let begin = started + UPTIME;
     let mut detectors =

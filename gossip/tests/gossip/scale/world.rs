@@ -8,7 +8,7 @@ use std::time::{Duration, Instant};
 
 use rumormq_gossip::probe::Trickle;
 use rumormq_gossip::{
-    Config, Event, Incarnation, Message, Node, NodeName, Observation, ReplicaId, SetId, SetSpec, Status,
+    Config, Event, Incarnation, IncarnationId, Message, Node, NodeName, Observation, SetId, SetSpec, Status,
 };
 
 use crate::random::Random;
@@ -153,7 +153,7 @@ impl World {
         let host = self.hosts.len();
         let name = format!("rumormq@10.20.{}.{}", host / 256, host % 256);
         let name = NodeName::parse(&name).expect("is a name");
-        let me = ReplicaId { name: name.clone(), incarnation: Incarnation(1_700_000_000_000) };
+        let me = IncarnationId { name: name.clone(), incarnation: Incarnation(1_700_000_000_000) };
         let started = self.between(Duration::ZERO, Duration::from_millis(500));
         let node =
             Node::new(self.config.clone(), me, &[SetSpec::plain("routes")], self.epoch + self.now + started);
@@ -392,12 +392,16 @@ impl World {
 
     fn observe(&mut self, host: usize, about: usize, alive: bool) {
         let now = self.instant(host);
-        let replica = self.hosts[about].node.me().clone();
-        let observation =
-            Observation { replica: replica.clone(), alive, status: Status::Running, heads: Vec::new() };
+        let incarnation_id = self.hosts[about].node.me().clone();
+        let observation = Observation {
+            replica: incarnation_id.clone(),
+            alive,
+            status: Status::Running,
+            heads: Vec::new(),
+        };
         self.hosts[host].node.handle_verdict(observation, false, now);
         if self.lines.are_apart(host, about) {
-            self.hosts[host].node.set_far(&replica);
+            self.hosts[host].node.set_far(&incarnation_id);
         }
     }
 
@@ -424,8 +428,8 @@ impl World {
             self.hosts[host].traffic.ping_bytes += PING;
             self.hosts[host].received += PING;
         }
-        let (replica, now) = (self.hosts[to].node.me().clone(), self.instant(from));
-        self.hosts[from].node.handle_pong(&replica, 2 * LATENCY.0, now);
+        let (incarnation_id, now) = (self.hosts[to].node.me().clone(), self.instant(from));
+        self.hosts[from].node.handle_pong(&incarnation_id, 2 * LATENCY.0, now);
         self.carry_out(from);
         let longest = (PING_EVERY.0 * (self.hosts.len() as u32 - 1)).min(PING_EVERY.1);
         let next = self.between(longest * 3 / 4, longest);
@@ -438,9 +442,9 @@ impl World {
         let peers = self.hosts[host].links.keys().copied().filter(|peer| !self.is_cut(host, *peer));
         let Some(peer) = peers.min_by_key(|peer| peer.wrapping_sub(host)) else { return };
         let difference = self.hosts[host].node.summary() ^ self.hosts[peer].node.summary();
-        let (replica, now) = (self.hosts[peer].node.me().clone(), self.instant(host));
+        let (incarnation_id, now) = (self.hosts[peer].node.me().clone(), self.instant(host));
         if self.hosts[host].trickle.handle_difference(difference, PROBE_EVERY / 2, now) {
-            self.hosts[host].node.compare_with(&replica, now);
+            self.hosts[host].node.compare_with(&incarnation_id, now);
             self.carry_out(host);
         }
     }
@@ -449,8 +453,8 @@ impl World {
     fn dial_round(&mut self, host: usize) {
         let now = self.instant(host);
         self.hosts[host].node.review_links(now);
-        for replica in self.hosts[host].node.missing_links() {
-            let Some(peer) = self.by_name.get(&replica.name).copied() else { continue };
+        for incarnation_id in self.hosts[host].node.missing_links() {
+            let Some(peer) = self.by_name.get(&incarnation_id.name).copied() else { continue };
             let node = &self.hosts[peer].node;
             if self.hosts[host].node.me() < node.me() || !node.wants_link(&self.hosts[host].node.me().name) {
                 self.at(HANDSHAKE, Happening::Open { from: host, to: peer });
@@ -458,8 +462,8 @@ impl World {
         }
         let peers: Vec<usize> = self.hosts[host].links.keys().copied().collect();
         for peer in peers {
-            let replica = self.hosts[peer].node.me().clone();
-            if !self.is_cut(host, peer) && self.hosts[host].node.is_spare(&replica, now) {
+            let incarnation_id = self.hosts[peer].node.me().clone();
+            if !self.is_cut(host, peer) && self.hosts[host].node.is_spare(&incarnation_id, now) {
                 self.close(host, peer);
                 self.close(peer, host);
             }
@@ -484,10 +488,10 @@ impl World {
         for ((host, peer), (own, theirs)) in ends.into_iter().zip([0, 1].into_iter().zip([1, 0])) {
             let bytes = self.hosts[host].traffic.count_greeting(&hellos[own]);
             self.hosts[peer].received += bytes;
-            let (replica, now) = (self.hosts[peer].node.me().clone(), self.instant(host));
+            let (incarnation_id, now) = (self.hosts[peer].node.me().clone(), self.instant(host));
             self.hosts[host].links.insert(peer, Link { id, clear_at });
             let entry = &mut self.hosts[host];
-            assert!(entry.node.handle_quiet_link_up(replica.clone(), hellos[theirs].clone(), now));
+            assert!(entry.node.handle_quiet_link_up(incarnation_id.clone(), hellos[theirs].clone(), now));
             self.at(2 * LATENCY.0, Happening::Ping { from: host, to: peer, link: id });
         }
         for (host, _) in ends {
@@ -497,8 +501,8 @@ impl World {
 
     fn close(&mut self, host: usize, peer: usize) {
         if self.hosts[host].links.remove(&peer).is_some() {
-            let (replica, now) = (self.hosts[peer].node.me().clone(), self.instant(host));
-            self.hosts[host].node.handle_link_down(&replica, now);
+            let (incarnation_id, now) = (self.hosts[peer].node.me().clone(), self.instant(host));
+            self.hosts[host].node.handle_link_down(&incarnation_id, now);
             self.carry_out(host);
         }
     }
@@ -539,12 +543,12 @@ impl World {
 
     fn note(&mut self, host: usize, event: Event) {
         match event {
-            Event::Changed { replica, .. } => {
+            Event::Changed { replica: incarnation_id, .. } => {
                 for tracked in &mut self.tracked {
-                    if *self.hosts[tracked.owner].node.me() == replica
+                    if *self.hosts[tracked.owner].node.me() == incarnation_id
                         && self.hosts[host]
                             .node
-                            .applied(ROUTES, &replica)
+                            .applied(ROUTES, &incarnation_id)
                             .is_some_and(|head| head.seq >= tracked.seq)
                     {
                         tracked.applied.entry(host).or_insert(self.now - tracked.made);

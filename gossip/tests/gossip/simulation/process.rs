@@ -5,7 +5,7 @@ use std::time::{Duration, Instant};
 
 use rumormq_gossip::probe::Trickle;
 use rumormq_gossip::{
-    Change, Config, Element, Node, NodeName, Orphans, ReplicaId, SetId, SetKind, SetSpec, Stamp, Status,
+    Change, Config, Element, IncarnationId, Node, NodeName, Orphans, SetId, SetKind, SetSpec, Stamp, Status,
     Winner,
 };
 
@@ -53,7 +53,7 @@ pub struct Process {
     pub dialing: BTreeMap<usize, u64>,
     pub tick_at: Option<Duration>,
     /// The elements of others' lanes, as events alone report them.
-    pub seen: BTreeMap<(SetId, ReplicaId), BTreeMap<Element, i64>>,
+    pub seen: BTreeMap<(SetId, IncarnationId), BTreeMap<Element, i64>>,
     /// The winners of stamped sets, as events and results alone report them.
     pub winners: Vec<BTreeMap<Vec<u8>, Seen>>,
     pub awaited: u64,
@@ -62,7 +62,7 @@ pub struct Process {
 
 pub struct Connection {
     pub id: u64,
-    pub peer: ReplicaId,
+    pub peer: IncarnationId,
     pub since: Duration,
     pub last_pong: Duration,
     pub trickle: Trickle,
@@ -70,7 +70,7 @@ pub struct Connection {
 
 impl Process {
     /// Starts a node. It restores `content` before it sends anything.
-    pub fn start(life: u64, me: ReplicaId, config: Config, content: Content, now: Instant) -> Process {
+    pub fn start(life: u64, me: IncarnationId, config: Config, content: Content, now: Instant) -> Process {
         let mut node = Node::new(config, me, &SETS, now);
         if life.is_multiple_of(2) {
             node.work_in_turns();
@@ -118,8 +118,8 @@ impl Process {
         known == before.map(seen)
     }
 
-    pub fn note_change(&mut self, set: SetId, replica: ReplicaId, change: Change) {
-        let seen = self.seen.entry((set, replica)).or_default();
+    pub fn note_change(&mut self, set: SetId, incarnation_id: IncarnationId, change: Change) {
+        let seen = self.seen.entry((set, incarnation_id)).or_default();
         for (elements, by) in [(change.added, 1), (change.removed, -1)] {
             for (_, element) in elements {
                 let count = seen.entry(element.clone()).or_default();
@@ -144,17 +144,17 @@ impl Process {
                 }
                 continue;
             }
-            let mut held: BTreeMap<ReplicaId, BTreeMap<Element, i64>> = BTreeMap::new();
-            for (replica, element) in self.node.elements(set, true) {
-                if replica != self.node.me() {
-                    *held.entry(replica.clone()).or_default().entry(element.clone()).or_default() += 1;
+            let mut held: BTreeMap<IncarnationId, BTreeMap<Element, i64>> = BTreeMap::new();
+            for (incarnation_id, element) in self.node.elements(set, true) {
+                if incarnation_id != self.node.me() {
+                    *held.entry(incarnation_id.clone()).or_default().entry(element.clone()).or_default() += 1;
                 }
             }
-            let seen: BTreeMap<ReplicaId, BTreeMap<Element, i64>> = self
+            let seen: BTreeMap<IncarnationId, BTreeMap<Element, i64>> = self
                 .seen
                 .iter()
                 .filter(|((of, _), elements)| *of == set && !elements.is_empty())
-                .map(|((_, replica), elements)| (replica.clone(), elements.clone()))
+                .map(|((_, incarnation_id), elements)| (incarnation_id.clone(), elements.clone()))
                 .collect();
             if held != seen {
                 return Some(format!("{} holds {held:?}, its events say {seen:?}", self.node.me()));

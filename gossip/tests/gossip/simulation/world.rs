@@ -12,7 +12,8 @@ use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
 
 use rumormq_gossip::{
-    Config, Counters, Event, Head, Hello, Incarnation, LaneLimits, NodeName, ReplicaId, SetId, Stamp, Winner,
+    Config, Counters, Event, Head, Hello, Incarnation, IncarnationId, LaneLimits, NodeName, SetId, Stamp,
+    Winner,
 };
 
 use crate::random::Random;
@@ -82,20 +83,61 @@ pub enum Sabotage {
 }
 
 enum Happening {
-    Tick { host: usize, life: u64 },
-    GossipRound { host: usize, life: u64 },
-    Gossip { to: usize, table: Table },
-    Dial { one: usize, other: usize },
-    Greeting { from: usize, to: usize, connection: u64, peer: ReplicaId, hello: Box<Hello>, is_reply: bool },
-    PingRound { host: usize, life: u64 },
-    Ping { from: usize, to: usize, connection: u64, sent: Duration, is_pong: bool },
-    Deliver { from: usize, to: usize, connection: u64, bytes: Vec<u8> },
+    Tick {
+        host: usize,
+        life: u64,
+    },
+    GossipRound {
+        host: usize,
+        life: u64,
+    },
+    Gossip {
+        to: usize,
+        table: Table,
+    },
+    Dial {
+        one: usize,
+        other: usize,
+    },
+    Greeting {
+        from: usize,
+        to: usize,
+        connection: u64,
+        peer: IncarnationId,
+        hello: Box<Hello>,
+        is_reply: bool,
+    },
+    PingRound {
+        host: usize,
+        life: u64,
+    },
+    Ping {
+        from: usize,
+        to: usize,
+        connection: u64,
+        sent: Duration,
+        is_pong: bool,
+    },
+    Deliver {
+        from: usize,
+        to: usize,
+        connection: u64,
+        bytes: Vec<u8>,
+    },
     Flow(quiet::StreamId),
     Churn,
     Trouble,
-    Start { host: usize },
-    Exit { host: usize, life: u64 },
-    Heal { one: usize, other: usize },
+    Start {
+        host: usize,
+    },
+    Exit {
+        host: usize,
+        life: u64,
+    },
+    Heal {
+        one: usize,
+        other: usize,
+    },
 }
 
 /// A sequence number, and the heads of a replica's own lanes when it applied that number of another lane.
@@ -126,11 +168,11 @@ pub struct World {
     sabotage: Sabotage,
     sabotaged: bool,
     /// Every state that an owner's lane ever had.
-    history: BTreeMap<(ReplicaId, SetId), Vec<Head>>,
+    history: BTreeMap<(IncarnationId, SetId), Vec<Head>>,
     /// The values that counted on a running node when the faults ended, by key. No older value may count in the end.
     known: BTreeMap<Vec<u8>, Seen>,
     /// The heads of each replica's own lanes at the time when it had applied a part of another lane.
-    when_applied: BTreeMap<(ReplicaId, ReplicaId, SetId), Vec<Applied>>,
+    when_applied: BTreeMap<(IncarnationId, IncarnationId, SetId), Vec<Applied>>,
     pub coverage: Counters,
     /// How often an application's claim was taken over by another one.
     pub claims_lost: u64,
@@ -322,7 +364,7 @@ impl World {
             _ if set_back => Incarnation(500_000 + life),
             _ => Incarnation(millis.max(entry.incarnation.0 + 1)),
         };
-        let me = ReplicaId { name: entry.name.clone(), incarnation: entry.incarnation };
+        let me = IncarnationId { name: entry.name.clone(), incarnation: entry.incarnation };
         let mut content = entry.saved.clone();
         match self.random.below(0..4) {
             _ if self.sabotage == Sabotage::ReuseIncarnation => {
@@ -430,13 +472,14 @@ impl World {
     fn handle_event(&mut self, host: usize, event: Event) {
         let Some(process) = &mut self.hosts[host].process else { return };
         match event {
-            Event::Changed { set, replica, change } => {
-                process.note_change(set, replica.clone(), change);
-                let Some(applied) = process.node.applied(set, &replica) else { return };
-                let recorded = &self.history[&(replica.clone(), set)];
+            Event::Changed { set, replica: incarnation_id, change } => {
+                process.note_change(set, incarnation_id.clone(), change);
+                let Some(applied) = process.node.applied(set, &incarnation_id) else { return };
+                let recorded = &self.history[&(incarnation_id.clone(), set)];
                 let expected = recorded.binary_search_by_key(&applied.seq, |head| head.seq);
                 if self.sabotage == Sabotage::None && expected.is_ok_and(|index| recorded[index] != applied) {
-                    self.violations.push(format!("host {host} has {applied} of {replica}, which never was"));
+                    self.violations
+                        .push(format!("host {host} has {applied} of {incarnation_id}, which never was"));
                 }
             }
             Event::Settled { set, seq, missed } => {

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use rumormq_gossip::{ReplicaId, Stamp};
+use rumormq_gossip::{IncarnationId, Stamp};
 use serde::de::DeserializeOwned;
 
 use super::runs::CopiedRuns;
@@ -281,7 +281,7 @@ impl CopiedState {
 
     /// Returns which part of a node's disk state this replica supersedes. `last` is the last batch on that disk. See
     /// [`CopyHost::outdates`](crate::cluster::host::CopyHost::outdates).
-    pub fn outdates(&self, last: Option<&(ReplicaId, u64)>) -> Outdated {
+    pub fn outdates(&self, last: Option<&(IncarnationId, u64)>) -> Outdated {
         let descends = last.is_none_or(|(start, batch)| self.read(BATCHES, &write(start)) >= Some(*batch));
         match () {
             () if !descends || !self.head.is_complete || self.batch.is_none() => Outdated::Nothing,
@@ -300,13 +300,13 @@ impl CopiedState {
         [RUNS, QUEUED, PROGRESS, SESSIONS].into_iter().flat_map(keys).collect()
     }
 
-    pub fn positions(&self) -> BTreeMap<ReplicaId, StreamPosition> {
+    pub fn positions(&self) -> BTreeMap<IncarnationId, StreamPosition> {
         let read = |(key, value)| Some((postcard::from_bytes(key).ok()?, postcard::from_bytes(value).ok()?));
         self.values(POSITIONS, &[]).filter_map(read).collect()
     }
 
     /// Returns the incarnations of the replicated node whose saved state this replica continues.
-    pub fn starts(&self) -> impl Iterator<Item = ReplicaId> {
+    pub fn starts(&self) -> impl Iterator<Item = IncarnationId> {
         self.values(BATCHES, &[]).filter_map(|(start, _)| postcard::from_bytes(start).ok())
     }
 

@@ -8,7 +8,7 @@ use std::sync::Arc;
 
 use bytes::Bytes;
 use parking_lot::{Mutex, MutexGuard};
-use rumormq_gossip::ReplicaId;
+use rumormq_gossip::IncarnationId;
 
 use super::copy::{CopiedState, ON_DISK, key_in};
 use super::{BLOCKS, Change, FOLLOWED, KEPT, PUBLISHED, append, place_of};
@@ -131,7 +131,7 @@ impl Kept {
     }
 
     /// Returns the node of a replica, and then the keepers that have passed it on.
-    fn nodes(&self, copy: &CopiedState) -> Vec<ReplicaId> {
+    fn nodes(&self, copy: &CopiedState) -> Vec<IncarnationId> {
         let chain = std::iter::successors(Some(copy), |copy| self.copies.get(&copy.head.parent?));
         chain.take(DEPTH_MAX + 1).map(|copy| copy.head.of.clone()).collect()
     }
@@ -175,7 +175,7 @@ impl Kept {
     /// longer intact, for example after a takeover.
     pub fn apply(
         &mut self,
-        of: &ReplicaId,
+        of: &IncarnationId,
         series: u64,
         is_first: bool,
         mut bytes: &[u8],
@@ -377,7 +377,7 @@ impl Kept {
 
     /// Returns whether message bodies have still to arrive for replica number `series` of the node `of`, or for a
     /// replica that was passed on inside it.
-    pub fn lacks_blocks(&mut self, of: &ReplicaId, series: u64) -> bool {
+    pub fn lacks_blocks(&mut self, of: &IncarnationId, series: u64) -> bool {
         let mut ids = vec![combine(origin_of(of), series)];
         for _ in 0..=DEPTH_MAX {
             if ids.iter().any(|id| self.copies.get_mut(id).is_some_and(|copy| copy.runs.lacks_blocks())) {

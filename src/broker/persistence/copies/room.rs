@@ -6,7 +6,7 @@
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BinaryHeap, VecDeque};
 
-use rumormq_gossip::{NodeName, ReplicaId};
+use rumormq_gossip::{IncarnationId, NodeName};
 
 use super::copy::{CopiedState, is_of_history};
 use super::runs::backlog_of;
@@ -31,7 +31,7 @@ pub struct DeclinedBacklog {
 /// The size of the history records in one replica.
 pub struct CopiedRecords {
     /// The node whose state the replica holds.
-    pub of: ReplicaId,
+    pub of: IncarnationId,
     /// The bytes of history records that this keeper stores.
     pub here: usize,
     /// The bytes of all history records in the replica, including those for which this keeper has no room.
@@ -44,7 +44,7 @@ impl Storage {
     pub(in crate::broker) fn decline_blocks(
         &self,
         bytes: usize,
-        answers: impl Fn(&ReplicaId) -> bool,
+        answers: impl Fn(&IncarnationId) -> bool,
     ) -> usize {
         let blocks = &self.context.blocks;
         self.decline(bytes, blocks.budget().of_blocks(blocks.usage()).0 / RESERVED_PART, answers, |_| true)
@@ -55,7 +55,7 @@ impl Storage {
     pub(in crate::broker) fn decline_records(
         &self,
         bytes: usize,
-        answers: impl Fn(&ReplicaId) -> bool,
+        answers: impl Fn(&IncarnationId) -> bool,
     ) -> usize {
         if bytes == 0 { 0 } else { self.decline(bytes, 0, answers, is_of_history) }
     }
@@ -81,7 +81,7 @@ impl Storage {
         &self,
         bytes: usize,
         reserve: usize,
-        answers: impl Fn(&ReplicaId) -> bool,
+        answers: impl Fn(&IncarnationId) -> bool,
         may_go: fn(&[u8]) -> bool,
     ) -> usize {
         let mut copies = self.copies.lock().list();

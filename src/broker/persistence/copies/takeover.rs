@@ -5,7 +5,7 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use parking_lot::MutexGuard;
-use rumormq_gossip::{ReplicaId, Stamp};
+use rumormq_gossip::{IncarnationId, Stamp};
 
 use super::PUBLISHED;
 use super::copy::key_in;
@@ -136,7 +136,7 @@ impl Storage {
     }
 
     /// Returns the number of the last batch that each earlier incarnation of this node has saved on the disk.
-    pub(crate) fn restored_batches(&self) -> Vec<(ReplicaId, u64)> {
+    pub(crate) fn restored_batches(&self) -> Vec<(IncarnationId, u64)> {
         self.unsaved.batches.restored()
     }
 }

@@ -3,24 +3,24 @@
 
 use std::time::Instant;
 
-use rumormq_gossip::ReplicaId;
+use rumormq_gossip::IncarnationId;
 
 use super::{Peer, PeerState, QUEUE_MAX};
 use crate::cluster::wire::LetterHead;
 
 impl Peer {
     /// Like [`Peer::send`], but the frame is kept until the peer confirms it, and is sent again if the path loses it.
-    pub fn send_letter(&self, replica: &ReplicaId, frame: Vec<u8>, now: Instant) {
+    pub fn send_letter(&self, incarnation_id: &IncarnationId, frame: Vec<u8>, now: Instant) {
         let mut state = self.state.lock();
-        if state.destination() == Some(replica) {
-            state.letters.push(replica, frame, now);
+        if state.destination() == Some(incarnation_id) {
+            state.letters.push(incarnation_id, frame, now);
             self.activity.note();
             state.send_letters();
         }
     }
 
     /// Handles the peer's confirmation of all letters (reliably sent frames) with numbers below `next`.
-    pub fn handle_letter_ack(&self, from: &ReplicaId, next: u64, now: Instant) {
+    pub fn handle_letter_ack(&self, from: &IncarnationId, next: u64, now: Instant) {
         let mut state = self.state.lock();
         if state.letters.handle_ack(from, next) {
             state.progress = now;
@@ -34,7 +34,7 @@ impl Peer {
 
     /// Returns whether a letter (reliably sent frame) from the peer is the next in order, and the number to
     /// acknowledge.
-    pub fn admit_letter(&self, from: &ReplicaId, head: LetterHead) -> (bool, u64) {
+    pub fn admit_letter(&self, from: &IncarnationId, head: LetterHead) -> (bool, u64) {
         let letters = &mut self.state.lock().letters_in;
         (letters.admit(from, head), letters.next())
     }
@@ -45,7 +45,7 @@ impl PeerState {
     pub(super) fn send_letters(&mut self) {
         let (to, queue) = match (&mut self.routed, &self.link) {
             (Some(routed), _) => (&routed.route.head.to, &mut routed.queue),
-            (None, Some(link)) => (&link.replica, &mut self.queue),
+            (None, Some(link)) => (&link.incarnation_id, &mut self.queue),
             (None, None) => return,
         };
         let before = queue.len();

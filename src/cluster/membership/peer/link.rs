@@ -6,7 +6,7 @@ use std::sync::{Arc, Weak};
 use std::time::{Duration, Instant};
 
 use parking_lot::Mutex;
-use rumormq_gossip::{NodeName, ReplicaId};
+use rumormq_gossip::{IncarnationId, NodeName};
 use tokio::sync::Notify;
 
 use super::Peer;
@@ -30,7 +30,7 @@ pub struct Link {
     /// Distinguishes the links of a peer.
     pub id: u64,
     /// The incarnation at the other end.
-    pub replica: ReplicaId,
+    pub incarnation_id: IncarnationId,
     /// The address of the other end.
     pub remote: SocketAddr,
     /// The number that identifies the incarnation at the other end as the origin of publishes.

@@ -9,7 +9,7 @@ use std::ops::RangeInclusive;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use rumormq_gossip::{NodeName, ReplicaId};
+use rumormq_gossip::{IncarnationId, NodeName};
 
 use super::link::Link;
 use super::{Peer, PeerState};
@@ -113,9 +113,12 @@ impl Peer {
     }
 
     /// If the peer has a relayed path, returns the incarnation at its end and the node at the end of its first link.
-    pub fn first_hop(&self) -> Option<(ReplicaId, ReplicaId)> {
+    pub fn first_hop(&self) -> Option<(IncarnationId, IncarnationId)> {
         let state = self.state.lock();
-        state.routed.as_ref().map(|Routed { route, .. }| (route.head.to.clone(), route.via.replica.clone()))
+        state
+            .routed
+            .as_ref()
+            .map(|Routed { route, .. }| (route.head.to.clone(), route.via.incarnation_id.clone()))
     }
 
     /// Returns the ids of the first link and of the path to the peer. Callers compare them to notice a change of path.
@@ -126,9 +129,9 @@ impl Peer {
     }
 
     /// Returns the first link or WAN link of the path to this incarnation of the peer.
-    pub fn first_link_to(&self, replica: &ReplicaId) -> Option<Arc<Link>> {
+    pub fn first_link_to(&self, incarnation_id: &IncarnationId) -> Option<Arc<Link>> {
         let state = self.state.lock();
-        state.first_link().filter(|_| state.destination() == Some(replica)).cloned()
+        state.first_link().filter(|_| state.destination() == Some(incarnation_id)).cloned()
     }
 
     /// Returns the round trip of the path to the peer, with its further delays.
@@ -137,9 +140,9 @@ impl Peer {
     }
 
     /// Returns the relays and the round trip of the path to this incarnation of the peer, if the path works.
-    pub fn path_to(&self, replica: &ReplicaId) -> Option<PathStatus> {
+    pub fn path_to(&self, incarnation_id: &IncarnationId) -> Option<PathStatus> {
         let state = self.state.lock();
-        state.destination().filter(|destination| *destination == replica)?;
+        state.destination().filter(|destination| *destination == incarnation_id)?;
         let Some(routed) = &state.routed else {
             let gauge = self.gauge.lock();
             return (!gauge.is_silent())
@@ -156,7 +159,7 @@ impl Peer {
     }
 
     /// Handles the peer's answer, on a relayed path, about how much of the stream it has. Sending resumes from there.
-    pub fn handle_position(&self, from: &ReplicaId, position: Position, now: Instant) {
+    pub fn handle_position(&self, from: &IncarnationId, position: Position, now: Instant) {
         let (mut state, mut done) = (self.state.lock(), Vec::new());
         let Some(routed) = &mut state.routed else { return };
         let is_newest = *routed.tokens.end() == position.token;
@@ -226,7 +229,7 @@ impl PeerState {
     /// Switches from the relayed path to the direct link, if there is one. Everything unacknowledged is sent again.
     pub(super) fn leave_route(&mut self, now: Instant) {
         if let Some(routed) = self.routed.take()
-            && self.link.as_ref().is_some_and(|link| link.replica == routed.route.head.to)
+            && self.link.as_ref().is_some_and(|link| link.incarnation_id == routed.route.head.to)
         {
             carry_over(&routed.queue, &mut self.queue);
             self.wake_link();

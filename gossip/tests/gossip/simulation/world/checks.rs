@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use rumormq_gossip::{Head, ReplicaId, SetId, Status};
+use rumormq_gossip::{Head, IncarnationId, SetId, Status};
 
 use super::World;
 use crate::simulation::process::{Process, SETS, Seen, is_stamped, seen};
@@ -11,7 +11,7 @@ use crate::simulation::process::{Process, SETS, Seen, is_stamped, seen};
 impl World {
     /// Checks a settled change: every live member with a link has applied it, except those that are reported as late. A
     /// member that left or was forgotten has applied it and dropped it again.
-    pub(super) fn check_settled(&mut self, host: usize, set: SetId, seq: u64, missed: &[ReplicaId]) {
+    pub(super) fn check_settled(&mut self, host: usize, set: SetId, seq: u64, missed: &[IncarnationId]) {
         let Some(process) = &self.hosts[host].process else { return };
         if process.status == Status::Left || self.profile.config.forget_after < Duration::from_secs(60) {
             return;
@@ -87,7 +87,7 @@ impl World {
 
     /// Returns what the running nodes still disagree on.
     pub(super) fn disagreement(&self) -> Option<String> {
-        let mut gone: BTreeMap<(ReplicaId, SetId), (Head, &ReplicaId)> = BTreeMap::new();
+        let mut gone: BTreeMap<(IncarnationId, SetId), (Head, &IncarnationId)> = BTreeMap::new();
         for (_, process) in self.running() {
             let me = process.node.me();
             if !process.node.converged() {
@@ -125,9 +125,9 @@ impl World {
                     let (first, by) =
                         *gone.entry((member.replica.clone(), lane.set)).or_insert((lane.applied, me));
                     if first != lane.applied {
-                        let (replica, set, applied) = (&member.replica, lane.set, lane.applied);
+                        let (incarnation_id, set, applied) = (&member.replica, lane.set, lane.applied);
                         return Some(format!(
-                            "of {set:?} of {replica}, which is gone, {me} has {applied}, {by} {first}"
+                            "of {set:?} of {incarnation_id}, which is gone, {me} has {applied}, {by} {first}"
                         ));
                     }
                 }
@@ -160,7 +160,7 @@ impl World {
                 return Some(wrong);
             }
             for set in (0..SETS.len()).filter(|set| !is_stamped(*set)).map(|set| SetId(set as u8)) {
-                let mut held: Vec<(ReplicaId, Vec<u8>, Vec<u8>)> = process
+                let mut held: Vec<(IncarnationId, Vec<u8>, Vec<u8>)> = process
                     .node
                     .elements(set, false)
                     .map(|(by, element)| (by.clone(), element.key().to_vec(), element.value().to_vec()))

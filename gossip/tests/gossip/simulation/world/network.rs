@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use rumormq_gossip::{Hello, MemberState, Message, Node, ReplicaId};
+use rumormq_gossip::{Hello, IncarnationId, MemberState, Message, Node};
 
 use super::{Happening, Sabotage, World};
 use crate::simulation::process::Connection;
@@ -139,7 +139,7 @@ impl World {
         from: usize,
         to: usize,
         id: u64,
-        peer: ReplicaId,
+        peer: IncarnationId,
         hello: Hello,
         is_reply: bool,
     ) {
@@ -202,7 +202,7 @@ impl World {
         }
     }
 
-    pub(super) fn send(&mut self, from: usize, peer: &ReplicaId, message: &Message) {
+    pub(super) fn send(&mut self, from: usize, peer: &IncarnationId, message: &Message) {
         let Some(process) = &self.hosts[from].process else { return };
         let found = process.connections.iter().find(|(_, connection)| connection.peer == *peer);
         let Some((to, connection)) = found.map(|(to, connection)| (*to, connection.id)) else { return };

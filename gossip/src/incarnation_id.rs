@@ -100,14 +100,14 @@ impl Incarnation {
 
 /// One incarnation of one node: the writer of a lane, called `actor` in the CRDT literature.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
-pub struct ReplicaId {
+pub struct IncarnationId {
     /// The name of the node.
     pub name: NodeName,
     /// The start of the node.
     pub incarnation: Incarnation,
 }
 
-impl fmt::Display for ReplicaId {
+impl fmt::Display for IncarnationId {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{}#{}", self.name, self.incarnation.0)
     }
