@@ -88,7 +88,7 @@ fn link(mut data: &[u8]) {
         relay::read(body).inspect(|(head, _)| _ = letters.admit(&sender, *head));
         let _ = postcard::from_bytes::<ForwardSkip>(body);
         let _ = from_bytes::<HandoverMessage>(body);
-        let _ = crate::cluster::wire::custody::CopyMessage::read(body);
+        let _ = crate::cluster::wire::custody::ReplicaMessage::read(body);
         let _ = from_bytes::<Message>(body);
         let _ = from_bytes::<ShareReport>(body);
         let _ = from_bytes::<Rebalance>(body);

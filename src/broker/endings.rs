@@ -211,7 +211,7 @@ impl SessionEndings {
     }
 
     /// Ends the sessions that are unchanged since they were restored from disk, unless another node owns them. See
-    /// [`CopyHost::end_restored_sessions`](crate::cluster::host::CopyHost::end_restored_sessions).
+    /// [`ReplicaHost::end_restored_sessions`](crate::cluster::host::ReplicaHost::end_restored_sessions).
     pub(super) fn end_restored_sessions(&self) {
         let (Some(cluster), mut batch) = (self.context.cluster(), Batch::new(clock::now())) else {
             return;

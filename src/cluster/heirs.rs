@@ -155,7 +155,7 @@ impl Heirs {
 struct Inherited(IncarnationId);
 
 impl TokenOrigin for Inherited {
-    fn report(&self, _copy: u64, _outcome: ShareOutcome) {}
+    fn report(&self, _replica: u64, _outcome: ShareOutcome) {}
 
     fn incarnation_id(&self) -> &IncarnationId {
         &self.0

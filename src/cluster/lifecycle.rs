@@ -6,9 +6,9 @@ use std::time::{Duration, Instant};
 use rumormq_gossip::chitchat::StartError;
 
 use super::connections::Endpoint;
-use super::copies::{await_successors, collect_blocks, fetch_blocks, watch_pulse};
 use super::membership::Peer;
 use super::readers::keep_reading;
+use super::replicas::{await_successors, collect_blocks, fetch_blocks, watch_pulse};
 use super::sets::{ACCESS, LOCAL_RETAINED, RETAINED};
 use super::wakeups::wait_while;
 use super::wire::STATUS;
@@ -30,14 +30,15 @@ impl Cluster {
         self.start_transport(endpoint).await?;
         self.transport.spawn(self.clone().keep_time());
         self.transport.spawn(tick::run(self.clone()));
-        let copies = self.copies.clone();
-        self.transport.spawn(self.handovers.clone().run(Arc::new(move |copy| copies.is_judged(copy))));
+        let replicas = self.replicas.clone();
+        self.transport
+            .spawn(self.handovers.clone().run(Arc::new(move |replica| replicas.is_judged(replica))));
         self.transport.spawn(keep_reading(self.readers.clone()));
-        self.transport.spawn(await_successors(self.copies.clone()));
+        self.transport.spawn(await_successors(self.replicas.clone()));
         self.transport.spawn(self.streams.clone().load_runs());
-        self.transport.spawn(watch_pulse(self.copies.clone()));
-        self.transport.spawn(fetch_blocks(self.copies.clone()));
-        self.transport.spawn(collect_blocks(self.copies.clone()));
+        self.transport.spawn(watch_pulse(self.replicas.clone()));
+        self.transport.spawn(fetch_blocks(self.replicas.clone()));
+        self.transport.spawn(collect_blocks(self.replicas.clone()));
         Ok(())
     }
 

@@ -9,7 +9,7 @@
 //! | module | part | job |
 //! |---|---|---|
 //! | `lifecycle`, `tick`, `timekeeping`, `connections` | | drive the parts: at the start and the end, when they have work, and with what other nodes send |
-//! | `copies` | `Copies` | lets sessions survive the loss of their machine |
+//! | `replicas` | `Replicas` | lets sessions survive the loss of their machine |
 //! | `handover` | `Handovers` | moves sessions between nodes |
 //! | `heirs` | `Heirs` | delivers the streams of origins that have ended |
 //! | `readers` | `Readers` | fetches the messages that moved sessions have missed |
@@ -44,7 +44,6 @@ pub mod addresses;
 pub mod config;
 mod connections;
 pub mod context;
-pub mod copies;
 mod fences;
 pub mod forward;
 mod founding;
@@ -62,6 +61,7 @@ mod paths;
 mod pins;
 pub mod quic;
 pub mod readers;
+pub mod replicas;
 pub mod requests;
 pub mod sets;
 pub mod shared;
@@ -82,7 +82,6 @@ pub use config::ClusterConfig;
 pub use connections::Endpoint;
 use connections::Review;
 pub use context::ClusterContext;
-use copies::Copies;
 use fences::Fences;
 pub use forward::{SavedStreams, Streams};
 use founding::ClusterAge;
@@ -94,6 +93,7 @@ pub use membership::Peer;
 use paths::Paths;
 use pins::Pins;
 use readers::Readers;
+use replicas::Replicas;
 use requests::Requests;
 use sets::SetWatcher;
 pub use sets::{AccessWatermark, ClusterStatus, RetainAt, Sets, state_label};
@@ -127,7 +127,7 @@ pub struct Cluster {
     pub fences: Arc<Fences>,
     heirs: Arc<Heirs>,
     /// Sends this node's replica to its keeper, and holds the replicas of other nodes.
-    pub copies: Arc<Copies>,
+    pub replicas: Arc<Replicas>,
     /// When the cluster was founded.
     pub age: Arc<ClusterAge>,
     /// Requests between nodes.
@@ -168,7 +168,7 @@ impl Cluster {
                 pins.clone(),
                 readers.clone(),
             ));
-            let copies = Arc::new(Copies::new(
+            let replicas = Arc::new(Replicas::new(
                 context.clone(),
                 transport.clone(),
                 age.clone(),
@@ -193,7 +193,7 @@ impl Cluster {
                 fences,
                 heirs,
                 handovers,
-                copies,
+                replicas,
                 site_review: Default::default(),
             }
         })
@@ -210,6 +210,6 @@ impl SetWatcher for Cluster {
     }
 
     fn handle_incarnation(&self) {
-        self.copies.begin_copy_anew();
+        self.replicas.begin_replica_anew();
     }
 }

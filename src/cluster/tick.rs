@@ -32,7 +32,7 @@ enum Part {
     Life,
     Members,
     Streams,
-    Copies,
+    Replicas,
     Heirs,
     Handovers,
     Health,
@@ -45,7 +45,7 @@ const PARTS: [(Part, &str, Option<Duration>); 9] = [
     (Part::Life, "life", None),
     (Part::Members, "members", None),
     (Part::Streams, "streams", Some(ROUND)),
-    (Part::Copies, "copies", Some(ROUND)),
+    (Part::Replicas, "copies", Some(ROUND)),
     (Part::Heirs, "heirs", None),
     (Part::Handovers, "handovers", None),
     (Part::Health, "health", Some(wakeups::SLOW_ROUND)),
@@ -144,14 +144,14 @@ impl Driver {
 
     /// Returns when a part has to run, unless the topology changes before.
     fn poll_timeout(&self, part: Part, now: Instant) -> Option<Instant> {
-        let Cluster { context, sets, streams, copies, handovers, .. } = &*self.cluster;
+        let Cluster { context, sets, streams, replicas, handovers, .. } = &*self.cluster;
         match part {
             Part::Sites => self.cluster.poll_sites_timeout(now),
-            Part::Life => copies.has_life_to_review().then(|| next_round(now)),
+            Part::Life => replicas.has_life_to_review().then(|| next_round(now)),
             Part::Members => sets.poll_members_timeout(now),
             Part::Streams if sets.has_retained_waiters() => Some(next_round(now)),
             Part::Streams => streams.poll_timeout(now),
-            Part::Copies => copies.poll_timeout(now),
+            Part::Replicas => replicas.poll_timeout(now),
             Part::Heirs => streams.has_inherited().then(|| next_round(now)),
             Part::Handovers => handovers.poll_timeout(now),
             Part::Health => self.health.is_behind().then(|| next_slow_round(now)),
@@ -160,10 +160,10 @@ impl Driver {
     }
 
     fn handle_timeout(&mut self, part: Part, now: Instant) {
-        let Cluster { context, transport, sets, copies, heirs, readers, handovers, .. } = &*self.cluster;
+        let Cluster { context, transport, sets, replicas, heirs, readers, handovers, .. } = &*self.cluster;
         match part {
             Part::Sites => self.cluster.review_sites(now),
-            Part::Life => copies.review_life(now),
+            Part::Life => replicas.review_life(now),
             Part::Members => {
                 sets.review_awaited_members(now);
                 sets.review_unknown_members(now);
@@ -171,7 +171,7 @@ impl Driver {
                 sets.review_newcomers(now);
             }
             Part::Streams => self.cluster.review_streams(now),
-            Part::Copies => copies.handle_tick(now),
+            Part::Replicas => replicas.handle_tick(now),
             Part::Heirs => {
                 heirs.handle_tick(now);
                 sets.review_heirs();

@@ -12,7 +12,7 @@ use std::time::{Duration, Instant};
 
 use rumormq_gossip::{Incarnation, IncarnationId};
 
-use super::{CopyId, CopyStage, FoundState, KeptCopy, Outdated};
+use super::{FoundState, KeptCopy, Outdated, ReplicaId, ReplicaStage};
 
 /// When a node has been unreachable for this long, its keeper delivers the messages that it had for other nodes.
 const STREAMS_AFTER: Duration = Duration::from_secs(2);
@@ -24,7 +24,7 @@ const TELL_EVERY: Duration = Duration::from_millis(300);
 /// The state machine that decides when this node takes over, retires or deletes the replicas of other nodes.
 #[derive(Debug)]
 pub struct Keeper {
-    watches: BTreeMap<CopyId, Watch>,
+    watches: BTreeMap<ReplicaId, Watch>,
     /// The incarnations that have declared their recovery finished, unaware that this node still has a replica of one
     /// of their predecessors.
     settled_early: BTreeSet<IncarnationId>,
@@ -133,9 +133,9 @@ impl Keeper {
     }
 
     /// Returns the steps that are due for a replica. Call this periodically.
-    pub fn handle_sighting(&mut self, copy: &KeptCopy, seen: &Sighting, now: Instant) -> Vec<KeeperStep> {
-        let (head, mut steps) = (&copy.head, Vec::new());
-        let is_in_use = head.stage < CopyStage::Retired;
+    pub fn handle_sighting(&mut self, replica: &KeptCopy, seen: &Sighting, now: Instant) -> Vec<KeeperStep> {
+        let (head, mut steps) = (&replica.head, Vec::new());
+        let is_in_use = head.stage < ReplicaStage::Retired;
         let is_replaced = seen.whole > Some(head.series);
         if is_in_use && seen.whole == Some(head.series) && !head.is_complete {
             steps.push(KeeperStep::NoteWhole);
@@ -143,18 +143,20 @@ impl Keeper {
         match seen.duty {
             _ if is_in_use && is_replaced => steps.push(KeeperStep::Retire),
             Duty::Owns => steps.push(KeeperStep::Forget),
-            Duty::Stores => _ = self.watches.remove(&copy.id),
+            Duty::Stores => _ = self.watches.remove(&replica.id),
             Duty::Answers | Duty::Waits => {
-                let watch = self.watches.entry(copy.id).or_default();
+                let watch = self.watches.entry(replica.id).or_default();
                 watch.note_presence(seen, now);
-                watch.talk(copy, seen, &mut steps, now);
-                watch.stand_in(copy, seen, &mut steps, now);
-                steps.extend(watch.is_done(copy, seen, self.forget_after, now).then_some(KeeperStep::Forget));
+                watch.talk(replica, seen, &mut steps, now);
+                watch.stand_in(replica, seen, &mut steps, now);
+                steps.extend(
+                    watch.is_done(replica, seen, self.forget_after, now).then_some(KeeperStep::Forget),
+                );
             }
         }
         let goes = steps.iter().any(|step| matches!(step, KeeperStep::Retire | KeeperStep::Forget));
         assert!(
-            !goes || is_replaced || !copy.is_untaken() || seen.duty == Duty::Owns,
+            !goes || is_replaced || !replica.is_untaken() || seen.duty == Duty::Owns,
             "a copy goes whose content no other place has"
         );
         steps
@@ -162,28 +164,33 @@ impl Keeper {
 
     /// Returns what to do with a replica, given what the restarted node (incarnation `start`) has found on its `disk`.
     /// Each incarnation is compared only once.
-    pub fn handle_disk(&mut self, copy: &KeptCopy, start: Incarnation, disk: &FoundState) -> Vec<KeeperStep> {
-        if self.watches.entry(copy.id).or_default().outdates.is_some_and(|(judged, _)| judged >= start) {
+    pub fn handle_disk(
+        &mut self,
+        replica: &KeptCopy,
+        start: Incarnation,
+        disk: &FoundState,
+    ) -> Vec<KeeperStep> {
+        if self.watches.entry(replica.id).or_default().outdates.is_some_and(|(judged, _)| judged >= start) {
             return Vec::new();
         }
-        let on_disk = disk.batch_of(&copy.head.of);
-        let is_covered = if copy.batch.is_some() { on_disk >= copy.batch } else { disk.is_restored };
+        let on_disk = disk.batch_of(&replica.head.of);
+        let is_covered = if replica.batch.is_some() { on_disk >= replica.batch } else { disk.is_restored };
         let trim = if is_covered { Some(KeeperStep::Retire) } else { on_disk.map(KeeperStep::SkipUnchanged) };
         let comparison = Comparison { last: disk.batches.iter().max().cloned(), start, is_covered };
-        trim.filter(|_| copy.is_untaken()).into_iter().chain([KeeperStep::Compare(comparison)]).collect()
+        trim.filter(|_| replica.is_untaken()).into_iter().chain([KeeperStep::Compare(comparison)]).collect()
     }
 
     /// Notes which data on a restarted node's disk the replica supersedes: the result of [`KeeperStep::Compare`]. If
     /// the disk lacks changes that the replica has, the takeover becomes due.
-    pub fn handle_compared(&mut self, copy: CopyId, with: &Comparison, outdates: Outdated) {
-        let watch = self.watches.entry(copy).or_default();
+    pub fn handle_compared(&mut self, replica: ReplicaId, with: &Comparison, outdates: Outdated) {
+        let watch = self.watches.entry(replica).or_default();
         (watch.outdates, watch.is_wanted, watch.told_at) =
             (Some((with.start, outdates)), !with.is_covered, None);
     }
 
     /// Notes the shortest delay of the wills that are left in a replica after [`KeeperStep::PublishWills`].
-    pub fn handle_wills(&mut self, copy: CopyId, next_delay: Duration) {
-        self.watches.entry(copy).or_default().next_will = next_delay;
+    pub fn handle_wills(&mut self, replica: ReplicaId, next_delay: Duration) {
+        self.watches.entry(replica).or_default().next_will = next_delay;
     }
 
     /// Makes the takeover of a replica due, because `asker` says that the replicated incarnation will not come back.
@@ -191,29 +198,29 @@ impl Keeper {
     ///
     /// `passes_on` means that this node is stopping, and leaves its replicas to its own keeper. It may have no keeper,
     /// so only the restarted replicated node is spared the wait: that node still has to find a keeper.
-    pub fn handle_given_up(&mut self, copy: &KeptCopy, asker: &IncarnationId, passes_on: bool) -> bool {
-        self.watches.entry(copy.id).or_default().is_wanted = true;
-        copy.is_untaken() && !(passes_on && asker.name == copy.head.of.name)
+    pub fn handle_given_up(&mut self, replica: &KeptCopy, asker: &IncarnationId, passes_on: bool) -> bool {
+        self.watches.entry(replica.id).or_default().is_wanted = true;
+        replica.is_untaken() && !(passes_on && asker.name == replica.head.of.name)
     }
 
     /// Notes that the incarnation `start` has finished recovering its predecessors' state. Returns whether their routes
-    /// may be removed now. Sessions in the replicas `copies` need those routes until they are taken over.
-    pub fn handle_settled(&mut self, start: &IncarnationId, copies: &[KeptCopy]) -> bool {
-        let waits = need_routes(copies, start);
+    /// may be removed now. Sessions in the replicas `replicas` need those routes until they are taken over.
+    pub fn handle_settled(&mut self, start: &IncarnationId, replicas: &[KeptCopy]) -> bool {
+        let waits = need_routes(replicas, start);
         self.settled_early.extend(waits.then(|| start.clone()));
         !waits
     }
 
-    /// Stops watching replicas that are no longer among `copies`. Returns the incarnations that have finished recovery,
+    /// Stops watching replicas that are no longer among `replicas`. Returns the incarnations that have finished recovery,
     /// and whose predecessors' routes no replica needs any more.
-    pub fn handle_copies(&mut self, copies: &[KeptCopy]) -> Vec<IncarnationId> {
-        self.watches.retain(|id, _| copies.iter().any(|copy| copy.id == *id));
-        self.settled_early.extract_if(.., |start| !need_routes(copies, start)).collect()
+    pub fn handle_replicas(&mut self, replicas: &[KeptCopy]) -> Vec<IncarnationId> {
+        self.watches.retain(|id, _| replicas.iter().any(|replica| replica.id == *id));
+        self.settled_early.extract_if(.., |start| !need_routes(replicas, start)).collect()
     }
 
     /// Returns whether a replica was compared with the disk of its node's next incarnation.
-    pub fn is_judged(&self, copy: CopyId) -> bool {
-        self.watches.get(&copy).is_some_and(|watch| watch.outdates.is_some())
+    pub fn is_judged(&self, replica: ReplicaId) -> bool {
+        self.watches.get(&replica).is_some_and(|watch| watch.outdates.is_some())
     }
 }
 
@@ -228,14 +235,14 @@ impl Watch {
     }
 
     /// Adds the steps that send messages about a replica to the running incarnation of the replicated node.
-    fn talk(&mut self, copy: &KeptCopy, seen: &Sighting, steps: &mut Vec<KeeperStep>, now: Instant) {
+    fn talk(&mut self, replica: &KeptCopy, seen: &Sighting, steps: &mut Vec<KeeperStep>, now: Instant) {
         let is_due =
             |last: Option<Instant>| last.is_none_or(|at| now >= at + TELL_EVERY + 2 * seen.round_trip);
         let Some(present) = seen.present.clone().filter(|_| is_due(self.told_at)) else { return };
-        let is_same = present == copy.head.of;
+        let is_same = present == replica.head.of;
         if is_same
-            && copy.head.stage > CopyStage::Intact
-            && copy.head.parent.is_none()
+            && replica.head.stage > ReplicaStage::Intact
+            && replica.head.parent.is_none()
             && is_due(self.refused_at)
         {
             self.refused_at = Some(now);
@@ -244,7 +251,7 @@ impl Watch {
         let outdates = self.outdates.filter(|(start, _)| *start == present.incarnation).map(|(_, it)| it);
         steps.push(match outdates.or(is_same.then_some(Outdated::Nothing)) {
             None => KeeperStep::AskDisk(present),
-            Some(outdates) if copy.has_news() => KeeperStep::Tell(present, outdates),
+            Some(outdates) if replica.has_news() => KeeperStep::Tell(present, outdates),
             Some(_) => return,
         });
         self.told_at = Some(now);
@@ -252,33 +259,33 @@ impl Watch {
 
     /// Adds the steps that are due on behalf of an unreachable node: delivering its messages, publishing its wills, and
     /// taking over its sessions.
-    fn stand_in(&mut self, copy: &KeptCopy, seen: &Sighting, steps: &mut Vec<KeeperStep>, now: Instant) {
+    fn stand_in(&mut self, replica: &KeptCopy, seen: &Sighting, steps: &mut Vec<KeeperStep>, now: Instant) {
         // A restarted node may have the state on its disk, so it does not count as lost until the disk was compared.
-        let is_back = seen.present.as_ref().is_some_and(|present| *present != copy.head.of);
+        let is_back = seen.present.as_ref().is_some_and(|present| *present != replica.head.of);
         let is_undecided = is_back && self.outdates.is_none() && !self.is_wanted;
         let lost_for = passed(self.lost_since.filter(|_| !is_undecided), now);
-        if copy.is_untaken() && passed(self.away_since, now) >= STREAMS_AFTER && !self.has_streams {
+        if replica.is_untaken() && passed(self.away_since, now) >= STREAMS_AFTER && !self.has_streams {
             self.has_streams = true;
             steps.push(KeeperStep::InheritStreams);
         }
-        if copy.has_wills && lost_for >= WILLS_AFTER + self.next_will {
+        if replica.has_wills && lost_for >= WILLS_AFTER + self.next_will {
             steps.push(KeeperStep::PublishWills(lost_for - WILLS_AFTER));
         }
-        if copy.is_untaken() && (self.is_wanted || seen.has_left || lost_for >= Keeper::TAKE_AFTER) {
+        if replica.is_untaken() && (self.is_wanted || seen.has_left || lost_for >= Keeper::TAKE_AFTER) {
             steps.push(KeeperStep::TakeOver);
         }
     }
 
-    fn is_done(&self, copy: &KeptCopy, seen: &Sighting, forget_after: Duration, now: Instant) -> bool {
+    fn is_done(&self, replica: &KeptCopy, seen: &Sighting, forget_after: Duration, now: Instant) -> bool {
         // A node that the operator has forgotten may only be behind a partition, and must learn of published wills.
-        let is_gone = seen.has_left && !copy.has_published || passed(self.away_since, now) >= forget_after;
-        !copy.is_untaken() && !copy.has_wills && (is_gone || !copy.has_news())
+        let is_gone = seen.has_left && !replica.has_published || passed(self.away_since, now) >= forget_after;
+        !replica.is_untaken() && !replica.has_wills && (is_gone || !replica.has_news())
     }
 }
 
 /// Returns whether one of the replicas is of a predecessor of `start`, and needs its routes until it is taken over.
-fn need_routes(copies: &[KeptCopy], start: &IncarnationId) -> bool {
-    let mut heads = copies.iter().filter(|copy| copy.is_untaken()).map(|copy| &copy.head);
+fn need_routes(replicas: &[KeptCopy], start: &IncarnationId) -> bool {
+    let mut heads = replicas.iter().filter(|replica| replica.is_untaken()).map(|replica| &replica.head);
     heads.any(|head| head.of.name == start.name && head.of < *start && head.parent.is_none())
 }
 

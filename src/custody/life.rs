@@ -76,7 +76,7 @@ enum Admission {
     /// The node waits for the replicated state of its peers.
     Sync,
     /// The node waits until all replicas are complete, so that another node can safely be stopped.
-    Copies(Patience<(NodeName, usize)>),
+    Replicas(Patience<(NodeName, usize)>),
     /// The node waits for the other members' gossip, at most until this deadline.
     Announcements(Instant),
     /// The wait is over. `was_emptied` says that the node's disk was empty, but a keeper had an earlier incarnation.
@@ -107,7 +107,7 @@ pub struct Outlook {
     /// The newest incarnation whose state is on this node's disk.
     pub stored: Option<IncarnationId>,
     /// Whether keepers get sessions, and not only wills.
-    pub copies_sessions: bool,
+    pub replicates_sessions: bool,
 }
 
 /// An action that the node has to carry out for its startup or its recovery.
@@ -132,7 +132,7 @@ pub enum LifeStep {
     /// Lets all origins, except the listed ones, delete the forwarded messages that they kept for this node's recovery.
     Release(BTreeSet<u64>),
     /// Logs a warning that clients are accepted before all replicas are complete.
-    WarnOfCopies,
+    WarnOfReplicas,
     /// Keeps all publishes for the members whose routes are not known.
     KeepForUnknown,
     /// Keeps this node's publishes for the sessions of its earlier incarnations, until a `Release` does not list this
@@ -175,7 +175,7 @@ impl Life {
         let LifeTimes { join_grace, announcements, .. } = self.times;
         self.rounds = reaches_any.then(|| Return::new(now));
         self.admission = match reaches_any {
-            true => Admission::Copies(Patience::new(now + join_grace, join_grace)),
+            true => Admission::Replicas(Patience::new(now + join_grace, join_grace)),
             false => Admission::Announcements(now + announcements),
         };
     }
@@ -183,11 +183,11 @@ impl Life {
     /// Handles how much replication work is `left` in the site while this node starts. If the work has stalled, the
     /// node stops waiting for it, and a warning step is returned.
     pub fn handle_work(&mut self, left: Vec<((NodeName, usize), u64)>, now: Instant) -> Vec<LifeStep> {
-        if let Admission::Copies(patience) = &mut self.admission
+        if let Admission::Replicas(patience) = &mut self.admission
             && !patience.lasts(left, now)
         {
             self.admission = Admission::Announcements(now + self.times.announcements);
-            return vec![LifeStep::WarnOfCopies];
+            return vec![LifeStep::WarnOfReplicas];
         }
         Vec::new()
     }
@@ -248,7 +248,7 @@ impl Life {
     pub fn poll_round(&mut self) -> bool {
         // A keeper offers all its sessions before it says that they supersede the disk. So only a round that begins
         // after that message may end the sessions from the disk.
-        self.round = (self.rounds.is_some() && (!self.is_released || self.awaits_copies()))
+        self.round = (self.rounds.is_some() && (!self.is_released || self.awaits_replicas()))
             .then_some(self.is_outdated);
         self.round.is_some()
     }
@@ -261,7 +261,7 @@ impl Life {
         outlook: Outlook,
         now: Instant,
     ) -> Vec<LifeStep> {
-        let (was_asking, awaits_copies) = (self.settlement() == Settlement::Asking, self.awaits_copies());
+        let (was_asking, awaits_replicas) = (self.settlement() == Settlement::Asking, self.awaits_replicas());
         let Some((rounds, was_outdated)) = self.rounds.as_mut().zip(self.round.take()) else {
             return Vec::new();
         };
@@ -274,10 +274,10 @@ impl Life {
         let unheard = outlook
             .absent
             .iter()
-            .filter(|(name, is_near)| rounds.may_have_copy(name, self.is_restored && **is_near));
+            .filter(|(name, is_near)| rounds.may_have_replica(name, self.is_restored && **is_near));
         let unheard: BTreeSet<NodeName> = unheard.map(|(name, _)| name.clone()).collect_set();
         let mut round = round_of(answers, &outlook, !unheard.is_empty());
-        round.is_quiet &= !(awaits_copies && outlook.has_moves);
+        round.is_quiet &= !(awaits_replicas && outlook.has_moves);
         let (due, has_earlier_start) = (rounds.handle_round(round, now), rounds.has_earlier_start());
         assert!(
             !due.contains(&ReturnStep::Settle) || unheard.is_empty() && !answers.is_busy(),
@@ -291,7 +291,7 @@ impl Life {
             match step {
                 ReturnStep::Resume => self.resume(was_asking, was_outdated, &mut steps),
                 ReturnStep::Settle => self.settle(&outlook, has_earlier_start, &mut steps, now),
-                ReturnStep::Admit if awaits_copies && !outlook.owes_forwards => {
+                ReturnStep::Admit if awaits_replicas && !outlook.owes_forwards => {
                     self.admission = Admission::Announcements(now + self.times.announcements);
                 }
                 ReturnStep::Release(needs) if !outlook.lacks_routes => {
@@ -357,8 +357,8 @@ impl Life {
         self.rounds.as_ref().map_or("alone", Return::state)
     }
 
-    fn awaits_copies(&self) -> bool {
-        matches!(self.admission, Admission::Copies(_))
+    fn awaits_replicas(&self) -> bool {
+        matches!(self.admission, Admission::Replicas(_))
     }
 
     /// Waits for these unreachable keepers if the disk cannot have all sessions: it was empty, or an earlier
@@ -392,7 +392,7 @@ impl Life {
         steps: &mut Vec<LifeStep>,
         now: Instant,
     ) {
-        let taken = if outlook.copies_sessions { self.taken.clone() } else { BTreeSet::new() };
+        let taken = if outlook.replicates_sessions { self.taken.clone() } else { BTreeSet::new() };
         let found = Accounted { is_restored: self.is_restored, stored: outlook.stored.clone(), taken };
         if has_earlier_start && found.is_empty() {
             self.lost_at.get_or_insert(now);

@@ -26,7 +26,7 @@
 //! | [`Pulse`], [`Waking`] | a process | whether it was suspended, and when it reads from its clients again |
 //! | [`Keeper`] | a node | what becomes of the replicas that it has of other nodes |
 //! | [`Founding`] | a node | whether it has served clients outside its cluster |
-//! | [`CopyEvidence`] | a node that is lost | whether its replica had all of its state |
+//! | [`ReplicaEvidence`] | a node that is lost | whether its replica had all of its state |
 //! | [`Patience`] | a node that starts or stops | how long it waits for routes and replicas |
 //! | [`saver`] | a node | how far the batches of changes are written, on the keeper and on disk, and what is sent or written next |
 //! | [`open_turns`] | a node | how long a delivery may wait for its subscriber's acknowledgement before it is saved |
@@ -34,12 +34,11 @@
 //! | [`unsettled`] | a node, for each origin | how far it may acknowledge that stream |
 
 mod answers;
-mod copy;
 mod floors;
 mod founding;
 pub mod id_reserve;
 mod keeper;
-mod last_copy;
+mod last_replica;
 mod life;
 pub mod open_turns;
 mod parting;
@@ -48,6 +47,7 @@ mod positions;
 mod read;
 mod reader;
 mod reader_sessions;
+mod replica;
 mod returning;
 mod rounds;
 pub mod saver;
@@ -61,17 +61,17 @@ pub use answers::{
     ClaimsAnswer, Forgotten, HeirsAnswer, Holdings, KeeperNames, LossesAnswer, NeededBlocks, NeedsAnswer,
     ReturnAnswer, StopAnswer,
 };
-pub use copy::{Accounted, CopyHead, CopyId, CopyStage, FoundState, KeptCopy, Outdated};
 pub use floors::{Floors, Pin, PinId};
 pub use founding::{Founding, LateJoin, MemberAge};
 pub use keeper::{Duty, Keeper, KeeperStep, Sighting};
-pub use last_copy::{CopyEnd, CopyEvidence, DiskEnd, StartEnd, StartEvidence};
+pub use last_replica::{DiskEnd, ReplicaEnd, ReplicaEvidence, StartEnd, StartEvidence};
 pub use life::{Life, LifeStep, LifeTimes, Outlook, Phase};
 pub use parting::{Stopping, Takeover};
 pub use patience::Patience;
 pub use positions::{NotNeeded, OwnStream, Positions, SessionPart, StreamPosition, Verdict};
 pub use read::{Read, ReadEntry, ReadStream, Reply};
 pub use reader::{Action, Progress, Reader, Sources, Step};
+pub use replica::{Accounted, FoundState, KeptCopy, Outdated, ReplicaHead, ReplicaId, ReplicaStage};
 pub use returning::Settlement;
 pub use rounds::{Answers, Pace, RoundStep, Rounds, Way};
 pub use successors::Successors;

@@ -23,7 +23,7 @@ pub struct Stopping<K>([Patience<K>; 2]);
 #[derive(Debug, Default)]
 pub struct Takeover {
     quiet: u8,
-    had_copy: bool,
+    had_replica: bool,
 }
 
 impl<K: Ord + Clone> Stopping<K> {
@@ -40,10 +40,11 @@ impl<K: Ord + Clone> Stopping<K> {
         reaches_all: bool,
         now: Instant,
     ) -> bool {
-        let [awaits_return, awaits_copies] = self.0.each_mut().map(|it| it.lasts(left.iter().cloned(), now));
+        let [awaits_return, awaits_replicas] =
+            self.0.each_mut().map(|it| it.lasts(left.iter().cloned(), now));
         let is_returning = answers.all().any(|it| it.is_returning) && awaits_return && reaches_all;
         let is_whole = answers.are_complete() && answers.all().all(|it| it.is_whole);
-        !is_returning && (is_whole || !awaits_copies)
+        !is_returning && (is_whole || !awaits_replicas)
     }
 }
 
@@ -57,7 +58,7 @@ impl Takeover {
         keepers: &BTreeSet<NodeName>,
     ) {
         assert!(!self.is_over(), "a round follows the takeover");
-        self.had_copy |= answers.is_busy();
+        self.had_replica |= answers.is_busy();
         self.quiet = if answers.are_from(keepers) && answers.is_quiet(reached) { self.quiet + 1 } else { 0 };
     }
 
@@ -67,7 +68,7 @@ impl Takeover {
     }
 
     /// Returns whether a keeper has taken over a replica in these rounds.
-    pub fn had_copy(&self) -> bool {
-        self.had_copy
+    pub fn had_replica(&self) -> bool {
+        self.had_replica
     }
 }

@@ -79,7 +79,7 @@ pub struct Round {
     pub members: BTreeSet<NodeName>,
     /// The origins that cannot be reached.
     pub away: BTreeSet<u64>,
-    /// Whether an unreachable member [may have a replica](Return::may_have_copy) of an earlier incarnation.
+    /// Whether an unreachable member [may have a replica](Return::may_have_replica) of an earlier incarnation.
     pub awaits_keeper: bool,
     /// Whether a session here belongs to a node that does not answer. It may be one from the disk.
     pub has_stranded: bool,
@@ -155,7 +155,7 @@ impl Return {
 
     /// Returns whether a member may have a replica of an earlier incarnation that it has not taken over or retired yet.
     /// If no node knows an earlier incarnation, `is_likely` says whether to treat the member as a keeper.
-    pub fn may_have_copy(&self, member: &NodeName, is_likely: bool) -> bool {
+    pub fn may_have_replica(&self, member: &NodeName, is_likely: bool) -> bool {
         self.keepers.as_ref().map_or(is_likely, |keepers| keepers.contains(member))
             && self.heard.get(member) != Some(&false)
     }
@@ -249,12 +249,12 @@ mod tests {
         let mut rounds = Return::new(now);
         rounds.handle_answers([(keeper.clone(), true)].into(), Some([keeper.clone()].into()));
         assert_eq!(rounds.handle_round(Round { is_quiet: false, ..quiet() }, now + WEEK), []);
-        assert!(rounds.may_have_copy(&keeper, false));
+        assert!(rounds.may_have_replica(&keeper, false));
         let away = || Round { awaits_keeper: true, ..quiet() };
         rounds.handle_round(away(), now + WEEK);
         assert_eq!(rounds.handle_round(away(), now + 2 * WEEK), [Resume, Admit]);
         rounds.handle_answers([(keeper.clone(), false)].into(), None);
-        assert!(!rounds.may_have_copy(&keeper, true));
+        assert!(!rounds.may_have_replica(&keeper, true));
     }
 
     #[test]

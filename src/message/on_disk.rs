@@ -30,7 +30,7 @@ impl OnDisk {
     }
 
     /// Notes that the replica of the node's state with this number gets the message. Returns whether it had it already.
-    pub fn note_copied(&self, series: u64) -> bool {
+    pub fn note_replicated(&self, series: u64) -> bool {
         self.0.get().is_some_and(|copy| copy.copied.swap(series, Ordering::Relaxed) == series)
     }
 

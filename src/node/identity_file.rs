@@ -218,8 +218,8 @@ impl Book {
     }
 
     fn present(&self) -> StoredIdentity {
-        let (me, copies) = (self.cluster.context.me(), &self.cluster.copies);
-        let has_replica = copies.copy_of(&me).is_some() && !copies.is_keeper_far();
+        let (me, replicas) = (self.cluster.context.me(), &self.cluster.replicas);
+        let has_replica = replicas.replica_holder_of(&me).is_some() && !replicas.is_keeper_far();
         StoredIdentity {
             node: me.name,
             incarnation: me.incarnation,

@@ -47,9 +47,9 @@ use crate::bridge::{Bridges, RemoteError};
 use crate::broker::client::Close;
 use crate::broker::{Broker, Limits, Load};
 pub use crate::broker::{Published, Unpublished};
-use crate::cluster::copies::CopyScope;
 use crate::cluster::link::{LinkTls, LinkTlsError};
 use crate::cluster::observe::{EventSubject, News};
+use crate::cluster::replicas::ReplicaScope;
 use crate::cluster::sites::{SiteConfig, SiteGreeting};
 use crate::cluster::stream::ForwardLimits;
 use crate::cluster::wakeups::SLOW_ROUND;
@@ -200,7 +200,7 @@ const GOODBYE_MAX: Duration = Duration::from_secs(2);
 /// Time for giving a keeper all that a node has which stops.
 const HAND_ON_MAX: Duration = Duration::from_secs(20);
 /// Longest time in which a node that leaves completes its replica, which may cross a thin WAN link.
-const LAST_COPY_MAX: Duration = Duration::from_secs(600);
+const LAST_REPLICA_MAX: Duration = Duration::from_secs(600);
 
 /// A running node. If it is dropped without [`Node::stop`], it ends like a crash.
 pub struct Node {
@@ -287,9 +287,9 @@ impl Node {
 
         let is_prompt = config.fsync == Fsync::Always;
         broker.storage.let_qos0_wait(if is_prompt { Duration::ZERO } else { config.qos0_write_interval });
-        let scope = if config.session_copies > 1 { CopyScope::Sessions } else { CopyScope::Wills };
+        let scope = if config.session_copies > 1 { ReplicaScope::Sessions } else { ReplicaScope::Wills };
         let configuration = Configuration::new(config.clone(), authentication, broker.clone());
-        let downtime = cluster.transport.check_clock(scope == CopyScope::Sessions).await;
+        let downtime = cluster.transport.check_clock(scope == ReplicaScope::Sessions).await;
         let directory = dir.clone().map(|(dir, errors)| Directory {
             dir,
             fsync: config.fsync,
@@ -395,7 +395,7 @@ impl Node {
         });
         cluster.transport.ready(|| cluster.sets.arriving_lanes()).await?;
         configuration.catch_up().await;
-        cluster.copies.await_serving().await;
+        cluster.replicas.await_serving().await;
         cluster.decide_time();
         broker.permissions.apply_users();
         configuration.catch_up().await;
@@ -559,7 +559,10 @@ impl Node {
         self.cluster.transport.stop_membership().await;
         // That has taken a moment, in which further sessions may have begun to move.
         self.finish_moves(self.step_deadline()).await;
-        self.cluster.copies.await_fetches(self.identity_writer.as_ref().map(|_| self.step_deadline())).await;
+        self.cluster
+            .replicas
+            .await_fetches(self.identity_writer.as_ref().map(|_| self.step_deadline()))
+            .await;
         self.cluster.flush_lines().await;
         self.cluster.transport.close().await;
         if let Some(saver) = self.saver.take() {
@@ -587,7 +590,7 @@ impl Node {
             self.tell_not_leaving("all other nodes go as well").await;
             return self.stop().await;
         }
-        if self.cluster.copies.awaits_keeper() {
+        if self.cluster.replicas.awaits_keeper() {
             tracing::warn!(
                 "the node stops and stays a member, so that messages wait for the sessions that exist only in its replica: bring the node with the replica back, then run `rumormq forget` for this node"
             );
@@ -595,20 +598,20 @@ impl Node {
             return self.stop().await;
         }
         note(&self.cluster, "leaves the cluster permanently");
-        self.cluster.copies.note_leaving();
+        self.cluster.replicas.note_leaving();
         self.say_goodbye(Close::Leaving).await;
         // A drain promises that delayed messages go on, whatever `session_copies` says.
         let owes_delayed = self.broker.delayed.hold() && self.departure.is_draining();
         if let Some(saver) = self.saver.as_ref().filter(|_| owes_delayed) {
-            saver.copy_all().await;
+            saver.replicate_all().await;
         }
         self.hand_on(false).await;
         if let Some(saver) = &self.saver {
-            if owes_delayed || self.cluster.copies.must_hand_over() {
-                if self.cluster.copies.is_keeper_far() {
-                    saver.flush(&self.cluster, clock::now() + LAST_COPY_MAX).await;
+            if owes_delayed || self.cluster.replicas.must_hand_over() {
+                if self.cluster.replicas.is_keeper_far() {
+                    saver.flush(&self.cluster, clock::now() + LAST_REPLICA_MAX).await;
                 }
-                if self.cluster.copies.copy_of(&self.cluster.context.me()).is_none() {
+                if self.cluster.replicas.replica_holder_of(&self.cluster.context.me()).is_none() {
                     tracing::warn!(
                         "no other node has taken what this one has, so it stops and stays a member: start it again, and have it leave when it reaches another one"
                     );
@@ -616,11 +619,11 @@ impl Node {
                     return self.end_as_member().await;
                 }
             }
-            saver.end_copy().await;
+            saver.end_replica().await;
         }
-        self.cluster.copies.hand_over().await;
+        self.cluster.replicas.hand_over().await;
         self.cluster.finish_work(self.step_deadline()).await;
-        self.cluster.copies.await_fetches(None).await;
+        self.cluster.replicas.await_fetches(None).await;
         self.cluster.sets.share_losses(clock::now());
         self.cluster.leave(self.step_deadline()).await;
         if let Some(saver) = self.saver.take() {
@@ -646,8 +649,8 @@ impl Node {
     async fn hand_on(&self, keeps_state: bool) {
         let deadline = clock::now() + HAND_ON_MAX;
         self.finish_moves(deadline).await;
-        self.cluster.copies.await_whole().await;
-        self.cluster.copies.await_fetches(keeps_state.then_some(deadline)).await;
+        self.cluster.replicas.await_whole().await;
+        self.cluster.replicas.await_fetches(keeps_state.then_some(deadline)).await;
         self.cluster.hand_on_orphans(deadline).await;
         // Clients have connected to other nodes meanwhile, and the keeper may have begun to stop, too.
         self.finish_moves(deadline).await;
@@ -670,14 +673,14 @@ impl Node {
     async fn say_goodbye(&mut self, why: Close) {
         self.departure.begin_end();
         self.audit.flush();
-        self.cluster.copies.ask_for_all_topics();
+        self.cluster.replicas.ask_for_all_topics();
         self.drain.abort();
         self.cluster.context.events.end();
         std::mem::take(&mut self.bridges).stop().await;
         self.placement.stop().await;
         self.listening.iter().for_each(JoinHandle::abort);
         self.cluster.transport.announce_stop();
-        self.cluster.copies.note_stopping();
+        self.cluster.replicas.note_stopping();
         self.broker.sessions.close_all(why);
         let deadline = clock::now() + GOODBYE_MAX;
         while self.broker.context.metrics.connections.get() > 0 && clock::now() < deadline {

@@ -45,13 +45,13 @@ pub(super) async fn run(broker: Arc<Broker>, cluster: Arc<Cluster>) {
 /// Returns whether no more urgent work is under way, and the sessions have read what they lacked.
 fn is_calm(broker: &Broker, cluster: &Cluster) -> bool {
     may_offer(broker, cluster)
-        && cluster.copies.is_whole()
+        && cluster.replicas.is_whole()
         && !cluster.sets.has_returning()
         && cluster.readers.is_empty()
 }
 
 fn may_offer(broker: &Broker, cluster: &Cluster) -> bool {
-    cluster.context.reaches_all() && !cluster.copies.is_stopping() && !broker.intake.sends_elsewhere()
+    cluster.context.reaches_all() && !cluster.replicas.is_stopping() && !broker.intake.sends_elsewhere()
 }
 
 fn is_away(broker: &Broker, client: &Client) -> bool {

@@ -98,10 +98,10 @@ impl View {
     }
 
     /// Notes which node has a replica of these clients' sessions.
-    fn note_copies(&self, clients: &mut [ClientView]) {
-        let copy = self.cluster.copies.copy_of(&self.cluster.context.me());
+    fn note_replicas(&self, clients: &mut [ClientView]) {
+        let replica = self.cluster.replicas.replica_holder_of(&self.cluster.context.me());
         for client in clients.iter_mut().filter(|client| client.session_expiry_secs > 0) {
-            client.copy.clone_from(&copy);
+            client.copy.clone_from(&replica);
         }
     }
 
@@ -135,7 +135,7 @@ impl NodeView for View {
         let mut members: Vec<MemberView> = snapshot.members.iter().map(member).collect();
         members.push(own(&snapshot));
         for (view, incarnation_id) in members.iter_mut().zip(incarnation_ids) {
-            view.copy = self.cluster.copies.copy_of(incarnation_id);
+            view.copy = self.cluster.replicas.replica_holder_of(incarnation_id);
         }
         members.extend(self.cluster.sets.missing_members().iter().map(unheard));
         members.thin_sort_by(|a, b| (&a.name, a.incarnation).cmp(&(&b.name, b.incarnation)));
@@ -236,13 +236,13 @@ impl NodeView for View {
 
     fn clients(&self, query: &ClientsQuery) -> ClientsPage {
         let mut page = clients::list(&self.broker, &self.client_pages, &self.name(), query);
-        self.note_copies(&mut page.clients);
+        self.note_replicas(&mut page.clients);
         page
     }
 
     fn client(&self, id: &str) -> Option<ClientView> {
         let mut client = clients::find(&self.broker, &self.name(), id);
-        self.note_copies(client.as_mut_slice());
+        self.note_replicas(client.as_mut_slice());
         client
     }
 
@@ -405,7 +405,7 @@ impl NodeView for View {
 
     fn leave(&self, request: &LeaveRequest) -> Result<(), LeaveRefused> {
         let needs_another =
-            request.drain && !self.departure.is_draining() || self.cluster.copies.must_hand_over();
+            request.drain && !self.departure.is_draining() || self.cluster.replicas.must_hand_over();
         // The last node would delete the only place of acknowledged messages.
         let has_messages = || self.backlogs(1).backlogs.iter().any(|it| it.messages > 0);
         if (needs_another || has_messages()) && self.cluster.handovers.drain_targets().is_empty() {
@@ -426,7 +426,7 @@ impl NodeView for View {
         }
         tracing::info!(member = %name, "the operator has the member forgotten");
         let cluster = self.cluster.clone();
-        let forgetting = spawn(async move { cluster.copies.forget(&name).await });
+        let forgetting = spawn(async move { cluster.replicas.forget(&name).await });
         Ok(Box::pin(async move { forgetting.await.unwrap_or_default() }))
     }
 

@@ -157,7 +157,7 @@ impl Session {
 
     /// Notes that the session continues from the replica of a lost node. `own` is the part of that node. It may have
     /// used packet identifiers that the replica does not know.
-    pub fn continue_from_copy(&mut self, own: &mut SessionPart) {
+    pub fn continue_from_replica(&mut self, own: &mut SessionPart) {
         self.avoid_ids();
         self.inherit(self.export_positions(own, &[]), false);
     }

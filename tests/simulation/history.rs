@@ -151,7 +151,7 @@ pub struct Incident {
     /// Whether the node has a data directory.
     pub has_disk: bool,
     /// Whether the node has said `session_copies` 2 just before, or has had all the time to make a replica.
-    pub had_copy: bool,
+    pub had_replica: bool,
 }
 
 /// Displays a time.
@@ -168,7 +168,7 @@ impl fmt::Display for Incident {
         let Incident { step, fault, node, time, .. } = self;
         write!(f, "step {step}: {} to {} n{node} {fault:?}", Seconds(time.start), Seconds(time.end))?;
         let disk = if self.has_disk { "" } else { ", no data directory" };
-        write!(f, "{disk}{}", if self.had_copy { "" } else { ", session_copies 1" })
+        write!(f, "{disk}{}", if self.had_replica { "" } else { ", session_copies 1" })
     }
 }
 

@@ -269,7 +269,7 @@ impl Operator {
                 others,
                 ended: None,
                 has_disk,
-                had_copy: true,
+                had_replica: true,
             };
             let history = &mut self.plant.lock().history;
             history.incidents.push(incident);
@@ -449,7 +449,7 @@ impl Operator {
 
     fn begin(&mut self, step: u64, fault: Fault, node: HostId, lasts: Millis) {
         let now = self.now();
-        let had_copy = self.has_copy(node) || fault == Fault::Add;
+        let had_replica = self.has_copy(node) || fault == Fault::Add;
         let others = self.nodes.members().into_iter().filter(|other| *other != node).collect();
         let incident = Incident {
             step,
@@ -459,7 +459,7 @@ impl Operator {
             others,
             ended: None,
             has_disk: self.nodes.have_disks,
-            had_copy,
+            had_replica,
         };
         match fault {
             Fault::Stop | Fault::OldDisk | Fault::Damage | Fault::RollingRestart | Fault::WrongStart(_) => {

@@ -61,7 +61,7 @@ impl BudgetWatch {
     pub fn announce_if_empty(&self) {
         let (Some(cluster), blocks) = (self.context.cluster(), &self.context.blocks) else { return };
         let now = crate::machine::clock::now();
-        if cluster.copies.copy_of(&cluster.context.me()).is_none()
+        if cluster.replicas.replica_holder_of(&cluster.context.me()).is_none()
             && !blocks.has_any()
             && blocks.loose_bytes() == 0
             && self.context.with_groups(|it| it.count() + it.lent_count()) == 0

@@ -32,7 +32,7 @@ pub struct DurabilityGate {
     /// Whether all output of persistent sessions waits until the disk has synced.
     for_sync: AtomicBool,
     /// Whether output to clients waits until the keeper has the changes that caused it.
-    for_copy: AtomicBool,
+    for_replica: AtomicBool,
     /// Whether the node has SQL rules. Their rows must survive, so output that waits for no keeper waits for a disk
     /// sync instead.
     for_rows: AtomicBool,
@@ -81,8 +81,8 @@ impl DurabilityGate {
     }
 
     /// Sets whether output is held back until the keeper has the changes that caused it.
-    pub fn wait_for_copy(&self, waits: bool) {
-        self.for_copy.store(waits, Ordering::Release);
+    pub fn wait_for_replica(&self, waits: bool) {
+        self.for_replica.store(waits, Ordering::Release);
     }
 
     /// Sets whether output waits for a disk sync while there is no keeper, which protects the rows of SQL rules.
@@ -94,7 +94,7 @@ impl DurabilityGate {
     pub fn promise(&self) -> DiskPromise {
         match (self.waits_for_disk(), self.for_rows.load(Ordering::Relaxed)) {
             (true, _) => DiskPromise::Synced,
-            (false, true) => DiskPromise::SyncedOrCopied,
+            (false, true) => DiskPromise::SyncedOrReplicated,
             (false, false) => DiskPromise::Written,
         }
     }
@@ -114,7 +114,7 @@ impl DurabilityGate {
     /// Returns whether output is held back at all: there is a working disk, or a keeper and no need for a sync.
     #[inline]
     pub fn is_on(&self) -> bool {
-        self.disk_works() || self.for_copy.load(Ordering::Acquire) && !self.waits_for_disk()
+        self.disk_works() || self.for_replica.load(Ordering::Acquire) && !self.waits_for_disk()
     }
 
     /// Records that all batches up to this number are safe: written, and on the keeper.

@@ -48,7 +48,7 @@ struct Head {
     progress: PackedProgress,
     epoch: u64,
     number: u64,
-    copied: u64,
+    replicated: u64,
     /// Whether all sessions were recording changes for a possible merge when this one was packed. Packed sessions are
     /// not updated when that period ends.
     have_all_notes: bool,
@@ -101,7 +101,7 @@ impl Sleeper {
                 || head.progress.has_notes
                     && (!head.have_all_notes || self.sleepers.expects_stale_session(&self.client))
         };
-        if head.copied != series
+        if head.replicated != series
             || has_notes() && self.backlog().is_some_and(PackedBacklog::repeats_a_publish)
         {
             return None;
@@ -133,7 +133,7 @@ impl Sleeper {
     pub(super) fn wake(self) -> Box<ClientState> {
         let (has_new, counts) = (self.has_new(), self.counts(0));
         let Sleeper { sleepers, client, identity, head, queue } = self;
-        let (Head { version, mut progress, epoch, number, copied, have_all_notes }, record): (
+        let (Head { version, mut progress, epoch, number, replicated, have_all_notes }, record): (
             _,
             PackedRecord,
         ) = postcard::from_bytes(&head).expect("a packed head can be decoded");
@@ -147,7 +147,7 @@ impl Sleeper {
         } else if have_all_notes && !sleepers.expects_stale_session(&client) {
             record.lineage.end_notes(&mut session, &record.subscriptions);
         }
-        let copy = sleepers.tie(client.clone(), number, messages, copied);
+        let copy = sleepers.tie(client.clone(), number, messages, replicated);
         let counts = SleeperCounts { subscriptions: record.subscriptions.len(), ..counts };
         Box::new(ClientState {
             epoch,
@@ -179,14 +179,14 @@ impl TryFrom<Box<ClientState>> for Sleeper {
             return Err(state);
         }
         let ClientState { session, mut record, epoch, stored_copy, .. } = *state;
-        let StoredCopy { number, client, sleepers, messages, copied, .. } =
+        let StoredCopy { number, client, sleepers, messages, replicated, .. } =
             *stored_copy.expect("it is stored");
         let subscriptions = record.subscriptions.len();
         let version = std::mem::take(&mut record.lineage.ancestry.allocate().version);
         let (record, identity) = record.pack(sleepers.zero());
         let (progress, queue) = session.pack(messages, sleepers.blocks());
         let head =
-            Head { version, progress, epoch, number, copied, have_all_notes: sleepers.have_all_notes() };
+            Head { version, progress, epoch, number, replicated, have_all_notes: sleepers.have_all_notes() };
         let head = encode(&(head, record));
         let sleeper = Sleeper { sleepers, client, identity, head: head.as_slice().into(), queue };
         sleeper

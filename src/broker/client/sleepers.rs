@@ -73,7 +73,7 @@ impl Sleepers {
         client: Weak<Client>,
         number: u64,
         messages: SavedMessages,
-        copied: u64,
+        replicated: u64,
     ) -> StoredCopy {
         StoredCopy {
             number,
@@ -85,7 +85,7 @@ impl Sleepers {
             needs_messages: false,
             is_record_changed: false,
             messages,
-            copied,
+            replicated,
             parts: StoredParts::All,
             ahead: None,
         }

@@ -34,7 +34,7 @@ pub struct StoredCopy {
     pub is_record_changed: bool,
     pub messages: SavedMessages,
     /// The number of the last replica of this node that was sent the whole session.
-    pub copied: u64,
+    pub replicated: u64,
     pub parts: StoredParts,
     /// The deliveries that were sent without being saved first. `None` while the client is offline.
     pub ahead: Option<Box<AheadOfCopy>>,

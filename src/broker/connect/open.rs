@@ -317,7 +317,7 @@ impl Connector {
             if expects_stale_session {
                 cluster.handovers.note_possible_stale_session(client.id(), batch.now);
             }
-            let may_lack_claims = !connect.clean_start && cluster.copies.may_lack_sessions(batch.now);
+            let may_lack_claims = !connect.clean_start && cluster.replicas.may_lack_sessions(batch.now);
             let mut state = client.lock();
             let ClientState { record, session, .. } = &mut *state;
             record

@@ -172,9 +172,9 @@ impl BrokerContext {
         self.cluster.get().map_or(Phase::Serving, |cluster| cluster.context.phase())
     }
 
-    /// See [`Copies::is_cut_off_from`](crate::cluster::copies::Copies::is_cut_off_from).
+    /// See [`Replicas::is_cut_off_from`](crate::cluster::replicas::Replicas::is_cut_off_from).
     pub(crate) fn is_cut_off_from(&self, heard: Instant, now: Instant) -> bool {
-        self.cluster.get().is_some_and(|cluster| cluster.copies.is_cut_off_from(heard, now))
+        self.cluster.get().is_some_and(|cluster| cluster.replicas.is_cut_off_from(heard, now))
     }
 
     /// Returns whether a client has been connected to another node since this claim on its session.

@@ -60,7 +60,7 @@ impl Departures {
             .cluster()
             .filter(|_| client.is_traced())
             .and_then(|cluster| cluster.sets.session_node(id));
-        let cluster = self.context.cluster().filter(|cluster| cluster.copies.is_stopping());
+        let cluster = self.context.cluster().filter(|cluster| cluster.replicas.is_stopping());
         let told = cluster.map(|cluster| cluster.context.live_origins()).unwrap_or_default();
         let mut state = client.lock();
         // Keep the session if this node has a later claim, or an opening connection is about to make one. The cluster

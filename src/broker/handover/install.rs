@@ -32,7 +32,7 @@ pub enum ImageSource<'a> {
     Move(&'a [u64]),
     /// The replica of a lost node, with the positions from which the session has to read the publishes sent to that
     /// node.
-    Copy(SessionPart),
+    Replica(SessionPart),
     Backup,
 }
 
@@ -116,7 +116,7 @@ impl Installer {
         if !matches!(source, ImageSource::Move(_)) {
             ancestry.version.fork();
         }
-        if matches!(source, ImageSource::Disk(..) | ImageSource::Copy(_)) {
+        if matches!(source, ImageSource::Disk(..) | ImageSource::Replica(_)) {
             ancestry.shares_claim = true;
             let restored_on = cluster.filter(|_| is_restored).map(|cluster| cluster.streams.number());
             ancestry.fresh = Some(Fresh {
@@ -126,9 +126,9 @@ impl Installer {
                 is_merged: false,
             });
         }
-        if let ImageSource::Copy(part) = &mut source {
+        if let ImageSource::Replica(part) = &mut source {
             ancestry.notes.had_below.extend(had_below(part));
-            session.continue_from_copy(part);
+            session.continue_from_replica(part);
         }
         session.spread_ids(getrandom::u64().unwrap_or_default());
         // A node that was not asked yet may still have an older state of this session, or a replica of it.
@@ -151,7 +151,7 @@ impl Installer {
                 self.storage.tie_to_restored(client, &mut state, number, *saved);
             }
             ImageSource::Move(missing) => state.session.finish_arrival(missing),
-            ImageSource::Copy(_) | ImageSource::Backup => state.session.finish_arrival(&[]),
+            ImageSource::Replica(_) | ImageSource::Backup => state.session.finish_arrival(&[]),
         }
         // Mark the session as one that has had a connection, so that the next CONNACK says Session Present.
         state.detach();
@@ -190,7 +190,7 @@ impl Installer {
 
     /// Merges a session from a lost node's replica into the client's session here. `part` has the positions from which
     /// the session has to read the publishes that were sent to the lost node.
-    pub(in crate::broker) fn merge_copy(
+    pub(in crate::broker) fn merge_replica(
         &self,
         client: &Arc<Client>,
         image: SessionImage,
@@ -205,7 +205,7 @@ impl Installer {
             since: Some(now),
             is_merged: false,
         });
-        session.continue_from_copy(&mut part);
+        session.continue_from_replica(&mut part);
         let body = session.export(&mut SessionPart::default(), &[]);
         let (fresh, before) = {
             let mut state = client.lock();

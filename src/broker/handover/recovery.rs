@@ -49,21 +49,31 @@ impl Installer {
     }
 
     /// Continues a session from the replica of a lost node. See
-    /// [`CopyHost::revive`](crate::cluster::host::CopyHost::revive).
-    pub(crate) fn revive(&self, copied: &Copied, claim: Stamp, id: &str) -> Result<bool, MalformedSession> {
+    /// [`ReplicaHost::revive`](crate::cluster::host::ReplicaHost::revive).
+    pub(crate) fn revive(
+        &self,
+        replicated: &Copied,
+        claim: Stamp,
+        id: &str,
+    ) -> Result<bool, MalformedSession> {
         let cluster = self.context.cluster().ok_or(MalformedSession)?;
-        let live =
-            copied.nodes.first().map(|of| cluster.shared.origins_that_share_again(of)).unwrap_or_default();
+        let live = replicated
+            .nodes
+            .first()
+            .map(|of| cluster.shared.origins_that_share_again(of))
+            .unwrap_or_default();
         let (mut image, positions, starts, of) = {
-            let kept = self.storage.copies();
-            let Some(copy) = kept.get(copied.copy).filter(|copy| copy.claims(id).is_some()) else {
+            let kept = self.storage.replicas();
+            let Some(replica) = kept.get(replicated.replica).filter(|replica| replica.claims(id).is_some())
+            else {
                 return Ok(false);
             };
-            let mut image = copy.image(id, &*self.context, &live, Clocks::read()).ok_or(MalformedSession)?;
+            let mut image =
+                replica.image(id, &*self.context, &live, Clocks::read()).ok_or(MalformedSession)?;
             // The lost node has given its own publishes to the session directly.
-            image.ancestry.notes.had_below = BTreeMap::from([(origin_of(&copy.head.of), 0)]);
-            let starts: Vec<u64> = copy.starts().map(|start| origin_of(&start)).collect();
-            (image, copy.positions(), starts, copy.head.of.clone())
+            image.ancestry.notes.had_below = BTreeMap::from([(origin_of(&replica.head.of), 0)]);
+            let starts: Vec<u64> = replica.starts().map(|start| origin_of(&start)).collect();
+            (image, replica.positions(), starts, replica.head.of.clone())
         };
         // The session has to read what other nodes sent to the lost node after the last update of the replica.
         let part = SessionPart {
@@ -88,8 +98,8 @@ impl Installer {
             .map(|(origin, _)| *origin)
             .collect();
         let continued = match self.sessions.find(id) {
-            Some(client) => self.merge_copy(&client, image, part),
-            None => self.create_from_image(image, claim, ImageSource::Copy(part)),
+            Some(client) => self.merge_replica(&client, image, part),
+            None => self.create_from_image(image, claim, ImageSource::Replica(part)),
         };
         if continued.is_err() && self.sessions.registry().contains(id) {
             return Ok(false);

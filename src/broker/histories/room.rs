@@ -26,7 +26,7 @@ const AGES_EVERY: Duration = Duration::from_secs(30);
 #[derive(Default)]
 pub(super) struct RecordRoom {
     own: AtomicUsize,
-    copied: AtomicUsize,
+    replicated: AtomicUsize,
     /// The bytes of old records that may be deleted to fit the keeper's space. It grows by twice the bytes newly
     /// recorded.
     deletable: AtomicUsize,
@@ -36,7 +36,7 @@ pub(super) struct RecordRoom {
 impl Histories {
     /// Returns about the bytes of all records on this node, with those in replicas.
     pub fn yielding_bytes(&self) -> usize {
-        self.room.own.load(Relaxed) + self.room.copied.load(Relaxed)
+        self.room.own.load(Relaxed) + self.room.replicated.load(Relaxed)
     }
 
     /// Returns the total size of message blocks above which history records are deleted to make room.
@@ -64,8 +64,11 @@ impl Histories {
             0
         };
         let deletable = ((known.deletable.load(Relaxed) >> u8::from(has_aged)) + 2 * grown).min(own);
-        let for_keeper =
-            cluster.copies.take_room_for_records().map_or(0, |room| own.saturating_sub(room)).min(deletable);
+        let for_keeper = cluster
+            .replicas
+            .take_room_for_records()
+            .map_or(0, |room| own.saturating_sub(room))
+            .min(deletable);
         known.deletable.store(deletable - for_keeper, Relaxed);
         let (limit, used) = (self.room_for_blocks(), || blocks.budget().of_blocks(blocks.usage()).1);
         if !has_aged && for_keeper == 0 && used() <= limit / 10 * 8 {
@@ -73,16 +76,16 @@ impl Histories {
         }
 
         blocks.unused();
-        let (used, copies) = (used(), self.storage.copied_records());
+        let (used, replicas) = (used(), self.storage.replicated_records());
         let (here, wanted): (usize, usize) =
-            (copies.iter().map(|it| it.here).sum(), copies.iter().map(|it| it.all).sum());
-        known.copied.store(wanted, Relaxed);
+            (replicas.iter().map(|it| it.here).sum(), replicas.iter().map(|it| it.all).sum());
+        known.replicated.store(wanted, Relaxed);
         let room = limit.saturating_sub(used.saturating_sub(own + here));
         // Offer each replicated node only 90 % of its share, because new records keep coming while it shrinks to that
         // size.
-        let share = fair_share(copies.iter().map(|it| it.all).collect(), room - own.min(room / 2)) / 10 * 9;
-        for copy in copies.iter().filter(|copy| copy.all > share) {
-            cluster.copies.tell_room_for_records(&copy.of, share);
+        let share = fair_share(replicas.iter().map(|it| it.all).collect(), room - own.min(room / 2)) / 10 * 9;
+        for replica in replicas.iter().filter(|replica| replica.all > share) {
+            cluster.replicas.tell_room_for_records(&replica.of, share);
         }
         let freed =
             self.give_way(own.saturating_sub(room.saturating_sub(wanted).max(room / 2)).max(for_keeper));

@@ -3,8 +3,8 @@
 //! For example, the client `pump` subscribes to `farm/pump` on node B. When that route reaches node A, A's cluster
 //! calls `insert_routes`, which adds it to A's router.
 
-mod copies;
 mod readers;
+mod replicas;
 
 use std::sync::{Arc, Weak};
 use std::time::Instant;

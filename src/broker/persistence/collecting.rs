@@ -2,16 +2,16 @@
 
 use std::sync::atomic::Ordering;
 
-use super::copies::{are_copied, write_changes};
 use super::durability_gate::Waiting;
 use super::entries::write;
 use super::full_sync::FullSync;
+use super::replicas::{are_replicated, write_changes};
 use super::saved_message::{SavedDelayed, SavedMessage};
 use super::{DELAYED, Saving, Storage, Stored};
 use crate::broker::client::WaiterKind;
 use crate::cluster::SavedStreams;
-use crate::cluster::copies::CopyScope;
 use crate::cluster::forward::StreamKey;
+use crate::cluster::replicas::ReplicaScope;
 use crate::machine::clock::Clocks;
 use crate::store::Changes;
 
@@ -45,7 +45,7 @@ impl Storage {
         self.context.blocks.take_removed(changes);
         // Collect the replicas first. Anything taken over from a replica by now is in this node's own state, which is
         // collected next.
-        let (kept, mut passed_on, is_passing) = self.copies.take_unsaved(full_sync.passes_on());
+        let (kept, mut passed_on, is_passing) = self.replicas.take_unsaved(full_sync.passes_on());
         let atomic = self.unsaved.atomic.write();
         self.take_retained(changes, clocks.now);
         self.unsaved.take_access(changes);
@@ -70,15 +70,14 @@ impl Storage {
         let mut sleepers = Changes::default();
         let (positions, turns) =
             self.take_unsaved_sessions(number, full_sync, (changes, &mut sleepers), clocks, atomic);
-        passed_on.extend(write_changes(&sleepers, CopyScope::Sessions));
+        passed_on.extend(write_changes(&sleepers, ReplicaScope::Sessions));
         if !changes.is_empty() || !sleepers.is_empty() {
             self.unsaved.positions.take(&positions, changes);
         }
-        if let Some(me) = self
-            .context
-            .cluster()
-            .map(|it| it.context.me())
-            .filter(|me| are_copied(changes) || !passed_on.is_empty() || self.unsaved.batches.is_due(me))
+        if let Some(me) =
+            self.context.cluster().map(|it| it.context.me()).filter(|me| {
+                are_replicated(changes) || !passed_on.is_empty() || self.unsaved.batches.is_due(me)
+            })
         {
             self.unsaved.batches.number(&me, changes);
         }

@@ -6,7 +6,7 @@ use std::sync::atomic::Ordering;
 
 use super::Storage;
 use crate::broker::client::Client;
-use crate::cluster::copies::CopyScope;
+use crate::cluster::replicas::ReplicaScope;
 
 /// How many whole sessions are collected for one batch. Clients wait while they are collected.
 const SESSIONS_MAX: usize = 1000;
@@ -63,8 +63,8 @@ impl FullSync {
 impl Storage {
     /// Begins to send all state within `scope` to a new keeper, spread over the next batches. Turns on change tracking
     /// for that scope if it was off.
-    pub fn begin_full_sync(&self, scope: CopyScope) -> FullSync {
-        if scope == CopyScope::Wills {
+    pub fn begin_full_sync(&self, scope: ReplicaScope) -> FullSync {
+        if scope == ReplicaScope::Wills {
             self.unsaved.notes_wills.store(true, Ordering::Relaxed);
         } else if !self.unsaved.is_on() {
             self.note_unsaved();
@@ -79,15 +79,15 @@ impl Storage {
         for client in left.iter().filter(|client| !client.is_asleep()) {
             self.tie_to_copy(client, &mut client.lock());
         }
-        if scope == CopyScope::Sessions {
+        if scope == ReplicaScope::Sessions {
             self.delayed.note_all_unsaved();
             self.unsaved.positions.note_all_unsaved();
-            self.copies.begin_resend();
+            self.replicas.begin_resend();
             if let Some(cluster) = self.context.cluster() {
                 cluster.streams.begin_resend();
                 cluster.shared.begin_resend();
             }
         }
-        FullSync { left, has_forwards: scope == CopyScope::Sessions, passes_on: true, rewrites: false }
+        FullSync { left, has_forwards: scope == ReplicaScope::Sessions, passes_on: true, rewrites: false }
     }
 }

@@ -15,7 +15,6 @@
 mod batches;
 mod bundles;
 mod collecting;
-mod copies;
 mod durability_gate;
 mod entries;
 mod floors;
@@ -23,6 +22,7 @@ mod forwards;
 mod full_sync;
 mod groups;
 mod positions;
+mod replicas;
 mod restore;
 mod retained;
 mod runs;
@@ -52,16 +52,16 @@ use crate::custody::StreamPosition;
 use crate::router::{Match, Router, ShareGroup};
 use crate::store::{Changes, Table};
 use batches::Batches;
-use copies::CopiedStates;
-pub use copies::{Kept, write_blocks, write_changes};
 pub use durability_gate::Waiting;
 pub use entries::{read_both, write};
 pub use full_sync::FullSync;
 use positions::SavedPositions;
+use replicas::ReplicatedStates;
+pub use replicas::{Kept, write_blocks, write_changes};
 pub use restore::{Restored, RestoredSession};
 pub(crate) use saved_message::SavedMessage;
 use sessions::UnsavedSessions;
-use shares::{CopiedJobs, RestoredShare};
+use shares::{ReplicatedJobs, RestoredShare};
 use wills::OrphanedWills;
 
 /// The table of operators' access entries, such as bans. The value is the entry's timestamp (8 bytes, little endian),
@@ -84,7 +84,7 @@ pub struct Storage {
     /// Bookkeeping for the persistent sessions of offline clients that are packed to save memory.
     pub sleepers: Arc<Sleepers>,
     /// The replicas that this node holds as the keeper of other nodes.
-    copies: CopiedStates,
+    replicas: ReplicatedStates,
     orphaned_wills: OrphanedWills,
 }
 
@@ -106,7 +106,7 @@ impl Storage {
             )),
             unsaved,
             gate,
-            copies: CopiedStates::new(context.blocks.clone()),
+            replicas: ReplicatedStates::new(context.blocks.clone()),
             orphaned_wills: OrphanedWills::default(),
             context,
             router,
@@ -146,7 +146,7 @@ struct Unsaved {
     /// Messages of shared subscriptions in restored sessions that their origins also held, and may have given to other
     /// members since.
     restored_shares: Mutex<Vec<RestoredShare>>,
-    restored_jobs: Mutex<CopiedJobs>,
+    restored_jobs: Mutex<ReplicatedJobs>,
     /// The callbacks to run when all changes so far are stored.
     awaited: Mutex<Vec<WhenStored>>,
     /// Read-locked during changes that go into one batch, write-locked while a batch is collected.
@@ -298,8 +298,8 @@ impl Storage {
     }
 
     /// Sets whether clients learn of a change only when the keeper has it.
-    pub fn wait_for_copy(&self, waits: bool) {
-        self.gate.wait_for_copy(waits);
+    pub fn wait_for_replica(&self, waits: bool) {
+        self.gate.wait_for_replica(waits);
         self.let_publishers_wait();
     }
 

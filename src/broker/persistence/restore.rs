@@ -87,7 +87,7 @@ impl Storage {
         self.restore_groups(state, &mut restored.unreadable)?;
         self.restore_floors(state, &mut restored.unreadable)?;
         self.restore_sessions(install, state, &mut restored, clocks)?;
-        self.copies.restore(state, &mut restored.unreadable)?;
+        self.replicas.restore(state, &mut restored.unreadable)?;
         self.restore_clock_steps(state, &mut restored.unreadable)?;
         self.context.blocks.clock.begin_at(clocks);
         self.restore_losses(state, &mut restored.unreadable)?;

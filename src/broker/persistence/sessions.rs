@@ -163,7 +163,7 @@ impl UnsavedSessions {
             message.on_disk.set(number, &self.unneeded);
             number
         });
-        if !message.on_disk.note_copied(self.series()) || known.is_none() {
+        if !message.on_disk.note_replicated(self.series()) || known.is_none() {
             changes.put(MESSAGES, &number.to_be_bytes(), SavedMessage::write(message, clocks));
         }
         number
@@ -390,7 +390,8 @@ fn compare(client: &Arc<Client>, how: Collecting, context: &BrokerContext) -> Op
         return Some((session, compare_unstored(client, (&mut state, copy), how, context)));
     }
     let needs_messages = std::mem::take(&mut copy.needs_messages);
-    if !has_messages && (needs_messages || copy.copied != series || !state.session.may_save_without_new()) {
+    if !has_messages && (needs_messages || copy.replicated != series || !state.session.may_save_without_new())
+    {
         copy.note_with_messages();
         state.stored_copy = Some(copy);
         return None;
@@ -406,7 +407,7 @@ fn compare(client: &Arc<Client>, how: Collecting, context: &BrokerContext) -> Op
         }
         return Some((session, SessionChange::Ended(messages, jobs)));
     }
-    let is_complete = std::mem::replace(&mut copy.copied, series) != series;
+    let is_complete = std::mem::replace(&mut copy.replicated, series) != series;
     if !has_messages && state.session.has_unnumbered() {
         copy.note();
     }
@@ -459,7 +460,7 @@ fn compare_unstored(
     if state.record.ended {
         return SessionChange::Unstored { will: Some(None), jobs };
     }
-    let is_complete = std::mem::replace(&mut copy.copied, series) != series;
+    let is_complete = std::mem::replace(&mut copy.replicated, series) != series;
     let is_changed = std::mem::take(&mut copy.is_record_changed) || is_complete;
     if is_complete {
         copy.messages.begin_anew();

@@ -57,13 +57,13 @@ pub(super) struct Job {
 /// The saved [`Job`]s (group messages given to members) that their origins also held, as pairs of backlog position and
 /// origin.
 #[derive(Default)]
-pub(super) struct CopiedJobs(Vec<(u64, u64)>);
+pub(super) struct ReplicatedJobs(Vec<(u64, u64)>);
 
 /// The stored backlogs of all shared subscriptions.
 #[derive(Default)]
-pub(super) struct StoredGroups(BTreeMap<SubscriptionFilter, StoredGroup>, CopiedJobs);
+pub(super) struct StoredGroups(BTreeMap<SubscriptionFilter, StoredGroup>, ReplicatedJobs);
 
-impl CopiedJobs {
+impl ReplicatedJobs {
     /// Returns the sorted backlog positions of the messages from `origins`, which have given them to other members.
     fn of(&self, origins: &[u64]) -> Vec<RangeInclusive<u64>> {
         let theirs = self.0.iter().filter(|(_, origin)| origins.contains(origin));

@@ -201,7 +201,7 @@ impl Table {
                 ShareOutcome::Consumed => worker.handle_answer(delivery, None, now),
                 ShareOutcome::Failed { failure, .. } => worker.handle_answer(delivery, Some(failure), now),
                 _ if worker.has(delivery) => {
-                    let failure = if cluster.copies.is_stopping() {
+                    let failure = if cluster.replicas.is_stopping() {
                         JobFailure::Interrupted
                     } else {
                         worker.failure_by_loss()

@@ -45,7 +45,7 @@ impl Queues {
     pub(super) fn lend(&self, queue: &mut Queue, cluster: &Cluster, wanted: &mut WantedRuns, now: Instant) {
         // Send no jobs while the keeper may have taken them over, or while this node stops and would not learn their
         // outcome.
-        if cluster.copies.awaits_notice(now) || cluster.copies.is_stopping() {
+        if cluster.replicas.awaits_notice(now) || cluster.replicas.is_stopping() {
             return;
         }
         let candidates = candidates(queue, cluster);

@@ -27,7 +27,7 @@ impl ShareGroups {
             return None;
         }
         // Deliver nothing until this node knows whether its keeper has taken the backlog over.
-        let cluster = self.context.cluster().filter(|cluster| !cluster.copies.awaits_notice(now))?;
+        let cluster = self.context.cluster().filter(|cluster| !cluster.replicas.awaits_notice(now))?;
         let shared = &cluster.shared;
         let Some(group) = self.group(share) else {
             // The group does not end while a node is unreachable, because a member may have moved to that node.

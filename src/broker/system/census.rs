@@ -66,8 +66,8 @@ impl CensusTaker {
 
     /// Returns the current numbers. It locks every session except the compacted offline ones, so avoid it on hot paths.
     pub fn take(&self) -> Census {
-        let cluster = self.context.cluster().filter(|cluster| !cluster.copies.has_declined_blocks());
-        let copy = cluster.and_then(|cluster| cluster.copies.copy_of(&cluster.context.me()));
+        let cluster = self.context.cluster().filter(|cluster| !cluster.replicas.has_declined_blocks());
+        let replica = cluster.and_then(|cluster| cluster.replicas.replica_holder_of(&cluster.context.me()));
         let mut census = Census {
             shared_groups: self.router.group_count(),
             bans: self.permissions.tables.ban_count(),
@@ -75,7 +75,7 @@ impl CensusTaker {
             retained_bytes: self.retained.bytes(),
             delayed: self.delayed.len(),
             unsaved: self.storage.unsaved(),
-            session_copies: 1 + usize::from(copy.is_some()),
+            session_copies: 1 + usize::from(replica.is_some()),
             ..Census::default()
         };
         let sleeping = self.storage.sleepers.counts();

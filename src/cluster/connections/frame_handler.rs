@@ -12,7 +12,7 @@ use crate::cluster::host::{Inbound, Receipt};
 use crate::cluster::link::{HeldAck, LinkError, read_body};
 use crate::cluster::membership::{Peer, PeerOrigin};
 use crate::cluster::stream::{ForwardVerdict, Received, Way};
-use crate::cluster::wire::custody::{CopyMessage, CustodyMessage};
+use crate::cluster::wire::custody::{CustodyMessage, ReplicaMessage};
 use crate::cluster::wire::forward::{self, Addressees, ForwardAck, ForwardSkip, append_small};
 use crate::cluster::wire::frame::Frame;
 use crate::cluster::wire::relay::{self, AskPosition, Position};
@@ -136,10 +136,10 @@ impl FrameHandler {
                 append_small(&mut self.turn.answers, kind::POSITION, &Position { token, received });
             }
             kind::POSITION => self.peer.handle_position(&self.incarnation_id, read_body(frame)?, now),
-            kind::HANDOVER => match CopyMessage::read(frame.body) {
-                Some(message) => cluster.copies.handle_message(&self.incarnation_id, message),
+            kind::HANDOVER => match ReplicaMessage::read(frame.body) {
+                Some(message) => cluster.replicas.handle_message(&self.incarnation_id, message),
                 None if let Some(message) = CustodyMessage::read(frame.body) => {
-                    cluster.copies.handle_custody(&self.incarnation_id, message);
+                    cluster.replicas.handle_custody(&self.incarnation_id, message);
                     cluster.context.custody_news.notify();
                 }
                 None => cluster.handovers.handle_handover(&self.incarnation_id, read_body(frame)?),

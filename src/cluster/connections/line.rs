@@ -134,7 +134,7 @@ impl Cluster {
         self.sets.with_replication(now, |replication| {
             // If both ends have dialled at once, both keep the WAN link with the higher id.
             let is_older = sites.line_to(theirs).is_some_and(|present| present.id > line.id);
-            let is_ending = self.copies.is_stopping() && self.context.peers.links().next().is_some();
+            let is_ending = self.replicas.is_stopping() && self.context.peers.links().next().is_some();
             if self.transport.has_ended() || is_ending || replication.node.me() != me || is_older {
                 return Err(LinkError::Superseded);
             }

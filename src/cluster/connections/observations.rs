@@ -79,11 +79,11 @@ impl Cluster {
         let keys = &observation.keys;
         let has_settled = keys.contains_key(PROCESS) && keys.get(RETURNING).is_none_or(String::is_empty);
         let settled =
-            has_settled.then(|| observation.replica.clone()).filter(|it| self.copies.admit_settled(it));
+            has_settled.then(|| observation.replica.clone()).filter(|it| self.replicas.admit_settled(it));
         if let Some((start, found)) =
             settled.as_ref().zip(keys.get(LAST_FOUND).and_then(|it| it.parse().ok()))
         {
-            self.copies.announce_starts_between(Incarnation(found), start);
+            self.replicas.announce_starts_between(Incarnation(found), start);
         }
         let observation = Observation {
             alive: observation.liveness == Liveness::Alive,
@@ -104,6 +104,6 @@ impl Cluster {
 
     /// Returns the gossip keys about streams and replicas that this node announces when the membership protocol starts.
     pub(super) fn published_keys(&self) -> Vec<(String, String)> {
-        [self.streams.published_key()].into_iter().chain(self.copies.published_keys()).collect()
+        [self.streams.published_key()].into_iter().chain(self.replicas.published_keys()).collect()
     }
 }

@@ -348,7 +348,7 @@ impl Cluster {
     fn dial_sites(self: &Arc<Self>, review: &mut Review, now: Instant) {
         let Review { directory, near, far, addresses, dialers, began, .. } = review;
         if now < *began.get_or_insert(now) + MEETS_WITHIN && self.transport.expects_own_site()
-            || self.copies.is_stopping()
+            || self.replicas.is_stopping()
         {
             return;
         }

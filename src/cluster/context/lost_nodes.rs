@@ -30,18 +30,27 @@ impl ClusterContext {
 
     /// Returns the newest replicated session of a client, among the replicas here whose node does not answer. A replica
     /// is skipped if a keeper that has passed it on to this node still answers.
-    pub(in crate::cluster) fn copy_of_lost(&self, client: &str) -> Option<Copied> {
+    pub(in crate::cluster) fn replica_of_lost(&self, client: &str) -> Option<Copied> {
         let is_lost = |node: &IncarnationId| !self.answers(node) && *node != self.config.incarnation_id;
-        let copies = self.host.copied(client).into_iter().filter(|copied| copied.nodes.iter().all(is_lost));
-        copies.max_by_key(|copied| {
-            (copied.connected, copied.claim, copied.nodes.first().map(|of| of.incarnation), copied.series)
+        let replicas = self
+            .host
+            .replicated(client)
+            .into_iter()
+            .filter(|replicated| replicated.nodes.iter().all(is_lost));
+        replicas.max_by_key(|replicated| {
+            (
+                replicated.connected,
+                replicated.claim,
+                replicated.nodes.first().map(|of| of.incarnation),
+                replicated.series,
+            )
         })
     }
 
     /// Restores a client's session from a replica, under `claim`. Returns whether this node has the session now. An
     /// unreadable session is reported as lost.
-    pub(crate) fn continue_session(&self, copied: &Copied, claim: Stamp, client: &str) -> bool {
-        self.host.revive(copied, claim, client).unwrap_or_else(|_| {
+    pub(crate) fn continue_session(&self, replicated: &Copied, claim: Stamp, client: &str) -> bool {
+        self.host.revive(replicated, claim, client).unwrap_or_else(|_| {
             tracing::warn!(client, "the session is lost, because its replica cannot be used; report it");
             self.blocks().note_exit(Exit::PossibleLoss(LossReason::Damage), Receiver::Client(client), || {
                 Publishes::unnamed(1)

@@ -37,7 +37,7 @@ pub struct Streams {
 impl Streams {
     pub(crate) fn new(context: Arc<ClusterContext>) -> Streams {
         let inbound = InboundStreams::default();
-        inbound.hold(); // See `copies::returning`.
+        inbound.hold(); // See `replicas::returning`.
         Streams {
             publications: Publications::new(&context.config.incarnation_id),
             inbound,

@@ -242,7 +242,7 @@ async fn ask_keeper(
     loop {
         // A node that has just started may not know the keeper. A replica here then names the keepers that have passed
         // it on.
-        let passers = context.host.copied(id).into_iter().flat_map(|copied| copied.nodes);
+        let passers = context.host.replicated(id).into_iter().flat_map(|replicated| replicated.nodes);
         let mut keepers: Vec<_> = handovers.keeper_of(former).into_iter().chain(passers).collect();
         keepers.retain(|it| *it != context.me());
         if let Some(keeper) = keepers.iter().find(|it| context.answers(it)) {
@@ -282,8 +282,9 @@ async fn ask(handovers: &Handovers, id: &str, former: &IncarnationId) -> Option<
         }
         // A keeper stays silent while it can reach the replica's node. So an offer from that node counts as the
         // keeper's "no".
-        let has_copy_there = |it: &Holder| handovers.keeper_of(&it.incarnation_id).as_ref() == Some(former);
-        if handovers.arrivals.holders(id).iter().any(has_copy_there) {
+        let has_replica_there =
+            |it: &Holder| handovers.keeper_of(&it.incarnation_id).as_ref() == Some(former);
+        if handovers.arrivals.holders(id).iter().any(has_replica_there) {
             return Some(false);
         }
     }

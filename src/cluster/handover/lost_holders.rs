@@ -7,28 +7,28 @@ use rumormq_gossip::IncarnationId;
 use super::Handovers;
 use super::drain::preferred_node;
 use crate::cluster::host::Copied;
-use crate::custody::CopyId;
+use crate::custody::ReplicaId;
 
 /// A callback that returns whether a replica was compared with the state that its node has found on disk after a
 /// restart.
-pub type IsJudged = Arc<dyn Fn(CopyId) -> bool + Send + Sync>;
+pub type IsJudged = Arc<dyn Fn(ReplicaId) -> bool + Send + Sync>;
 
 impl Handovers {
     /// Continues a session from its replica if its node cannot be reached, or merges the replica into the session here.
     pub(in crate::cluster) fn revive(&self, client: &str) {
-        if let Some(copied) = self.context.copy_of_lost(client)
-            && self.sets.discards_below(client) <= copied.claim
+        if let Some(replicated) = self.context.replica_of_lost(client)
+            && self.sets.discards_below(client) <= replicated.claim
         {
-            self.context.continue_session(&copied, copied.claim, client);
+            self.context.continue_session(&replicated, replicated.claim, client);
         }
     }
 
     /// Returns whether the replica of a client's session may turn out to be obsolete: its node has started again, and
     /// has not said yet what its disk has. A session from such a replica would take messages that the client has had.
     pub(in crate::cluster) fn may_be_obsolete(&self, client: &str, is_judged: &IsJudged) -> bool {
-        let Some(Copied { copy, nodes, .. }) = self.context.copy_of_lost(client) else { return false };
+        let Some(Copied { replica, nodes, .. }) = self.context.replica_of_lost(client) else { return false };
         let is_later = |it: &IncarnationId| nodes.first().is_some_and(|of| of.name == it.name && of < it);
-        !is_judged(copy) && self.sets.node().replicas().any(is_later)
+        !is_judged(replica) && self.sets.node().replicas().any(is_later)
     }
 
     /// Returns the keeper of the given incarnation. If gossip has not named the keeper yet, returns this node if it has
@@ -36,7 +36,7 @@ impl Handovers {
     pub(in crate::cluster) fn keeper_of(&self, incarnation_id: &IncarnationId) -> Option<IncarnationId> {
         let published = self.context.members.published_by(incarnation_id);
         if published.keepers.present.is_none() && published.keepers.of_wills.is_none() {
-            if self.context.host.copies().iter().any(|copy| copy.head.of == *incarnation_id) {
+            if self.context.host.replicas().iter().any(|replica| replica.head.of == *incarnation_id) {
                 return Some(self.context.me());
             }
             let mut able = self.drain_targets();

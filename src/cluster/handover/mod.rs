@@ -25,7 +25,7 @@
 //! If anything fails, the owner tries the next holder. If there is none, the client gets a new session. The first
 //! holder keeps its session and offers it again (`Declined`, `Gone`). It is then merged, like a stale session.
 //!
-//! - *The holder is dead or cut off*, which looks the same: the node with a [replica](super::copies) of its sessions
+//! - *The holder is dead or cut off*, which looks the same: the node with a [replica](super::replicas) of its sessions
 //!   answers in its place. The replica has everything that clients were told until the node was cut off. If there is
 //!   none, or it cannot be reached either, the client gets a new session.
 //! - *The holder is back*: its session is *stale* now, and is merged into the owner's. If the owner has only adopted
@@ -209,7 +209,7 @@ impl Handovers {
         let claim = Claim::of(winner);
         self.tell_late_will(id, &claim);
         let here = self.context.host.session_claim(id).max(self.arrivals.claim(id));
-        let Some(own) = here.or_else(|| claim_of_copy(id, &claim, &self.context)) else { return };
+        let Some(own) = here.or_else(|| claim_of_replica(id, &claim, &self.context)) else { return };
         // The session stays only if the claim here is strictly newer. Equal stamps are decided by node name, and the
         // other node has won.
         if own > claim.stamp {
@@ -318,12 +318,18 @@ impl Handovers {
                     && self.arrivals.claim(&id).is_none()
                     && !self.departures.lock().contains_key(&id)
                 {
-                    match self.context.copy_of_lost(&id) {
-                        Some(copied) => self.offer_to_owner(&id, copied.claim),
+                    match self.context.replica_of_lost(&id) {
+                        Some(replicated) => self.offer_to_owner(&id, replicated.claim),
                         // Answers "no session" only if each replica here with that session came from the asker.
                         // Otherwise this node may soon find the session's node unreachable, and offer the session
                         // itself.
-                        None if self.context.host.copied(&id).iter().all(|it| it.nodes.contains(from)) => {
+                        None if self
+                            .context
+                            .host
+                            .replicated(&id)
+                            .iter()
+                            .all(|it| it.nodes.contains(from)) =>
+                        {
                             self.fences.answer_nothing(from.clone(), id)
                         }
                         None => {}
@@ -378,8 +384,8 @@ impl Handovers {
 
 /// Returns the claim of a session of which this node has only a replica, if the replica must be offered to the claiming
 /// node. This is so if the replica's node cannot be reached. A node that has restarted with the session has the same
-/// claim, and [asks for the replica](super::copies) itself.
-fn claim_of_copy(id: &str, claim: &Claim, context: &ClusterContext) -> Option<Stamp> {
-    let copied = context.copy_of_lost(id)?;
-    (claim.stamp > copied.claim && !claim.discards(copied.claim)).then_some(copied.claim)
+/// claim, and [asks for the replica](super::replicas) itself.
+fn claim_of_replica(id: &str, claim: &Claim, context: &ClusterContext) -> Option<Stamp> {
+    let replicated = context.replica_of_lost(id)?;
+    (claim.stamp > replicated.claim && !claim.discards(replicated.claim)).then_some(replicated.claim)
 }

@@ -92,8 +92,10 @@ impl Handovers {
         let claim = || self.sets.write_claim(id, wanted, true, Stamp::default(), now);
         // A new session may be in a replica here before its claim has arrived. Then the replica tells which node to
         // ask.
-        let copies = (!discard && self.sets.last_claim(id).0 == 0).then(|| self.context.host.copied(id));
-        let holder = copies.into_iter().flatten().find_map(|copied| copied.nodes.into_iter().next());
+        let replicas =
+            (!discard && self.sets.last_claim(id).0 == 0).then(|| self.context.host.replicated(id));
+        let holder =
+            replicas.into_iter().flatten().find_map(|replicated| replicated.nodes.into_iter().next());
         let finished = self.begin_arrival(
             id,
             Some(waiter),
@@ -123,7 +125,7 @@ impl Handovers {
 
     /// Offers a session to the node that has claimed it, if there is a later claim than `own`. Called when a session is
     /// here that was not when the claim arrived: the session is new, or this node has a replica of it, which the
-    /// handover [continues](crate::cluster::host::CopyHost::revive).
+    /// handover [continues](crate::cluster::host::ReplicaHost::revive).
     pub fn offer_to_owner(&self, id: &str, own: Stamp) {
         if let Some(claim) = self.sets.owner_elsewhere(id)
             && self.begin_departure(id)

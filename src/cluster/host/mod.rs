@@ -4,8 +4,8 @@
 //! For example, when client `dash` on node B subscribes to `plant/#`, the cluster on node A calls `insert_routes`. When
 //! A then forwards a publish on `plant/temp`, the cluster on B calls `deliver`.
 
-mod copies;
 mod readers;
+mod replicas;
 mod shared_message;
 
 use std::collections::{BTreeSet, HashMap};
@@ -23,19 +23,27 @@ use crate::machine::clock;
 use crate::message::{ApplicationMessage, LeaseId, PublishId, ShareOutcome, TokenOrigin};
 use crate::router::{MemberCount, PeerIndex, PeerMembers};
 use crate::topic::{SubscriptionFilter, TopicFilter};
-pub use copies::{Copied, CopyHost};
 pub use readers::{ReaderHost, StepReply};
+pub use replicas::{Copied, ReplicaHost};
 pub(crate) use shared_message::DiskPlace;
 pub use shared_message::{GroupEntry, SharedMessage};
 
 /// The broker as the cluster sees it, with one trait for each subject.
 pub trait Host:
-    RouteHost + SharedDataHost + ForwardHost + SessionHost + ReaderHost + CopyHost + Send + Sync + 'static
+    RouteHost + SharedDataHost + ForwardHost + SessionHost + ReaderHost + ReplicaHost + Send + Sync + 'static
 {
 }
 
 impl<T> Host for T where
-    T: RouteHost + SharedDataHost + ForwardHost + SessionHost + ReaderHost + CopyHost + Send + Sync + 'static
+    T: RouteHost
+        + SharedDataHost
+        + ForwardHost
+        + SessionHost
+        + ReaderHost
+        + ReplicaHost
+        + Send
+        + Sync
+        + 'static
 {
 }
 

@@ -13,8 +13,8 @@ use tokio::sync::mpsc;
 
 use crate::cluster::link::{Addresses, Hello};
 use crate::cluster::wire::{
-    AWAITED, COPIED, DECLINED, DISKLESS, DRAINING, FORMER_KEEPER, FOUNDED, FULL, HEIR_OF, KEEPER, KNOWS_ALL,
-    PROCESS, PROTOCOL, RESUMED, RETURNING, STATUS, WILLS_KEEPER, WORK_LEFT, ZONE, read_origins,
+    AWAITED, DECLINED, DISKLESS, DRAINING, FORMER_KEEPER, FOUNDED, FULL, HEIR_OF, KEEPER, KNOWS_ALL, PROCESS,
+    PROTOCOL, REPLICATED, RESUMED, RETURNING, STATUS, WILLS_KEEPER, WORK_LEFT, ZONE, read_origins,
 };
 use crate::cluster::wire::{EMPTY, INVENTORY};
 use crate::custody::KeeperNames;
@@ -48,7 +48,7 @@ pub struct Member {
     /// The nodes for whose replicas this member, as their keeper, has declined blocks of message bodies.
     pub declined: Vec<String>,
     /// The number of the member's last replica that a keeper has received completely.
-    pub copied: Option<u64>,
+    pub replicated: Option<u64>,
     /// Whether the member has run long enough to know all members; see [`KNOWS_ALL`].
     pub knows_all: bool,
     /// Whether the member has no data directory. `None` until its gossip has arrived.
@@ -189,7 +189,9 @@ impl Members {
                 awaited: text(AWAITED).unwrap_or_default().split_whitespace().map(str::to_owned).collect(),
             },
             declined: text(DECLINED).unwrap_or_default().split_whitespace().map(str::to_owned).collect(),
-            copied: text(COPIED).and_then(|number| number.parse().ok()).max(before.and_then(|it| it.copied)),
+            replicated: text(REPLICATED)
+                .and_then(|number| number.parse().ok())
+                .max(before.and_then(|it| it.replicated)),
             work_left: WORK_LEFT.map(|key| text(key).and_then(|left| left.parse().ok()).unwrap_or(0)),
             is_diskless: text(PROTOCOL).map(|_| text(DISKLESS).is_some()),
             knows_all: text(KNOWS_ALL).is_some(),
@@ -224,9 +226,9 @@ impl Members {
     }
 
     /// Notes that a keeper has all of a member's replica number `series`, before gossip says so.
-    pub fn note_copied(&self, incarnation_id: &IncarnationId, series: u64) {
+    pub fn note_replicated(&self, incarnation_id: &IncarnationId, series: u64) {
         if let Some(member) = self.known.lock().get_mut(incarnation_id) {
-            member.copied = member.copied.max(Some(series));
+            member.replicated = member.replicated.max(Some(series));
         }
     }
 

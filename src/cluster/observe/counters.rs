@@ -49,7 +49,7 @@ pub struct ClusterCounters {
     /// Time from the offer of another node's session to its arrival.
     pub session_move_seconds: Histogram,
     /// The time during which some of this node's data had no complete replica on another node.
-    pub single_copy_seconds: prometheus::Counter,
+    pub single_replica_seconds: prometheus::Counter,
     /// Time from a local change to the acknowledgement of the last linked peer.
     pub propagation_seconds: Histogram,
 }
@@ -97,11 +97,11 @@ impl Default for ClusterCounters {
             "quic_datagrams_dropped_total",
             "QUIC datagrams that belong to no connection, and QUIC handshakes that failed.",
         );
-        let single_copy_seconds = prometheus::Counter::new(
+        let single_replica_seconds = prometheus::Counter::new(
             "rumormq_single_copy_seconds_total",
             "Time during which this node's data had no complete replica on another node.",
         );
-        let single_copy_seconds = register(&registry, single_copy_seconds);
+        let single_replica_seconds = register(&registry, single_replica_seconds);
         let strays = counters(
             "strays_total",
             "Publishes that arrived after their session had moved to another node.",
@@ -137,7 +137,7 @@ impl Default for ClusterCounters {
             member_transitions,
             propagation_seconds,
             session_move_seconds,
-            single_copy_seconds,
+            single_replica_seconds,
             registry,
         }
     }

@@ -12,7 +12,7 @@ const SHOWN_AFTER: Duration = Duration::from_secs(2);
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Work {
     /// A new keeper gets this node's sessions.
-    Copy,
+    Replica,
     /// This node takes over the sessions in another node's replica.
     Takeover,
     /// Sessions that have moved here fetch the messages that were sent to their former node.
@@ -52,7 +52,7 @@ impl LongWork {
     /// Returns how many sessions are still to be replicated, and to be taken over, in thousands. Nodes that start or
     /// stop wait for this work.
     pub fn awaited(&self) -> [u64; 2] {
-        [Work::Copy, Work::Takeover]
+        [Work::Replica, Work::Takeover]
             .map(|work| self.0.lock().get(&work).map_or(0, |it| it.left as u64 / 1000))
     }
 
@@ -66,7 +66,7 @@ impl Work {
     /// Returns the name of this kind of work in the HTTP API.
     pub fn label(self) -> &'static str {
         match self {
-            Work::Copy => "copy",
+            Work::Replica => "copy",
             Work::Takeover => "takeover",
             Work::CatchUp => "catch_up",
             Work::Spread => "spread",
@@ -97,7 +97,7 @@ mod tests {
         let (all, began) = (LongWork::default(), Instant::now());
         let shown = [(0, 1000), (5, 1000), (10, 750), (20, 0)].map(|(seconds, left)| {
             let now = began + Duration::from_secs(seconds);
-            all.note(Work::Copy, left, now);
+            all.note(Work::Replica, left, now);
             all.shown(now).pop().map(|(_, it)| (it.done, it.seconds_left(now)))
         });
         assert_eq!(shown, [None, Some((0, None)), Some((250, Some(30))), None]);

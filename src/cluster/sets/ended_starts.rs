@@ -11,7 +11,7 @@ use rumormq_gossip::{Incarnation, IncarnationId, MemberState, NodeName};
 use super::replication::Replication;
 use super::{ACCESS, Sets};
 use crate::cluster::context::ClusterContext;
-use crate::custody::{CopyEnd, DiskEnd, StartEnd, StartEvidence};
+use crate::custody::{DiskEnd, ReplicaEnd, StartEnd, StartEvidence};
 
 /// The prefix of the key under which keepers record that they have taken over a node's replicas. The node's name
 /// follows.
@@ -20,7 +20,7 @@ pub const TAKEN: &str = "taken/";
 const RECEIPTS_MAX: usize = 3;
 
 /// For each incarnation that a keeper has taken over: the number and the fate of its last replica, and how it ended.
-type Receipts = BTreeMap<Incarnation, (Option<(u64, CopyEnd)>, StartEnd)>;
+type Receipts = BTreeMap<Incarnation, (Option<(u64, ReplicaEnd)>, StartEnd)>;
 
 impl Replication {
     fn receipts(&self, of: &NodeName) -> Receipts {
@@ -31,12 +31,12 @@ impl Replication {
     fn evidence(&self, start: &IncarnationId, context: &ClusterContext, now: Instant) -> StartEvidence {
         let (member, state) = (context.members.published_by(start), self.node.member_state(start));
         let has_gone_on = member.keepers.present.is_none() && member.keepers.former.is_some();
-        let copy = member
-            .copied
-            .map(|series| (series, if has_gone_on { CopyEnd::NodeWentOn } else { CopyEnd::KeeperEnded }));
+        let replica = member.replicated.map(|series| {
+            (series, if has_gone_on { ReplicaEnd::NodeWentOn } else { ReplicaEnd::KeeperEnded })
+        });
         let (taken, end) = self.receipts(&start.name).remove(&start.incarnation).unwrap_or_default();
         StartEvidence {
-            copy: copy.max(taken),
+            replica: replica.max(taken),
             end: context.members.end_of(start, now).max(if state == Some(MemberState::Stopped) {
                 StartEnd::Stopped
             } else {
@@ -98,7 +98,7 @@ impl Sets {
         now: Instant,
     ) {
         let mut receipts = self.replication.lock().receipts(&of.name);
-        receipts.insert(of.incarnation, (evidence.copy, evidence.end));
+        receipts.insert(of.incarnation, (evidence.replica, evidence.end));
         while receipts.len() > RECEIPTS_MAX {
             receipts.pop_first();
         }

@@ -39,9 +39,9 @@ impl ClusterTransport {
     /// Returns how long this node was down. It first adopts the members' time, unless its own clock shows a short
     /// downtime.
     ///
-    /// `has_copy` says that this node's sessions have a replica. While another node of this site was running, they have
+    /// `has_replica` says that this node's sessions have a replica. While another node of this site was running, they have
     /// then continued there, and have expired in the usual way.
-    pub async fn check_clock(&self, has_copy: bool) -> Downtime {
+    pub async fn check_clock(&self, has_replica: bool) -> Downtime {
         let (config, time, mut starts) = (&self.context.config, &self.context.clock, Vec::new());
         let last_ms = Some(config.last_run.time_ms).filter(|it| *it > 0).unwrap_or_else(clock::cluster_ms);
         let (has_members, gap) =
@@ -68,7 +68,7 @@ impl ClusterTransport {
         Downtime {
             until_ms: starts
                 .into_iter()
-                .filter(|_| has_copy)
+                .filter(|_| has_replica)
                 .fold(clock::cluster_time().saturating_sub(LONG).as_millis() as u64, u64::min),
             skipped,
             unconfirmed: Some(gap - skipped).filter(|rest| *rest > LONG).unwrap_or_default(),

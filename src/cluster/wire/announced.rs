@@ -12,7 +12,7 @@ pub const WILLS_KEEPER: &str = "wills_keeper";
 /// The key with the name of the node's previous keeper, which holds the node's replica until a new one is complete.
 pub const FORMER_KEEPER: &str = "former_keeper";
 /// The key with the number of the node's last replica that a keeper has received completely. Older ones are not needed.
-pub const COPIED: &str = "copied";
+pub const REPLICATED: &str = "copied";
 /// The key with the last earlier incarnation whose state a restarted node has found, if no reachable member knew of
 /// any. It is 1 if the node has found none. It is 0 if all are lost, for the members that were unreachable when the
 /// node reported that.

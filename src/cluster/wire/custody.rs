@@ -12,7 +12,9 @@ use serde::{Deserialize, Serialize};
 use super::forward::Publication;
 use super::held::Held;
 use crate::backlog::UnseenLosses;
-use crate::custody::{Accounted, CopyEvidence, CopyId, FoundState, Outdated, Read, Reply, StreamPosition};
+use crate::custody::{
+    Accounted, FoundState, Outdated, Read, ReplicaEvidence, ReplicaId, Reply, StreamPosition,
+};
 use crate::message::PortableMessage;
 
 const PIECE: u8 = 15;
@@ -21,7 +23,7 @@ pub(crate) const CUSTODY: u8 = 18;
 
 /// A message that carries a node's replica to its keeper, or acknowledges a piece of it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum CopyMessage<'a> {
+pub enum ReplicaMessage<'a> {
     /// A piece of the sender's sessions for its keeper.
     Piece(Piece<'a>),
     /// The keeper's answer to each piece: the replica's number, how many of its pieces have arrived, and whether the
@@ -63,7 +65,7 @@ pub enum CustodyMessage {
     Taken(TakenNotice),
     /// Confirms `Taken` for this replica, with the numbers of the wills in the notice and whether it was the last
     /// notice.
-    TakenAck(CopyId, Vec<u64>, bool),
+    TakenAck(ReplicaId, Vec<u64>, bool),
     /// The sender has published a will of this client after the client had connected to the receiver with this claim.
     WillPublished(Box<str>, Stamp),
     /// A message about publishes that a node delivers in place of their origin.
@@ -86,7 +88,7 @@ pub enum CustodyMessage {
     LostClaims(Vec<(String, Stamp)>),
     /// What the sender knows of a replica of the named node. It is sent before the answer to a question about that
     /// node.
-    Evidence(NodeName, CopyEvidence),
+    Evidence(NodeName, ReplicaEvidence),
     /// No disk and no replica has the named node's sessions. The receiver reports the messages it kept for them as
     /// lost.
     SessionsLost(NodeName),
@@ -134,7 +136,7 @@ pub enum CustodyQuestion {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct TakenNotice {
     /// The keeper's number for the replica.
-    pub copy: CopyId,
+    pub replica: ReplicaId,
     /// The incarnation whose state the replica has.
     pub of: IncarnationId,
     /// Wills that the sender has published.
@@ -155,9 +157,9 @@ impl CustodyMessage {
     }
 }
 
-impl<'a> CopyMessage<'a> {
+impl<'a> ReplicaMessage<'a> {
     /// Reads the body of a frame. Returns `None` if it is not a valid message about a replica.
-    pub fn read(body: &'a [u8]) -> Option<CopyMessage<'a>> {
+    pub fn read(body: &'a [u8]) -> Option<ReplicaMessage<'a>> {
         match body.split_first()? {
             (&PIECE, rest) => postcard::from_bytes(rest).map(Self::Piece).ok(),
             (&ACK, rest) => postcard::take_from_bytes(rest)
@@ -168,7 +170,7 @@ impl<'a> CopyMessage<'a> {
     }
 }
 
-impl Serialize for CopyMessage<'_> {
+impl Serialize for ReplicaMessage<'_> {
     fn serialize<S: serde::Serializer>(&self, to: S) -> Result<S::Ok, S::Error> {
         match self {
             Self::Piece(piece) => (PIECE, piece).serialize(to),
@@ -217,12 +219,12 @@ mod tests {
     fn pieces_and_their_answers_keep_their_bytes() {
         let piece = Piece { series: 1, number: 2, bytes: &[3], is_last: true };
         for (message, written) in [
-            (CopyMessage::Piece(piece), &[15, 1, 2, 1, 3, 1][..]),
-            (CopyMessage::Ack(1, 2, false), &[16, 1, 2]),
+            (ReplicaMessage::Piece(piece), &[15, 1, 2, 1, 3, 1][..]),
+            (ReplicaMessage::Ack(1, 2, false), &[16, 1, 2]),
         ] {
             assert_eq!(postcard::to_stdvec(&message).unwrap(), written);
-            assert_eq!(CopyMessage::read(written), Some(message));
-            assert_eq!(CopyMessage::read(&written[..written.len() - 1]), None);
+            assert_eq!(ReplicaMessage::read(written), Some(message));
+            assert_eq!(ReplicaMessage::read(&written[..written.len() - 1]), None);
             let padded = [written, &[0; 16]].concat();
             assert!(postcard::from_bytes::<HandoverMessage>(&padded).is_err(), "a handover has its number");
         }

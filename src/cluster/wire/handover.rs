@@ -9,7 +9,7 @@ use serde::{Deserialize, Serialize};
 use crate::custody::PinId;
 
 /// A message about one session, or about the streams between two nodes. The variant numbers 15 to 18, which would
-/// follow, belong to [replicas](super::custody::CopyMessage).
+/// follow, belong to [replicas](super::custody::ReplicaMessage).
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum HandoverMessage {
     /// The sender has the session that the receiver has claimed, and keeps it for the receiver. This is sent before the

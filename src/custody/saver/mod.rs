@@ -11,17 +11,17 @@
 //!
 //! Each stage is reached in the order of the batches, so one number says how far it is.
 
-mod copy_window;
 mod disk_queue;
 mod pending;
+mod replica_window;
 #[cfg(test)]
 mod tests;
 
 use std::time::Instant;
 
-pub use copy_window::{CopyPiece, CopyWindow, ForKeeper, KeeperState, KeeperWay};
 pub use disk_queue::{DiskJob, DiskQueue, DiskState};
 pub use pending::Pending;
+pub use replica_window::{ForKeeper, KeeperState, KeeperWay, ReplicaPiece, ReplicaWindow};
 
 /// Tracks how far a node's batches of changes are written, replicated and synced.
 #[derive(Debug)]
@@ -29,7 +29,7 @@ pub struct Saver {
     /// The batches on their way to the disk, if there is one.
     pub disk: Option<DiskQueue>,
     /// The batches on their way to the keeper, if there is one.
-    pub copy: Option<CopyWindow>,
+    pub replica: Option<ReplicaWindow>,
     /// How durable a batch has to be on disk before clients get their acknowledgements.
     pub promise: DiskPromise,
     collected: u64,
@@ -42,7 +42,7 @@ pub enum DiskPromise {
     /// The batch is written to the kernel, but need not be synced.
     Written,
     /// The batch is written. It also has to be synced, unless clients wait until a keeper has it.
-    SyncedOrCopied,
+    SyncedOrReplicated,
     /// The batch is synced to the disk.
     Synced,
 }
@@ -63,7 +63,7 @@ impl Saver {
     pub fn new(has_disk: bool) -> Saver {
         Saver {
             disk: has_disk.then(DiskQueue::default),
-            copy: None,
+            replica: None,
             promise: DiskPromise::Written,
             collected: 0,
             progress: Progress::default(),
@@ -79,20 +79,23 @@ impl Saver {
     pub fn is_idle(&self) -> bool {
         self.progress.stored == self.collected
             && self.disk.as_ref().is_none_or(DiskQueue::works)
-            && self.copy.as_ref().is_none_or(CopyWindow::is_idle)
+            && self.replica.as_ref().is_none_or(ReplicaWindow::is_idle)
     }
 
     /// Returns whether another batch could be written or sent now. Until then, changes accumulate for the next batch.
     pub fn has_room(&self) -> bool {
         match self.disk.as_ref().filter(|disk| disk.works()) {
             Some(disk) => !disk.is_writing(),
-            None => self.copy.as_ref().is_none_or(|copy| !copy.state().is_awaited() || copy.has_room()),
+            None => self
+                .replica
+                .as_ref()
+                .is_none_or(|replica| !replica.state().is_awaited() || replica.has_room()),
         }
     }
 
     /// Begins a replica on a new keeper. It gets the batches from now on.
     pub fn handle_new_keeper(&mut self, now: Instant) {
-        self.copy = Some(CopyWindow::new(self.collected, now));
+        self.replica = Some(ReplicaWindow::new(self.collected, now));
     }
 
     /// Handles the next batch. `for_keeper` is given if there is a keeper.
@@ -104,13 +107,13 @@ impl Saver {
         now: Instant,
     ) {
         assert_eq!(batch, self.collected + 1, "a batch is missing");
-        assert_eq!(for_keeper.is_some(), self.copy.is_some(), "the keeper has to get each batch");
+        assert_eq!(for_keeper.is_some(), self.replica.is_some(), "the keeper has to get each batch");
         self.collected = batch;
         if let Some(disk) = self.disk.as_mut().filter(|_| changes_disk) {
             disk.handle_batch(batch);
         }
-        if let Some((copy, for_keeper)) = self.copy.as_mut().zip(for_keeper) {
-            copy.handle_batch(batch, for_keeper, now);
+        if let Some((replica, for_keeper)) = self.replica.as_mut().zip(for_keeper) {
+            replica.handle_batch(batch, for_keeper, now);
         }
     }
 
@@ -126,13 +129,13 @@ impl Saver {
         let working = self.disk.as_ref().filter(|disk| disk.works());
         let written = before(working.and_then(DiskQueue::first_unwritten));
         let synced = before(self.disk.as_ref().and_then(DiskQueue::first_unsynced));
-        let copied = self.awaited_copy().map_or(self.collected, CopyWindow::copied);
+        let replicated = self.awaited_replica().map_or(self.collected, ReplicaWindow::replicated);
         let promised = if self.waits_for_sync() && working.is_some() { synced } else { written };
         let last = self.progress;
         let progress = Progress {
             written: last.written.max(written),
-            safe: last.safe.max(promised.min(copied)),
-            stored: last.stored.max(synced.min(copied)),
+            safe: last.safe.max(promised.min(replicated)),
+            stored: last.stored.max(synced.min(replicated)),
         };
         let stages = [progress.stored, progress.safe, progress.written, self.collected];
         assert!(stages.is_sorted(), "a batch has skipped a stage: {self:?}");
@@ -143,17 +146,17 @@ impl Saver {
     /// Returns whether the disk fails and no keeper stands in for it. Clients must not be told that a batch is safe.
     pub fn fails_clients(&self) -> bool {
         self.disk.as_ref().is_some_and(|disk| !disk.works())
-            && (self.promise == DiskPromise::Synced || self.awaited_copy().is_none())
+            && (self.promise == DiskPromise::Synced || self.awaited_replica().is_none())
     }
 
-    fn awaited_copy(&self) -> Option<&CopyWindow> {
-        self.copy.as_ref().filter(|copy| copy.state().is_awaited())
+    fn awaited_replica(&self) -> Option<&ReplicaWindow> {
+        self.replica.as_ref().filter(|replica| replica.state().is_awaited())
     }
 
     fn waits_for_sync(&self) -> bool {
         match self.promise {
             DiskPromise::Written => false,
-            DiskPromise::SyncedOrCopied => self.awaited_copy().is_none(),
+            DiskPromise::SyncedOrReplicated => self.awaited_replica().is_none(),
             DiskPromise::Synced => true,
         }
     }

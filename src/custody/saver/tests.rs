@@ -29,25 +29,25 @@ impl Stand {
         let mut stand = Stand::new(has_disk);
         stand.saver.handle_new_keeper(stand.now);
         for (pieces, state) in [(1, KeeperState::Completing(2)), (2, KeeperState::Awaited)] {
-            assert!(stand.copy().wants_batch() && !stand.copy().is_whole());
+            assert!(stand.replica().wants_batch() && !stand.replica().is_whole());
             stand.batch(0);
             assert_eq!(stand.pieces(), [pieces - 1]);
             stand.ack(pieces);
-            assert_eq!(stand.copy().state(), state);
+            assert_eq!(stand.replica().state(), state);
         }
-        assert!(!stand.copy().wants_batch() && stand.copy().is_whole());
+        assert!(!stand.replica().wants_batch() && stand.replica().is_whole());
         stand
     }
 
     fn batch(&mut self, bytes: usize) {
         let for_keeper = ForKeeper { bytes: vec![7; bytes], is_filled: true, is_passing: false };
         let (number, for_keeper) =
-            (self.saver.collected() + 1, self.saver.copy.is_some().then_some(for_keeper));
+            (self.saver.collected() + 1, self.saver.replica.is_some().then_some(for_keeper));
         self.saver.handle_batch(number, bytes > 0, for_keeper, self.now);
     }
 
-    fn copy(&mut self) -> &mut CopyWindow {
-        self.saver.copy.as_mut().unwrap()
+    fn replica(&mut self) -> &mut ReplicaWindow {
+        self.saver.replica.as_mut().unwrap()
     }
 
     fn disk(&mut self) -> &mut DiskQueue {
@@ -56,17 +56,17 @@ impl Stand {
 
     fn pieces(&mut self) -> Vec<u64> {
         let now = self.now;
-        std::iter::from_fn(|| self.copy().poll_piece(now).map(|piece| piece.number)).collect()
+        std::iter::from_fn(|| self.replica().poll_piece(now).map(|piece| piece.number)).collect()
     }
 
     fn ack(&mut self, pieces: u64) {
         let now = self.now;
-        self.copy().handle_ack(pieces, false, true, now);
+        self.replica().handle_ack(pieces, false, true, now);
     }
 
     fn wait(&mut self, ms: u64, way: KeeperWay) {
         self.now += Duration::from_millis(ms);
-        self.saver.copy.iter_mut().for_each(|copy| copy.handle_way(way, self.now));
+        self.saver.replica.iter_mut().for_each(|replica| replica.handle_way(way, self.now));
     }
 
     fn job(&mut self) -> Option<DiskJob> {
@@ -133,14 +133,14 @@ fn lost_pieces_are_sent_again_and_a_silent_keeper_continues() {
     stand.wait(1, OPEN);
     assert_eq!((stand.pieces(), stand.progress()), (vec![3, 4], [3, 2, 2]));
     stand.wait(1000, OPEN);
-    assert_eq!((stand.copy().state(), stand.progress()), (KeeperState::Silent, [3, 3, 3]));
+    assert_eq!((stand.replica().state(), stand.progress()), (KeeperState::Silent, [3, 3, 3]));
     stand.batch(1);
     stand.ack(5);
-    assert_eq!(stand.copy().state(), KeeperState::Completing(5));
+    assert_eq!(stand.replica().state(), KeeperState::Completing(5));
     stand.batch(0);
     assert_eq!((stand.pieces(), stand.progress()), (vec![5, 6], [5, 3, 3]));
     stand.ack(7);
-    assert_eq!((stand.copy().state(), stand.progress()), (KeeperState::Awaited, [5, 5, 5]));
+    assert_eq!((stand.replica().state(), stand.progress()), (KeeperState::Awaited, [5, 5, 5]));
 }
 
 #[test]
@@ -151,10 +151,10 @@ fn a_keeper_in_another_site_holds_no_client_up_and_gets_time_for_a_thin_line() {
     stand.batch(1);
     assert_eq!((stand.pieces(), stand.progress()), (vec![0], [2, 2, 2]));
     stand.wait(15_000, line);
-    assert_eq!((stand.copy().state(), stand.pieces()), (KeeperState::Filling, vec![]));
+    assert_eq!((stand.replica().state(), stand.pieces()), (KeeperState::Filling, vec![]));
     let now = stand.now;
-    stand.copy().handle_ack(1, false, false, now);
-    assert_eq!((stand.copy().state(), stand.pieces()), (KeeperState::Trailing, vec![1]));
+    stand.replica().handle_ack(1, false, false, now);
+    assert_eq!((stand.replica().state(), stand.pieces()), (KeeperState::Trailing, vec![1]));
 }
 
 #[test]
@@ -164,7 +164,7 @@ fn a_failing_disk_fails_clients_unless_the_keeper_stands_in() {
     stand.run(DiskJob::Write, false);
     stand.ack(3);
     assert_eq!((stand.saver.fails_clients(), stand.progress(), stand.job()), (false, [3, 3, 2], None));
-    stand.copy().handle_silence();
+    stand.replica().handle_silence();
     assert!(stand.saver.fails_clients());
     stand.wait(1000, OPEN);
     stand.run(DiskJob::WriteAndSync, true);
@@ -174,7 +174,7 @@ fn a_failing_disk_fails_clients_unless_the_keeper_stands_in() {
 #[test]
 fn a_sync_stands_in_for_a_keeper_that_falls_silent() {
     let mut stand = Stand::with_keeper(true);
-    stand.saver.promise = DiskPromise::SyncedOrCopied;
+    stand.saver.promise = DiskPromise::SyncedOrReplicated;
     stand.batch(1);
     stand.run(DiskJob::Write, true);
     stand.wait(0, KeeperWay { is_reachable: false, ..OPEN });
@@ -234,7 +234,7 @@ fn pending_values_leave_with_their_batches_and_are_bounded() {
 #[test]
 fn repeats_on_a_link_back_off_until_it_is_replaced() {
     let start = Stand::new(false).now;
-    let mut window = CopyWindow::new(0, start);
+    let mut window = ReplicaWindow::new(0, start);
     window.handle_batch(1, ForKeeper { bytes: Vec::new(), is_filled: true, is_passing: false }, start);
     let sends = |second: &u64| {
         let now = start + Duration::from_secs(*second);

@@ -6,8 +6,8 @@ use std::time::{Duration, Instant};
 use rumormq_gossip::IncarnationId;
 
 use crate::custody::{
-    CopyHead, CopyId, CopyStage, FoundState, Keeper, KeptCopy, Life, LifeTimes, Outdated, Pace, ReturnAnswer,
-    Rounds,
+    FoundState, Keeper, KeptCopy, Life, LifeTimes, Outdated, Pace, ReplicaHead, ReplicaId, ReplicaStage,
+    ReturnAnswer, Rounds,
 };
 
 const TIMES: LifeTimes = LifeTimes {
@@ -28,7 +28,7 @@ pub struct Node {
     pub rounds: Rounds<ReturnAnswer>,
     pub keeper: Keeper,
     /// The keeper that takes its batches, and the replica there.
-    pub own_copy: Option<(IncarnationId, CopyId)>,
+    pub own_replica: Option<(IncarnationId, ReplicaId)>,
     /// Whether it keeps its publishes for the sessions of its earlier incarnations.
     pub keeps_publishes: bool,
 }
@@ -47,7 +47,7 @@ pub enum Process {
 #[derive(Default)]
 pub struct Disk {
     pub state: State,
-    pub copies: BTreeMap<CopyId, Copy>,
+    pub replicas: BTreeMap<ReplicaId, Replica>,
 }
 
 #[derive(Clone, Default)]
@@ -57,7 +57,7 @@ pub struct State {
     pub batches: BTreeMap<IncarnationId, u64>,
 }
 
-pub struct Copy {
+pub struct Replica {
     pub kept: KeptCopy,
     pub state: State,
 }
@@ -77,13 +77,13 @@ impl Node {
             life,
             rounds: Rounds::new(Pace::PROMPT, now),
             keeper: Keeper::new(TIMES.forget_after),
-            own_copy: None,
+            own_replica: None,
             keeps_publishes: false,
         }
     }
 
-    pub fn copies(&self) -> Vec<KeptCopy> {
-        self.disk.copies.values().map(|copy| copy.kept.clone()).collect()
+    pub fn replicas(&self) -> Vec<KeptCopy> {
+        self.disk.replicas.values().map(|replica| replica.kept.clone()).collect()
     }
 
     pub fn has(&self, message: u32) -> bool {
@@ -91,15 +91,15 @@ impl Node {
     }
 }
 
-impl Copy {
-    pub fn new(id: CopyId, of: &IncarnationId, state: State) -> Copy {
-        let head = CopyHead {
+impl Replica {
+    pub fn new(id: ReplicaId, of: &IncarnationId, state: State) -> Replica {
+        let head = ReplicaHead {
             of: of.clone(),
             series: id,
             parent: None,
             is_arriving: false,
             is_complete: true,
-            stage: CopyStage::Intact,
+            stage: ReplicaStage::Intact,
             delayed_through: 0,
             taken_shares: Vec::new(),
             has_to_report: false,
@@ -117,7 +117,7 @@ impl Copy {
             has_declined: false,
             has_followed: true,
         };
-        Copy { kept, state }
+        Replica { kept, state }
     }
 
     pub fn outdates(&self, last: Option<&(IncarnationId, u64)>) -> Outdated {

@@ -5,10 +5,10 @@ use std::time::{Duration, Instant};
 
 use rumormq_gossip::{Incarnation, IncarnationId, NodeName};
 
-use super::node::{Copy, Disk, Node, Process};
+use super::node::{Disk, Node, Process, Replica};
 use crate::custody::{
-    Accounted, Answers, CopyStage, Duty, Holdings, KeeperNames, KeeperStep, KeptCopy, LifeStep, Outdated,
-    Outlook, Phase, ReturnAnswer, RoundStep, Settlement, Sighting, Takeover, Way,
+    Accounted, Answers, Duty, Holdings, KeeperNames, KeeperStep, KeptCopy, LifeStep, Outdated, Outlook,
+    Phase, ReplicaStage, ReturnAnswer, RoundStep, Settlement, Sighting, Takeover, Way,
 };
 
 pub struct World {
@@ -145,7 +145,7 @@ impl World {
             };
             members.iter().all(|at| is_calm(&self.nodes[*at]))
                 && self.routed.len() == members.len()
-                && self.copies().count() == members.len()
+                && self.replicas().count() == members.len()
         });
         assert!(is_calm, "a start does not settle, or a copy stays");
         assert!(
@@ -157,10 +157,10 @@ impl World {
     fn check(&self) {
         let is_kept = |message: &u32| {
             self.nodes.iter().any(|node| node.has(*message))
-                || self.copies().any(|copy| copy.state.messages.contains(message))
+                || self.replicas().any(|replica| replica.state.messages.contains(message))
         };
         assert!(self.owed.iter().all(is_kept), "the last place of a message has dropped it");
-        for of in self.needed_copies().map(|copy| &copy.kept.head.of) {
+        for of in self.needed_replicas().map(|replica| &replica.kept.head.of) {
             assert!(self.routed.contains_key(of), "the routes of {of} are gone, and its copy is untaken");
             let node = &self.nodes[self.index(&of.name)];
             let serves =
@@ -200,14 +200,14 @@ impl World {
         self.routed.keys().map(|start| start.name.clone()).collect()
     }
 
-    fn copies(&self) -> impl Iterator<Item = &Copy> {
-        self.nodes.iter().flat_map(|node| node.disk.copies.values())
+    fn replicas(&self) -> impl Iterator<Item = &Replica> {
+        self.nodes.iter().flat_map(|node| node.disk.replicas.values())
     }
 
     /// Returns the last replica of each incarnation, unless it is taken over.
-    fn needed_copies(&self) -> impl Iterator<Item = &Copy> {
-        self.copies()
-            .filter(|Copy { kept, .. }| kept.is_untaken() && self.whole[&kept.head.of] == kept.head.series)
+    fn needed_replicas(&self) -> impl Iterator<Item = &Replica> {
+        self.replicas()
+            .filter(|Replica { kept, .. }| kept.is_untaken() && self.whole[&kept.head.of] == kept.head.series)
     }
 
     fn earlier_starts(&self, of: &IncarnationId) -> Vec<IncarnationId> {
@@ -234,10 +234,11 @@ impl World {
         self.nodes[at].process = Process::Runs;
         let me = self.nodes[at].me.clone();
         for node in &mut self.nodes {
-            let copies = node.copies();
-            let has_earlier = copies.iter().any(|copy| copy.is_untaken() && copy.head.of.name == me.name);
+            let replicas = node.replicas();
+            let has_earlier =
+                replicas.iter().any(|replica| replica.is_untaken() && replica.head.of.name == me.name);
             assert_eq!(
-                node.keeper.handle_settled(&me, &copies),
+                node.keeper.handle_settled(&me, &replicas),
                 !has_earlier,
                 "a keeper lets routes go that its copy needs"
             );
@@ -248,8 +249,10 @@ impl World {
 
     fn destroy_disk(&mut self, at: usize) {
         (self.nodes[at].disk, self.has_lost_disk) = (Disk::default(), true);
-        let copies = self.needed_copies().filter(|copy| copy.kept.head.of.name == self.nodes[at].me.name);
-        let states = copies.map(|copy| &copy.state).chain(self.nodes.iter().map(|node| &node.disk.state));
+        let replicas =
+            self.needed_replicas().filter(|replica| replica.kept.head.of.name == self.nodes[at].me.name);
+        let states =
+            replicas.map(|replica| &replica.state).chain(self.nodes.iter().map(|node| &node.disk.state));
         self.owed = states.flat_map(|state| &state.messages).copied().collect();
     }
 
@@ -278,9 +281,9 @@ impl World {
         *self.nodes[at].disk.state.batches.entry(me.clone()).or_default() += 1;
         let mut able = self.reachable(at);
         able.retain(|other| self.nodes[*other].life.phase() != Phase::Stopping);
-        let working = self.nodes[at].own_copy.take().and_then(|(keeper, id)| {
+        let working = self.nodes[at].own_replica.take().and_then(|(keeper, id)| {
             let keeper = *able.iter().find(|other| self.nodes[**other].me == keeper)?;
-            self.nodes[keeper].disk.copies.get(&id)?.kept.is_untaken().then_some((keeper, id))
+            self.nodes[keeper].disk.replicas.get(&id)?.kept.is_untaken().then_some((keeper, id))
         });
         let names = self.routed.get_mut(&me).expect("a start that runs has routes");
         names.former = names.present.take().or(names.former.take());
@@ -289,9 +292,9 @@ impl World {
             return;
         };
         names.present = Some(self.nodes[keeper].me.name.to_string());
-        let copy = Copy::new(id, &me, self.nodes[at].disk.state.clone());
-        self.nodes[keeper].disk.copies.insert(id, copy);
-        self.nodes[at].own_copy = Some((self.nodes[keeper].me.clone(), id));
+        let replica = Replica::new(id, &me, self.nodes[at].disk.state.clone());
+        self.nodes[keeper].disk.replicas.insert(id, replica);
+        self.nodes[at].own_replica = Some((self.nodes[keeper].me.clone(), id));
         self.whole.insert(me, id);
     }
 
@@ -317,7 +320,7 @@ impl World {
             reached: given.len(),
             absent: absent.into_iter().map(|name| (name, true)).collect(),
             stored: node.found.batches.last().map(|(start, _)| start.clone()),
-            copies_sessions: true,
+            replicates_sessions: true,
             ..Outlook::default()
         };
         node.rounds.handle_asked(
@@ -377,9 +380,10 @@ impl World {
         let (reachable, mut keepers) = (self.reachable(at), self.members());
         let mut answer = |other: usize| {
             let node = &mut self.nodes[other];
-            let copies = node.copies().into_iter().filter(|copy| copy.head.of.name == name);
-            let awaited = copies
-                .filter(|copy| node.keeper.handle_given_up(copy, &me, node.life.phase() == Phase::Stopping));
+            let replicas = node.replicas().into_iter().filter(|replica| replica.head.of.name == name);
+            let awaited = replicas.filter(|replica| {
+                node.keeper.handle_given_up(replica, &me, node.life.phase() == Phase::Stopping)
+            });
             let is_busy = awaited.count() > 0;
             (node.me.clone(), Holdings { is_busy, needs: BTreeSet::new() })
         };
@@ -401,19 +405,19 @@ impl World {
     fn answer_return(&mut self, at: usize, asker: usize) -> ReturnAnswer {
         let (start, mut answer) =
             (self.nodes[asker].me.clone(), ReturnAnswer { is_whole: true, ..ReturnAnswer::default() });
-        for copy in
-            self.nodes[at].copies().iter().filter(|it| it.head.of.name == start.name && it.head.of != start)
+        for replica in
+            self.nodes[at].replicas().iter().filter(|it| it.head.of.name == start.name && it.head.of != start)
         {
-            self.carry_out(at, copy, KeeperStep::AskDisk(start.clone()));
-            answer.holdings.is_busy |= copy.is_untaken() || copy.has_news();
+            self.carry_out(at, replica, KeeperStep::AskDisk(start.clone()));
+            answer.holdings.is_busy |= replica.is_untaken() || replica.has_news();
         }
         self.earlier_starts(&start).iter().for_each(|start| answer.add_start(self.routed[start].clone()));
         answer
     }
 
     fn keep(&mut self, at: usize) {
-        for copy in self.nodes[at].copies() {
-            let (of, owner) = (&copy.head.of, self.index(&copy.head.of.name));
+        for replica in self.nodes[at].replicas() {
+            let (of, owner) = (&replica.head.of, self.index(&replica.head.of.name));
             let present = self.hears(at, owner).then(|| self.nodes[owner].me.clone());
             let seen = Sighting {
                 round_trip: Default::default(),
@@ -427,8 +431,8 @@ impl World {
                 has_left: self.nodes[owner].process == Process::Forgotten && self.forgetting.is_none(),
                 whole: self.whole.get(of).copied(),
             };
-            for step in self.nodes[at].keeper.handle_sighting(&copy, &seen, self.now) {
-                self.carry_out(at, &copy, step);
+            for step in self.nodes[at].keeper.handle_sighting(&replica, &seen, self.now) {
+                self.carry_out(at, &replica, step);
             }
         }
     }
@@ -436,27 +440,27 @@ impl World {
     fn carry_out(&mut self, at: usize, kept: &KeptCopy, step: KeeperStep) {
         let owner = self.index(&kept.head.of.name);
         let [node, of] = self.nodes.get_disjoint_mut([at, owner]).expect("no node is its own keeper");
-        let Some(copy) = node.disk.copies.get_mut(&kept.id) else { return };
+        let Some(replica) = node.disk.replicas.get_mut(&kept.id) else { return };
         match step {
-            KeeperStep::Retire if copy.kept.has_news() => copy.kept.head.stage = CopyStage::Retired,
-            KeeperStep::Retire | KeeperStep::Forget => _ = node.disk.copies.remove(&kept.id),
+            KeeperStep::Retire if replica.kept.has_news() => replica.kept.head.stage = ReplicaStage::Retired,
+            KeeperStep::Retire | KeeperStep::Forget => _ = node.disk.replicas.remove(&kept.id),
             KeeperStep::AskDisk(start) => {
                 for step in node.keeper.handle_disk(kept, start.incarnation, &of.found) {
                     self.carry_out(at, kept, step);
                 }
             }
             KeeperStep::Compare(with) => {
-                node.keeper.handle_compared(kept.id, &with, copy.outdates(with.last.as_ref()))
+                node.keeper.handle_compared(kept.id, &with, replica.outdates(with.last.as_ref()))
             }
             KeeperStep::TakeOver => {
-                (copy.kept.head.stage, copy.kept.head.has_to_report) = (CopyStage::Taken, true);
-                node.restored = &node.restored - &copy.state.messages;
-                node.disk.state.messages.append(&mut copy.state.messages);
+                (replica.kept.head.stage, replica.kept.head.has_to_report) = (ReplicaStage::Taken, true);
+                node.restored = &node.restored - &replica.state.messages;
+                node.disk.state.messages.append(&mut replica.state.messages);
                 self.taken.insert(kept.head.of.clone());
                 self.save(at);
             }
             KeeperStep::Tell(_, outdates) => {
-                copy.kept.head.has_to_report = false;
+                replica.kept.head.has_to_report = false;
                 of.life.handle_taken(kept.head.of.clone(), outdates);
                 if outdates >= Outdated::Delayed {
                     of.disk.state.messages = &of.disk.state.messages - &of.restored;

@@ -68,7 +68,7 @@ impl BridgePlacement {
         let (in_force, now) = (self.configuration.in_force(), clock::now());
         let mut here: Vec<_> = in_force.common.bridges().iter().collect();
         // Two parts of a split would take the connection at the other broker from each other.
-        let is_minority = !here.is_empty() && self.cluster.copies.is_minority(now);
+        let is_minority = !here.is_empty() && self.cluster.replicas.is_minority(now);
         placed.minority_since = is_minority.then(|| placed.minority_since.unwrap_or(now));
         if placed.minority_since.is_some_and(|since| now < since + in_force.config.minority_wait) {
             here.clear();

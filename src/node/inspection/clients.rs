@@ -73,7 +73,8 @@ pub(super) fn diagnose(broker: &Broker, cluster: &Cluster, id: &str, topic: Opti
         ..DiagnosisView::default()
     };
     let (Some(client), Some(shown)) = (broker.sessions.find(id), &mut view.client) else { return view };
-    shown.copy = cluster.copies.copy_of(&cluster.context.me()).filter(|_| shown.session_expiry_secs > 0);
+    shown.copy =
+        cluster.replicas.replica_holder_of(&cluster.context.me()).filter(|_| shown.session_expiry_secs > 0);
     let mut first = FirstEntries::of(&PageRange { after: None, limit: SUBSCRIPTIONS_MAX });
     client.for_each_subscription(|filter, options| {
         first.insert(filter.to_string(), (filter.clone(), options.qos))

@@ -68,7 +68,7 @@ pub(super) fn of(
     found.denials();
     found.losses();
     found.backlogs();
-    found.copies();
+    found.replicas();
     found.work();
     found.sinks_and_bridges();
     found.queues();
@@ -357,7 +357,7 @@ impl<'a> Findings<'a> {
         }
     }
 
-    fn copies(&mut self) {
+    fn replicas(&mut self) {
         for report in self.reports() {
             for DeclinedView { node, receiver, messages } in &report.declined {
                 let (messages, receiver) =

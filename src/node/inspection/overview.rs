@@ -203,7 +203,7 @@ impl Inspector {
                 .or(lacks_files.then_some("the limit of open files"))
                 .map(Into::into),
             changes: status.heads.first().map_or(0, |(_, head)| head.seq),
-            copy: cluster.copies.copy_of(&cluster.context.me()),
+            copy: cluster.replicas.replica_holder_of(&cluster.context.me()),
             declined: declined
                 .map(|it| DeclinedView {
                     node: it.node.to_string(),

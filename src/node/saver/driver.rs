@@ -10,10 +10,10 @@ use super::disk::{DiskWriter, Done};
 use super::{CHECK_EVERY, Request};
 use crate::broker::{Broker, FullSync, Saving, Stored, Waiting, write_blocks, write_changes};
 use crate::cluster::activity::{ActivityWatch, report_missed};
-use crate::cluster::copies::{CopyAnswer, CopyScope, CopyTarget, KeeperChoice};
 use crate::cluster::observe::Work;
+use crate::cluster::replicas::{KeeperChoice, ReplicaAnswer, ReplicaScope, ReplicaTarget};
 use crate::cluster::{Cluster, wakeups};
-use crate::custody::saver::{CopyWindow, DiskState, ForKeeper, KeeperState, Pending, Saver};
+use crate::custody::saver::{DiskState, ForKeeper, KeeperState, Pending, ReplicaWindow, Saver};
 use crate::machine::clock::Clocks;
 use crate::machine::{clock, spawn};
 use crate::store::Changes;
@@ -21,7 +21,7 @@ use crate::store::Changes;
 /// The time between two syncs of the data directory. Changes for which nothing waits are collected before each.
 const SYNC_EVERY: Duration = Duration::from_millis(50);
 /// The time between two batches without a data directory, unless a client waits for one.
-const COPY_EVERY: Duration = Duration::from_millis(500);
+const REPLICATE_EVERY: Duration = Duration::from_millis(500);
 /// The time between two batches of an idle node. They free space, and notice a step of the wall clock.
 const SWEEP_EVERY: Duration = Duration::from_secs(1);
 /// The largest step of the wall clock that stored times may be off by.
@@ -31,9 +31,9 @@ pub(super) struct Driver {
     saver: Saver,
     disk: Option<DiskWriter>,
     /// The replica on the keeper, with the older state that it has still to get.
-    copy: Option<(CopyTarget, FullSync)>,
+    replica: Option<(ReplicaTarget, FullSync)>,
     /// The part of the changes that the keeper gets.
-    scope: CopyScope,
+    scope: ReplicaScope,
     /// Whether the keeper gets nothing more.
     has_ended: bool,
     /// The states that the broker and the cluster were last told.
@@ -61,7 +61,7 @@ impl Driver {
     /// Creates the driver of a state whose times are by these `clocks`.
     pub fn new(
         disk: Option<DiskWriter>,
-        scope: CopyScope,
+        scope: ReplicaScope,
         clocks: Clocks,
         broker: Arc<Broker>,
         cluster: Arc<Cluster>,
@@ -69,7 +69,7 @@ impl Driver {
         let mut driver = Driver {
             saver: Saver::new(disk.is_some()),
             disk,
-            copy: None,
+            replica: None,
             scope,
             has_ended: false,
             shown: (None, None),
@@ -99,9 +99,9 @@ impl Driver {
             if due != timer.deadline() {
                 timer.as_mut().reset(due);
             }
-            let (disk, copy) = (self.disk.as_mut(), self.copy.as_mut());
+            let (disk, replica) = (self.disk.as_mut(), self.replica.as_mut());
             let answered = async {
-                match copy {
+                match replica {
                     Some((target, _)) => target.answered().await,
                     None => pending().await,
                 }
@@ -113,15 +113,15 @@ impl Driver {
                         self.save_all().await;
                         self.flushes.push(self.saver.collected(), vec![done]);
                     }
-                    Some(Request::CopyAll(done)) => {
-                        if std::mem::replace(&mut self.scope, CopyScope::Sessions) != CopyScope::Sessions {
-                            self.end_copying();
-                            self.cluster.copies.begin_copy_anew();
+                    Some(Request::ReplicateAll(done)) => {
+                        if std::mem::replace(&mut self.scope, ReplicaScope::Sessions) != ReplicaScope::Sessions {
+                            self.end_replicating();
+                            self.cluster.replicas.begin_replica_anew();
                         }
                         let _ = done.send(());
                     }
-                    Some(Request::EndCopy(done)) => {
-                        self.stop_copying();
+                    Some(Request::EndReplica(done)) => {
+                        self.stop_replicating();
                         let _ = done.send(());
                     }
                     Some(Request::End { keeps_state }) => return self.end(keeps_state).await,
@@ -150,17 +150,18 @@ impl Driver {
             self.activity.begin_round();
         }
         let is_wanted = (is_tick || self.saver.has_room())
-            && (gate.take_wants_batch() || self.saver.copy.as_ref().is_some_and(CopyWindow::wants_batch));
+            && (gate.take_wants_batch()
+                || self.saver.replica.as_ref().is_some_and(ReplicaWindow::wants_batch));
         if is_tick || is_wanted {
             self.save().await;
         }
         if is_tick {
             (self.tick_at, self.is_asleep) = (wakeups::next(now, SWEEP_EVERY), true);
-            let uncopied = self.copy.as_ref().map_or(0, |(_, full_sync)| full_sync.sessions());
-            self.cluster.context.work.note(Work::Copy, uncopied, now);
+            let uncopied = self.replica.as_ref().map_or(0, |(_, full_sync)| full_sync.sessions());
+            self.cluster.context.work.note(Work::Replica, uncopied, now);
             self.request_sync();
         }
-        let copy_due = self.send_pieces(now);
+        let replica_due = self.send_pieces(now);
         while let Some((job, disk)) = self.saver.poll_disk(now).zip(self.disk.as_mut()) {
             disk.start(job);
         }
@@ -168,7 +169,7 @@ impl Driver {
         if self.is_asleep && (self.activity.is_active() || self.has_work()) {
             (self.tick_at, self.is_asleep) = (self.tick_at.min(self.next_tick(now)), false);
         }
-        [turns_due, copy_due].into_iter().flatten().fold(self.tick_at, Instant::min)
+        [turns_due, replica_due].into_iter().flatten().fold(self.tick_at, Instant::min)
     }
 
     /// Returns whether the next tick has work, even without activity.
@@ -179,7 +180,7 @@ impl Driver {
     }
 
     fn next_tick(&self, now: Instant) -> Instant {
-        wakeups::next(now, if self.disk.is_some() { SYNC_EVERY } else { COPY_EVERY })
+        wakeups::next(now, if self.disk.is_some() { SYNC_EVERY } else { REPLICATE_EVERY })
     }
 
     /// Collects a batch with all new messages.
@@ -199,33 +200,35 @@ impl Driver {
         }
         self.choose_keeper();
         let delay = self
-            .copy
+            .replica
             .as_ref()
-            .and_then(|(target, _)| self.cluster.copies.delay_to(target))
+            .and_then(|(target, _)| self.cluster.replicas.delay_to(target))
             .unwrap_or_default();
         self.keeper_round_trip = delay.round_trip;
-        if let Some(copy) = &mut self.saver.copy {
-            copy.handle_network(delay.is_thin, !delay.queue.is_zero());
-            copy.is_slow = delay.may_be_thin() || copy.is_slow && !copy.state().is_complete();
+        if let Some(replica) = &mut self.saver.replica {
+            replica.handle_network(delay.is_thin, !delay.queue.is_zero());
+            replica.is_slow = delay.may_be_thin() || replica.is_slow && !replica.state().is_complete();
         }
         if !self.broker.storage.notes_unsaved() {
             return; // There is neither a disk nor a keeper, nor was there ever one.
         }
         let (mut nothing, mut changes) = (FullSync::default(), Changes::default());
         self.broker.storage.bundle_sleepers(&mut changes).await;
-        let with_full_sync = self.saver.copy.as_ref().is_some_and(CopyWindow::may_fill);
+        let with_full_sync = self.saver.replica.as_ref().is_some_and(ReplicaWindow::may_fill);
         let full_sync =
-            self.copy.as_mut().filter(|_| with_full_sync).map_or(&mut nothing, |(_, full_sync)| full_sync);
+            self.replica.as_mut().filter(|_| with_full_sync).map_or(&mut nothing, |(_, full_sync)| full_sync);
         let saving = self.broker.storage.take_unsaved(full_sync, &mut changes);
         self.handle_batch(changes, saving);
     }
 
     /// Writes the whole state to the disk again, and begins the replica anew.
     fn write_all(&mut self) {
-        self.end_copying();
-        self.cluster.copies.begin_copy_anew();
-        let mut rest =
-            self.disk.as_ref().map(|_| self.broker.storage.begin_full_sync(CopyScope::Sessions).with_disk());
+        self.end_replicating();
+        self.cluster.replicas.begin_replica_anew();
+        let mut rest = self
+            .disk
+            .as_ref()
+            .map(|_| self.broker.storage.begin_full_sync(ReplicaScope::Sessions).with_disk());
         while let Some(full_sync) = &mut rest {
             let mut changes = Changes::default();
             let saving = self.broker.storage.take_unsaved(full_sync, &mut changes);
@@ -236,9 +239,9 @@ impl Driver {
 
     fn handle_batch(&mut self, changes: Changes, saving: Saving) {
         let Saving { number, origins, waiting, stored, mut passed_on, is_passing, blocks } = saving;
-        let for_keeper = self.copy.as_ref().map(|(_, full_sync)| {
+        let for_keeper = self.replica.as_ref().map(|(_, full_sync)| {
             let (mut bytes, has_sessions) =
-                (write_changes(&changes, self.scope), self.scope == CopyScope::Sessions);
+                (write_changes(&changes, self.scope), self.scope == ReplicaScope::Sessions);
             if has_sessions {
                 bytes.append(&mut passed_on);
                 write_blocks(&mut bytes, &blocks);
@@ -296,30 +299,33 @@ impl Driver {
         if let Some(stored) = self.stored.take_through(progress.stored) {
             storage.handle_stored(stored);
         }
-        let answering = self.saver.copy.as_ref().filter(|copy| copy.state() != KeeperState::Silent);
-        let flushes = self.flushes.take_through(answering.map_or(u64::MAX, CopyWindow::copied));
+        let answering = self.saver.replica.as_ref().filter(|replica| replica.state() != KeeperState::Silent);
+        let flushes = self.flushes.take_through(answering.map_or(u64::MAX, ReplicaWindow::replicated));
         flushes.into_iter().flatten().for_each(|done| _ = done.send(()));
     }
 
     /// Chooses the node that has the replica. If the former one is lost, the replica begins anew on another node.
     fn choose_keeper(&mut self) {
         let now = clock::now();
-        if self.has_ended || self.copy.is_none() && self.searched_at.is_some_and(|at| now < at + CHECK_EVERY)
+        if self.has_ended
+            || self.replica.is_none() && self.searched_at.is_some_and(|at| now < at + CHECK_EVERY)
         {
             return;
         }
         self.searched_at = Some(now);
-        if self.saver.copy.as_ref().is_some_and(CopyWindow::is_overflown) {
-            self.cluster.copies.begin_copy_anew();
+        if self.saver.replica.as_ref().is_some_and(ReplicaWindow::is_overflown) {
+            self.cluster.replicas.begin_replica_anew();
         }
-        match self.cluster.copies.keeper(self.scope) {
-            None => self.end_copying(),
-            Some(KeeperChoice::Working) if self.copy.is_some() => {}
-            Some(KeeperChoice::Silent) => self.saver.copy.iter_mut().for_each(CopyWindow::handle_silence),
+        match self.cluster.replicas.keeper(self.scope) {
+            None => self.end_replicating(),
+            Some(KeeperChoice::Working) if self.replica.is_some() => {}
+            Some(KeeperChoice::Silent) => {
+                self.saver.replica.iter_mut().for_each(ReplicaWindow::handle_silence)
+            }
             Some(KeeperChoice::New | KeeperChoice::Working) => {
-                self.end_copying();
-                if let Some(target) = self.cluster.copies.target() {
-                    self.copy = Some((target, self.broker.storage.begin_full_sync(self.scope)));
+                self.end_replicating();
+                if let Some(target) = self.cluster.replicas.target() {
+                    self.replica = Some((target, self.broker.storage.begin_full_sync(self.scope)));
                     self.saver.handle_new_keeper(now);
                 }
             }
@@ -328,30 +334,32 @@ impl Driver {
     }
 
     fn read_answer(&mut self, now: Instant) {
-        let Some(((target, _), window)) = self.copy.as_mut().zip(self.saver.copy.as_mut()) else { return };
-        let copies = &self.cluster.copies;
+        let Some(((target, _), window)) = self.replica.as_mut().zip(self.saver.replica.as_mut()) else {
+            return;
+        };
+        let replicas = &self.cluster.replicas;
         match target.answer() {
-            CopyAnswer::Refused => self.end_copying(),
-            CopyAnswer::Pieces(pieces) if window.is_busy() => {
-                let may_await = self.scope == CopyScope::Sessions && !copies.is_keeper_far();
-                window.handle_ack(pieces, copies.keeper_lacks_blocks(), may_await, now);
+            ReplicaAnswer::Refused => self.end_replicating(),
+            ReplicaAnswer::Pieces(pieces) if window.is_busy() => {
+                let may_await = self.scope == ReplicaScope::Sessions && !replicas.is_keeper_far();
+                window.handle_ack(pieces, replicas.keeper_lacks_blocks(), may_await, now);
                 self.show_states();
             }
-            CopyAnswer::Pieces(_) => {}
+            ReplicaAnswer::Pieces(_) => {}
         }
     }
 
     /// Sends the keeper what it is to get now. Returns when to call again, unless the keeper answers before.
     fn send_pieces(&mut self, now: Instant) -> Option<Instant> {
-        let (target, _) = self.copy.as_ref()?;
-        let window = self.saver.copy.as_mut()?;
+        let (target, _) = self.replica.as_ref()?;
+        let window = self.saver.replica.as_mut()?;
         let mut due = None;
         if window.is_busy() {
-            let way = self.cluster.copies.way_to(target);
+            let way = self.cluster.replicas.way_to(target);
             window.handle_way(way, now);
             let mut has_room = way.is_reachable && way.has_room;
             while has_room && let Some(piece) = window.poll_piece(now) {
-                has_room = self.cluster.copies.send_piece(target, piece);
+                has_room = self.cluster.replicas.send_piece(target, piece);
             }
             due = match window.state() {
                 KeeperState::Silent => None,
@@ -364,30 +372,30 @@ impl Driver {
     }
 
     /// Ends the replica. Clients do not wait for it any more.
-    fn end_copying(&mut self) {
-        (self.copy, self.saver.copy) = (None, None);
+    fn end_replicating(&mut self) {
+        (self.replica, self.saver.replica) = (None, None);
         self.show_states();
     }
 
     /// Ends the replica for good. Origins keep the forwards that it does not have.
-    fn stop_copying(&mut self) {
+    fn stop_replicating(&mut self) {
         self.has_ended = true;
         self.cluster.streams.hold();
-        self.end_copying();
+        self.end_replicating();
     }
 
     /// Tells the broker and the cluster what follows from the states of disk and keeper.
     fn show_states(&mut self) {
         let disk = self.saver.disk.as_ref().map(|disk| disk.state());
-        let keeper = self.saver.copy.as_ref().map(CopyWindow::state);
+        let keeper = self.saver.replica.as_ref().map(ReplicaWindow::state);
         let (former_disk, former) = std::mem::replace(&mut self.shown, (disk, keeper));
         if let Some(disk) = disk.filter(|disk| Some(disk.name()) != former_disk.map(DiskState::name)) {
             tracing::trace!(target: "rumormq::custody", machine = "saver", state = disk.name());
             self.broker.storage.note_disk(disk == DiskState::Working);
         }
         let is_silent = keeper == Some(KeeperState::Silent);
-        if let Some((target, _)) = self.copy.as_ref().filter(|_| is_silent || keeper != former) {
-            self.cluster.copies.note_silent(target, is_silent);
+        if let Some((target, _)) = self.replica.as_ref().filter(|_| is_silent || keeper != former) {
+            self.cluster.replicas.note_silent(target, is_silent);
         }
         if keeper != former {
             self.broker.context.activity.note();
@@ -398,20 +406,20 @@ impl Driver {
                 // The keeper may continue the sessions in its replica, so these are ready for a merge.
                 self.broker.sessions.expect_stale_sessions();
             }
-            self.broker.storage.wait_for_copy(is_awaited);
+            self.broker.storage.wait_for_replica(is_awaited);
             if keeper.is_some_and(KeeperState::is_complete) {
-                self.cluster.copies.name_keeper(self.scope);
+                self.cluster.replicas.name_keeper(self.scope);
             }
             if is_silent {
                 self.broker.storage.gate.wake_writer(); // The next batch looks for another keeper.
             }
         }
-        self.cluster.copies.note_whole(self.saver.copy.as_ref().is_some_and(CopyWindow::is_whole));
+        self.cluster.replicas.note_whole(self.saver.replica.as_ref().is_some_and(ReplicaWindow::is_whole));
     }
 
     /// Writes the last changes or deletes the state.
     async fn end(mut self, keeps_state: bool) {
-        self.stop_copying();
+        self.stop_replicating();
         if keeps_state {
             self.broker.storage.let_qos0_wait(Duration::ZERO);
             self.save_all().await;

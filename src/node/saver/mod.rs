@@ -18,7 +18,7 @@ use super::configuration::Configuration;
 use crate::backlog::{Budget, Exit, LossReason, Publishes, Receiver};
 use crate::broker::Broker;
 use crate::cluster::Cluster;
-use crate::cluster::copies::CopyScope;
+use crate::cluster::replicas::ReplicaScope;
 use crate::custody::Patience;
 use crate::machine::{clock, spawn};
 use crate::store::{DataDir, Fsync, StateFile, StoreError, Sync};
@@ -54,9 +54,9 @@ enum Request {
     /// Collects all changes now, and waits until the keeper has them or is silent.
     Flush(oneshot::Sender<()>),
     /// Sends the keeper all of the state from now on, and not only the wills.
-    CopyAll(oneshot::Sender<()>),
+    ReplicateAll(oneshot::Sender<()>),
     /// Sends the keeper nothing more.
-    EndCopy(oneshot::Sender<()>),
+    EndReplica(oneshot::Sender<()>),
     /// The last request. `keeps_state` is false if the node belongs to no cluster any more.
     End { keeps_state: bool },
 }
@@ -66,7 +66,7 @@ impl Saver {
     /// within `scope`, too.
     pub(super) async fn start(
         directory: Option<Directory>,
-        scope: CopyScope,
+        scope: ReplicaScope,
         budget: Budget,
         broker: Arc<Broker>,
         cluster: Arc<Cluster>,
@@ -78,7 +78,7 @@ impl Saver {
         let disk = match directory {
             Some(directory) => {
                 if StateFile::exists(&directory.dir) {
-                    cluster.copies.note_restored();
+                    cluster.replicas.note_restored();
                 }
                 Some(load(directory, budget, broker.clone(), configuration).await?)
             }
@@ -100,7 +100,7 @@ impl Saver {
         let mut patience = Patience::new(deadline, STALL_MAX);
         loop {
             self.ask(Request::Flush).await;
-            if cluster.copies.is_whole() || !patience.lasts(cluster.context.work_left(), clock::now()) {
+            if cluster.replicas.is_whole() || !patience.lasts(cluster.context.work_left(), clock::now()) {
                 return;
             }
             tokio::time::sleep(CHECK_EVERY).await;
@@ -108,13 +108,13 @@ impl Saver {
     }
 
     /// Lets the keeper have all that the node answers for, and not only the wills.
-    pub(super) async fn copy_all(&self) {
-        self.ask(Request::CopyAll).await;
+    pub(super) async fn replicate_all(&self) {
+        self.ask(Request::ReplicateAll).await;
     }
 
     /// Sends the keeper nothing more, because it takes over its replica.
-    pub(super) async fn end_copy(&self) {
-        self.ask(Request::EndCopy).await;
+    pub(super) async fn end_replica(&self) {
+        self.ask(Request::EndReplica).await;
     }
 
     async fn ask(&self, request: fn(oneshot::Sender<()>) -> Request) {

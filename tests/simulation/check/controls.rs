@@ -168,8 +168,16 @@ fn the_checker_notices_a_record_that_is_lost_or_out_of_order() {
         let last = arrivals.map(|(at, _)| *at).max().expect("a delivery");
         let during = |fault, node| {
             let (time, others) = (sent..last, Vec::new());
-            let incident =
-                Incident { step: 0, fault, node, time, others, ended: None, has_disk: true, had_copy: true };
+            let incident = Incident {
+                step: 0,
+                fault,
+                node,
+                time,
+                others,
+                ended: None,
+                has_disk: true,
+                had_replica: true,
+            };
             broken(&History { incidents: vec![incident], ..history.clone() })
         };
         assert_eq!(during(Fault::Kill, recorder), []);

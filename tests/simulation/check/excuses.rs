@@ -158,7 +158,7 @@ impl<'a> Excuses<'a> {
             let unnoticed = earlier.clone().filter(|earlier| at < earlier.time.start + NOTICE);
             let lost_too =
                 unnoticed.clone().filter_map(destroyed_of_copies).map(|changes| changes.start).min();
-            let is_alone = !incident.had_copy || lost_too.is_some() || unnoticed.clone().any(is_apart);
+            let is_alone = !incident.had_replica || lost_too.is_some() || unnoticed.clone().any(is_apart);
             // A node that reaches no other one cannot hand anything over.
             let is_isolated =
                 || earlier.clone().any(|it| is_apart(it) && overlap(&lasting(it), &incident.time));
@@ -167,7 +167,7 @@ impl<'a> Excuses<'a> {
             let mut destroy =
                 |at, changes| destructions.push(Destruction { node: incident.node, at, changes });
             match destroyed(incident) {
-                Some(changes) if !incident.had_copy => destroy(at, changes),
+                Some(changes) if !incident.had_replica => destroy(at, changes),
                 Some(changes) if let Some(from) = lost_too => {
                     destroy(at, changes.start.max(from)..changes.end)
                 }

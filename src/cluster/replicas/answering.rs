@@ -8,7 +8,7 @@ use futures_util::FutureExt;
 use parking_lot::Mutex;
 use rumormq_gossip::{Incarnation, IncarnationId, NodeName, Observation, Status};
 
-use super::Copies;
+use super::Replicas;
 use crate::backlog::UnseenLosses;
 use crate::cluster::sets::SESSIONS;
 use crate::cluster::wire::custody::{CustodyMessage, CustodyQuestion};
@@ -24,7 +24,7 @@ use crate::machine::{clock, spawn};
 #[derive(Default)]
 pub(super) struct OpenAnswers(Mutex<BTreeSet<(IncarnationId, u64)>>);
 
-impl Copies {
+impl Replicas {
     /// Answers a peer's question. An answer that needs a search through the sessions runs in its own task, so that the
     /// link is not blocked.
     pub(super) fn handle_question(
@@ -82,9 +82,9 @@ impl Copies {
         // disk.
         self.tell_evidence(asker, &asker.name, disk);
         let mut is_busy = self.handovers.hands_back_to(asker);
-        for copy in self.copies_of(&asker.name).iter().filter(|copy| copy.head.of != *asker) {
-            self.handle_disk(copy, asker.incarnation, disk, clock::now());
-            is_busy |= copy.is_untaken() && !passes_on || copy.has_news();
+        for replica in self.replicas_of(&asker.name).iter().filter(|replica| replica.head.of != *asker) {
+            self.handle_disk(replica, asker.incarnation, disk, clock::now());
+            is_busy |= replica.is_untaken() && !passes_on || replica.has_news();
         }
         let mut earlier = self.sets.starts_of(&asker.name);
         earlier.retain(|start| start != asker);
@@ -130,8 +130,8 @@ impl Copies {
             (clock::now(), Pace::PROMPT.period(self.context.round_trip()) + self.context.congestion_pause());
         self.given_up.lock().insert(name.clone(), (), now + 2 * period, now);
         let (mut is_busy, passes_on) = (false, self.passes_on());
-        for copy in self.copies_of(name) {
-            is_busy |= self.keeper.lock().handle_given_up(&copy, asker, passes_on);
+        for replica in self.replicas_of(name) {
+            is_busy |= self.keeper.lock().handle_given_up(&replica, asker, passes_on);
         }
         self.tell_evidence(asker, name, &FoundState::default());
         self.holdings(name, is_busy).await
@@ -141,9 +141,9 @@ impl Copies {
         if self.sets.member_answers(name) == Some(false) {
             // After this node has restarted, a replica may name a later incarnation than the replicated sets do. If no
             // incarnation is known, a placeholder marks the name as left.
-            let copied = self.copies_of(name).into_iter().map(|copy| copy.head.of).max();
+            let replicated = self.replicas_of(name).into_iter().map(|replica| replica.head.of).max();
             let any = || IncarnationId { name: name.clone(), incarnation: Incarnation(1) };
-            let incarnation_id = self.sets.last_starts_of([name]).pop().max(copied).unwrap_or_else(any);
+            let incarnation_id = self.sets.last_starts_of([name]).pop().max(replicated).unwrap_or_else(any);
             let (left, now) = (
                 Observation {
                     replica: incarnation_id,
@@ -169,7 +169,7 @@ impl Copies {
         // replica.
         let is_busy = !self.context.reaches_all()
             || self.sets.has_returning()
-            || self.copies_of(former).iter().any(KeptCopy::is_untaken) && !self.passes_on();
+            || self.replicas_of(former).iter().any(KeptCopy::is_untaken) && !self.passes_on();
         NeedsAnswer {
             reaches: self.context.reachable().len(),
             holdings: self.holdings(former, is_busy).await,
@@ -177,13 +177,13 @@ impl Copies {
     }
 
     fn answer_heirs(&self) -> HeirsAnswer {
-        let is_of_ended = |copy: &KeptCopy| {
-            copy.is_untaken() && !self.sets.is_member(&copy.head.of) && self.answers_for(copy)
+        let is_of_ended = |replica: &KeptCopy| {
+            replica.is_untaken() && !self.sets.is_member(&replica.head.of) && self.answers_for(replica)
         };
         HeirsAnswer {
             may_inherit: !self.transport.is_ready()
                 || self.sets.has_returning()
-                || self.context.host.copies().iter().any(is_of_ended),
+                || self.context.host.replicas().iter().any(is_of_ended),
             origins: self.streams.inherited_origins().iter().map(origin_of).collect(),
         }
     }
@@ -203,10 +203,10 @@ impl Copies {
     }
 
     /// Returns the replicas of the node `name` for which this node is the responsible keeper.
-    fn copies_of(&self, name: &NodeName) -> Vec<KeptCopy> {
-        let mut copies = self.context.host.copies();
-        copies.retain(|copy| copy.head.of.name == *name && self.answers_for(copy));
-        copies
+    fn replicas_of(&self, name: &NodeName) -> Vec<KeptCopy> {
+        let mut replicas = self.context.host.replicas();
+        replicas.retain(|replica| replica.head.of.name == *name && self.answers_for(replica));
+        replicas
     }
 
     /// Returns whether this node is stopping, and leaves the replicas that it holds to its own keeper.

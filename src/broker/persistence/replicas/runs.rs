@@ -13,7 +13,7 @@ use crate::store::Key;
 /// The blocks of message bodies that one replica refers to. The replica itself holds the encoded runs (paged-out ranges
 /// of messages). The key of a run is the name of a backlog, followed by the number of the run's first message.
 #[derive(Debug)]
-pub struct CopiedRuns {
+pub struct ReplicatedRuns {
     blocks: Arc<Blocks>,
     /// The blocks of message bodies that this keeper keeps, by name, each with the number of runs that refer to it.
     accepted: BTreeMap<u64, (BlockRef, usize)>,
@@ -27,9 +27,9 @@ pub fn backlog_of(key: &[u8]) -> &[u8] {
     &key[..key.len().saturating_sub(size_of::<u64>())]
 }
 
-impl CopiedRuns {
-    pub fn new(blocks: Arc<Blocks>) -> CopiedRuns {
-        CopiedRuns { blocks, accepted: BTreeMap::new(), declined: BTreeMap::new(), missing: Vec::new() }
+impl ReplicatedRuns {
+    pub fn new(blocks: Arc<Blocks>) -> ReplicatedRuns {
+        ReplicatedRuns { blocks, accepted: BTreeMap::new(), declined: BTreeMap::new(), missing: Vec::new() }
     }
 
     /// Updates the block references when the encoded run under `key` changes from `former` to `new`. The blocks of a

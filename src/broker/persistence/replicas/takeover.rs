@@ -8,8 +8,8 @@ use parking_lot::MutexGuard;
 use rumormq_gossip::{IncarnationId, Stamp};
 
 use super::PUBLISHED;
-use super::copy::key_in;
 use super::kept::Kept;
+use super::replica::key_in;
 use crate::broker::persistence::batches::BATCHES;
 use crate::broker::persistence::entries::write;
 use crate::broker::persistence::forwards::{
@@ -25,37 +25,38 @@ use crate::cluster::forward::StreamName;
 use crate::cluster::shared::NamedBacklogs;
 use crate::cluster::stream::Forwards;
 use crate::cluster::wire::custody::PublishedWill;
-use crate::custody::{CopyId, CopyStage};
+use crate::custody::{ReplicaId, ReplicaStage};
 use crate::machine::clock::Clocks;
 use crate::message::PortableMessage;
 use crate::session::image::Accept;
 
 impl Storage {
     /// Takes over the messages that a replica's node had still to forward to other nodes. See
-    /// [`CopyHost::inherit_streams`](crate::cluster::host::CopyHost::inherit_streams).
-    pub(crate) fn inherit_streams(&self, id: CopyId) {
+    /// [`ReplicaHost::inherit_streams`](crate::cluster::host::ReplicaHost::inherit_streams).
+    pub(crate) fn inherit_streams(&self, id: ReplicaId) {
         let (Some(cluster), clocks) = (self.context.cluster(), Clocks::read()) else { return };
-        let kept = self.copies.lock();
-        let Some(copy) = kept.get(id) else { return };
-        let own = copy.values(BUFFERED, &[]).filter_map(|(key, value)| {
+        let kept = self.replicas.lock();
+        let Some(replica) = kept.get(id) else { return };
+        let own = replica.values(BUFFERED, &[]).filter_map(|(key, value)| {
             let (to, sequence) = read_buffered_key(key)?;
-            Some(((StreamName { origin: copy.head.of.clone(), to }, sequence), value))
+            Some(((StreamName { origin: replica.head.of.clone(), to }, sequence), value))
         });
         let inherited =
-            copy.values(INHERITED, &[]).filter_map(|(key, value)| Some((read_inherited_key(key)?, value)));
+            replica.values(INHERITED, &[]).filter_map(|(key, value)| Some((read_inherited_key(key)?, value)));
         let forwards = own.chain(inherited).filter_map(|(key, value)| {
             let saved = SavedBuffered::read(value)?;
-            let message = self.context.accept_message(copy.message(saved.message, clocks)?);
+            let message = self.context.accept_message(replica.message(saved.message, clocks)?);
             Some((key, saved.into_forward(message, clocks)))
         });
         let mut streams: BTreeMap<StreamName, Forwards> = BTreeMap::new();
         forwards
             .for_each(|((name, sequence), it)| streams.entry(name).or_default().loose.push((sequence, it)));
-        let own = copy.runs(BUFFERED_RUNS, &[]).filter_map(|(key, run)| {
-            Some((StreamName { origin: copy.head.of.clone(), to: read_buffered_key(key)?.0 }, run))
+        let own = replica.runs(BUFFERED_RUNS, &[]).filter_map(|(key, run)| {
+            Some((StreamName { origin: replica.head.of.clone(), to: read_buffered_key(key)?.0 }, run))
         });
-        let inherited =
-            copy.runs(INHERITED_RUNS, &[]).filter_map(|(key, run)| Some((read_inherited_key(key)?.0, run)));
+        let inherited = replica
+            .runs(INHERITED_RUNS, &[])
+            .filter_map(|(key, run)| Some((read_inherited_key(key)?.0, run)));
         own.chain(inherited).for_each(|(name, run)| streams.entry(name).or_default().runs.push(run));
         drop(kept);
         let me = cluster.context.me();
@@ -65,19 +66,19 @@ impl Storage {
     }
 
     /// Completes a takeover: adopts a replica's forwards, delayed messages and group backlogs. See
-    /// [`CopyHost::take_rest`](crate::cluster::host::CopyHost::take_rest).
-    pub(crate) fn take_rest(&self, id: CopyId) {
+    /// [`ReplicaHost::take_rest`](crate::cluster::host::ReplicaHost::take_rest).
+    pub(crate) fn take_rest(&self, id: ReplicaId) {
         self.inherit_streams(id);
         let clocks = Clocks::read();
         let (delayed, mut shares) = {
-            let kept = self.copies.lock();
-            let Some(copy) = kept.get(id) else { return };
+            let kept = self.replicas.lock();
+            let Some(replica) = kept.get(id) else { return };
             let mut shares = StoredGroups::default();
-            for (key, value) in copy.values(SHARES, &[]) {
-                shares.add_message(key, value, |number| copy.message(number, clocks).map(Arc::new));
+            for (key, value) in replica.values(SHARES, &[]) {
+                shares.add_message(key, value, |number| replica.message(number, clocks).map(Arc::new));
             }
-            copy.runs(SHARED_RUNS, &[]).for_each(|(key, run)| _ = shares.add_run(key, run));
-            (copy.numbered::<SavedDelayed>(DELAYED).collect::<Vec<_>>(), shares)
+            replica.runs(SHARED_RUNS, &[]).for_each(|(key, run)| _ = shares.add_run(key, run));
+            (replica.numbered::<SavedDelayed>(DELAYED).collect::<Vec<_>>(), shares)
         };
         let taken_shares = shares.places();
         let delayed_through = delayed.last().map_or(0, |(number, _)| *number);
@@ -91,7 +92,7 @@ impl Storage {
             shares.drop_jobs_of(&cluster.context.live_origins());
             shares.install(cluster, NamedBacklogs::adopt, clocks.now);
         }
-        let mut kept = self.copies.lock();
+        let mut kept = self.replicas.lock();
         for child in kept.children(id) {
             match kept.get(child).is_some_and(|child| child.head.is_arriving) {
                 true => kept.forget(child),
@@ -101,38 +102,46 @@ impl Storage {
         kept.clear(id, &[BATCHES, POSITIONS, WILLS, PUBLISHED]);
         kept.change_head(id, |head| {
             (head.stage, head.delayed_through, head.has_to_report) =
-                (CopyStage::Taken, delayed_through, true);
+                (ReplicaStage::Taken, delayed_through, true);
             head.taken_shares = taken_shares;
         });
     }
 
     /// Publishes the wills in a replica whose delay is at most `after`. Returns the shortest delay of the remaining
     /// wills.
-    pub(crate) fn publish_copied_wills(
+    pub(crate) fn publish_replicated_wills(
         &self,
-        copy: CopyId,
+        replica: ReplicaId,
         after: Duration,
         now: Instant,
         mut publish: impl FnMut(&str, Stamp, PendingWill) -> bool,
     ) -> Option<Duration> {
-        let wills: Vec<(u64, SavedWill)> =
-            self.copies.lock().get(copy).map(|copy| copy.numbered(WILLS).collect()).unwrap_or_default();
+        let wills: Vec<(u64, SavedWill)> = self
+            .replicas
+            .lock()
+            .get(replica)
+            .map(|replica| replica.numbered(WILLS).collect())
+            .unwrap_or_default();
         let (due, waiting): (Vec<_>, Vec<_>) =
             wills.into_iter().partition(|(_, it)| it.will.delay() <= after);
         for (number, SavedWill { client, claim, will }) in due {
             let is_published =
                 will.into_pending(now).is_some_and(|will| publish(&client, Stamp(claim), will));
-            let (mut kept, key) = (self.copies.lock(), number.to_be_bytes());
-            kept.set(copy, key_in(WILLS, &key), None);
-            kept.set(copy, key_in(PUBLISHED, &key), is_published.then(|| write(&(client, claim))).as_deref());
-            kept.advance(copy, CopyStage::Used);
+            let (mut kept, key) = (self.replicas.lock(), number.to_be_bytes());
+            kept.set(replica, key_in(WILLS, &key), None);
+            kept.set(
+                replica,
+                key_in(PUBLISHED, &key),
+                is_published.then(|| write(&(client, claim))).as_deref(),
+            );
+            kept.advance(replica, ReplicaStage::Used);
         }
         waiting.iter().map(|(_, it)| it.will.delay()).min()
     }
 
     /// Locks the replicas of other nodes' states.
-    pub(crate) fn copies(&self) -> MutexGuard<'_, Kept> {
-        self.copies.lock()
+    pub(crate) fn replicas(&self) -> MutexGuard<'_, Kept> {
+        self.replicas.lock()
     }
 
     /// Returns the number of the last batch that each earlier incarnation of this node has saved on the disk.
@@ -144,25 +153,25 @@ impl Storage {
 impl Kept {
     /// Returns up to `max` wills that this keeper has published from a replica, and has not yet reported to the
     /// replicated node.
-    pub fn published_wills(&self, copy: CopyId, max: usize) -> Vec<PublishedWill> {
-        let wills = self.get(copy).into_iter().flat_map(|copy| copy.numbered(PUBLISHED));
+    pub fn published_wills(&self, replica: ReplicaId, max: usize) -> Vec<PublishedWill> {
+        let wills = self.get(replica).into_iter().flat_map(|replica| replica.numbered(PUBLISHED));
         wills.take(max).map(|(number, (client, claim))| (number, client, Stamp(claim))).collect()
     }
 
     /// Notes that a replica's node knows that these wills are published.
-    pub fn forget_published(&mut self, copy: CopyId, numbers: &[u64]) {
+    pub fn forget_published(&mut self, replica: ReplicaId, numbers: &[u64]) {
         let keys = numbers.iter().map(|number| key_in(PUBLISHED, &number.to_be_bytes()));
-        keys.for_each(|key| self.set(copy, key, None));
+        keys.for_each(|key| self.set(replica, key, None));
     }
 
     /// Drops a replica. If its node has still to learn of a takeover or of published wills, keeps only the entries for
     /// that report.
-    pub fn retire(&mut self, copy: CopyId) {
-        if self.get(copy).is_some_and(|copy| !copy.has(PUBLISHED) && !copy.head.has_to_report) {
-            return self.forget(copy);
+    pub fn retire(&mut self, replica: ReplicaId) {
+        if self.get(replica).is_some_and(|replica| !replica.has(PUBLISHED) && !replica.head.has_to_report) {
+            return self.forget(replica);
         }
-        self.children(copy).into_iter().for_each(|child| self.forget(child));
-        self.clear(copy, &[BATCHES, POSITIONS, PUBLISHED]);
-        self.advance(copy, CopyStage::Retired);
+        self.children(replica).into_iter().for_each(|child| self.forget(child));
+        self.clear(replica, &[BATCHES, POSITIONS, PUBLISHED]);
+        self.advance(replica, ReplicaStage::Retired);
     }
 }

@@ -20,7 +20,7 @@ use tokio::sync::oneshot;
 use tokio::task::JoinSet;
 use tokio::time::{sleep, timeout};
 
-use super::Copies;
+use super::Replicas;
 use super::questions::Asker;
 use crate::backlog::UnusedBlock;
 use crate::cluster::wakeups;
@@ -66,8 +66,8 @@ struct Exchange {
 }
 
 /// Fetches the missing blocks, until the node stops.
-pub(in crate::cluster) async fn fetch_blocks(copies: Arc<Copies>) {
-    let (blocks, mut source, mut searches) = (copies.context.blocks(), None, JoinSet::new());
+pub(in crate::cluster) async fn fetch_blocks(replicas: Arc<Replicas>) {
+    let (blocks, mut source, mut searches) = (replicas.context.blocks(), None, JoinSet::new());
     let (mut under_way, mut denied_since) = (HashMap::<u64, usize>::new(), HashMap::<u64, Instant>::new());
     loop {
         while under_way.len() < WINDOW.0
@@ -78,7 +78,7 @@ pub(in crate::cluster) async fn fetch_blocks(copies: Arc<Copies>) {
                 sleep(CHECK_EVERY / 10).await;
             }
             if under_way.insert(name, blocks.size_of(name)).is_none() {
-                spawn_in(&mut searches, search(copies.clone(), name, source.clone()));
+                spawn_in(&mut searches, search(replicas.clone(), name, source.clone()));
             }
         }
         if under_way.is_empty() {
@@ -101,7 +101,7 @@ pub(in crate::cluster) async fn fetch_blocks(copies: Arc<Copies>) {
         let is_repeated = denied_since.contains_key(&name);
         let since = denied_since.entry(name).or_insert(clock::now());
         *since = if have_all_answered { *since } else { clock::now() };
-        if clock::since(*since) >= LOST_AFTER || have_all_answered && copies.transport.is_cluster_of_one() {
+        if clock::since(*since) >= LOST_AFTER || have_all_answered && replicas.transport.is_cluster_of_one() {
             blocks.give_up(name);
             continue;
         }
@@ -124,19 +124,20 @@ enum Found {
 }
 
 /// Asks one node after the other for a block, `first` before the others.
-async fn search(copies: Arc<Copies>, name: u64, first: Option<IncarnationId>) -> (u64, Found) {
+async fn search(replicas: Arc<Replicas>, name: u64, first: Option<IncarnationId>) -> (u64, Found) {
     // A node that has announced its stop still serves its blocks.
-    let mut nodes: Vec<_> = copies.context.peers.all().iter().filter_map(|peer| peer.destination()).collect();
-    nodes.retain(|node| copies.context.answers(node));
-    nodes.thin_sort_by_key(|node| (Some(node) != first.as_ref(), copies.context.is_far(&node.name)));
+    let mut nodes: Vec<_> =
+        replicas.context.peers.all().iter().filter_map(|peer| peer.destination()).collect();
+    nodes.retain(|node| replicas.context.answers(node));
+    nodes.thin_sort_by_key(|node| (Some(node) != first.as_ref(), replicas.context.is_far(&node.name)));
     // A node that has just started counts, because it has all its blocks, and its recovery may wait for this search.
     // `forget` may wait for the search, too, so a member that is being forgotten need not answer.
-    let is_given_up = |name: &NodeName| copies.given_up.lock().get(name, clock::now()).is_some();
-    let mut have_all_answered = copies.reaches_all_members(is_given_up);
+    let is_given_up = |name: &NodeName| replicas.given_up.lock().get(name, clock::now()).is_some();
+    let mut have_all_answered = replicas.reaches_all_members(is_given_up);
     for node in nodes {
-        have_all_answered &= copies.ask_for_block(&node, name).await;
-        copies.blocks.0.lock().asked.remove(&(name, node.clone()));
-        if !copies.context.blocks().is_missing(name) {
+        have_all_answered &= replicas.ask_for_block(&node, name).await;
+        replicas.blocks.0.lock().asked.remove(&(name, node.clone()));
+        if !replicas.context.blocks().is_missing(name) {
             return (name, Found::At(node));
         }
     }
@@ -144,32 +145,32 @@ async fn search(copies: Arc<Copies>, name: u64, first: Option<IncarnationId>) ->
 }
 
 /// Deletes the blocks that no node needs any more, until the node stops.
-pub(in crate::cluster) async fn collect_blocks(copies: Arc<Copies>) {
-    let (blocks, mut asked_at) = (copies.context.blocks(), clock::now());
+pub(in crate::cluster) async fn collect_blocks(replicas: Arc<Replicas>) {
+    let (blocks, mut asked_at) = (replicas.context.blocks(), clock::now());
     loop {
         wakeups::sleep(COLLECT_EVERY).await;
         let (mut shared, own): (Vec<UnusedBlock>, Vec<_>) =
             blocks.unused().into_iter().partition(|it| it.is_shared);
         blocks.delete(own.iter().map(|block| block.name));
-        let least = if copies.context.has_sites() { ASK_SITES_EVERY } else { Duration::ZERO };
-        if shared.is_empty() || clock::since(asked_at) < least.max(8 * copies.context.round_trip()) {
+        let least = if replicas.context.has_sites() { ASK_SITES_EVERY } else { Duration::ZERO };
+        if shared.is_empty() || clock::since(asked_at) < least.max(8 * replicas.context.round_trip()) {
             continue;
         }
         asked_at = clock::now();
         // A member that is unreachable, or has just started, may have a backlog that refers to a block which it has yet
         // to fetch.
-        let reaches_all = copies.reaches_all_members(|_| false) && !copies.sets.has_returning();
+        let reaches_all = replicas.reaches_all_members(|_| false) && !replicas.sets.has_returning();
         shared.retain(|block| reaches_all || !block.is_lent);
         for part in shared.chunks(QUESTION_MAX) {
             let mut names: BTreeSet<u64> = part.iter().map(|block| block.name).collect_set();
-            let mut asker = Asker::new(&copies, Pace::PROMPT);
+            let mut asker = Asker::new(&replicas, Pace::PROMPT);
             for _ in 0..QUIET_ROUNDS {
                 asker.next_round().await;
                 let answers = asker
                     .ask_all::<NeededBlocks>(&CustodyQuestion::Blocks(names.iter().copied().collect()))
                     .await;
                 blocks.lend(answers.all().flat_map(|needed| &needed.0).copied());
-                if !answers.are_from(&copies.sets.other_members()) {
+                if !answers.are_from(&replicas.sets.other_members()) {
                     part.iter().filter(|block| block.is_lent).for_each(|block| _ = names.remove(&block.name));
                 }
                 names.retain(|name| {
@@ -181,7 +182,7 @@ pub(in crate::cluster) async fn collect_blocks(copies: Arc<Copies>) {
     }
 }
 
-impl Copies {
+impl Replicas {
     /// Handles a node's answer to the request for a block.
     pub(super) fn handle_block(&self, from: &IncarnationId, name: u64, bytes: Option<Vec<u8>>) {
         if let Some(bytes) = bytes.filter(|_| self.context.blocks().is_missing(name)) {
@@ -233,21 +234,21 @@ impl Copies {
     /// Sends a block to a node that has asked for it.
     pub(super) fn serve_block(self: &Arc<Self>, to: &IncarnationId, name: u64) {
         let Some(answer) = self.context.enter_answer() else { return };
-        let (copies, to) = (self.clone(), to.clone());
+        let (replicas, to) = (self.clone(), to.clone());
         spawn(async move {
-            if copies.is_forwarded(&to.name, name, clock::now()) {
+            if replicas.is_forwarded(&to.name, name, clock::now()) {
                 // Delays the answer, so that the other node does not ask again at once.
                 sleep(4 * ASK_AGAIN).await;
-                return copies.context.tell(&to, &CustodyMessage::BlockLater(name));
+                return replicas.context.tell(&to, &CustodyMessage::BlockLater(name));
             }
-            let blocks = copies.context.blocks();
+            let blocks = replicas.context.blocks();
             let bytes = blocks.read_here(name).await;
             // If the block is here but cannot be read now, no answer is sent. An empty answer would mean that it is not
             // here.
             if bytes.is_some() || !blocks.has(name) {
-                copies.context.wait_for_room(&to).await;
-                bytes.iter().for_each(|_| copies.blocks.0.lock().served_at = Some(clock::now()));
-                copies.context.tell(&to, &CustodyMessage::Block(name, bytes.map(|bytes| bytes.to_vec())));
+                replicas.context.wait_for_room(&to).await;
+                bytes.iter().for_each(|_| replicas.blocks.0.lock().served_at = Some(clock::now()));
+                replicas.context.tell(&to, &CustodyMessage::Block(name, bytes.map(|bytes| bytes.to_vec())));
             }
             drop(answer);
         });
@@ -288,8 +289,9 @@ impl Copies {
     }
 
     /// Gossips the names of the nodes whose blocks this keeper has declined for lack of room.
-    pub(super) fn announce_declined(&self, copies: &[KeptCopy]) {
-        let nodes = copies.iter().filter(|copy| copy.has_declined).filter_map(|copy| copy.nodes.last());
+    pub(super) fn announce_declined(&self, replicas: &[KeptCopy]) {
+        let nodes =
+            replicas.iter().filter(|replica| replica.has_declined).filter_map(|replica| replica.nodes.last());
         let names = Vec::from_iter(nodes.map(|node| node.name.as_str()).collect_set()).join(" ");
         if !names.is_empty() || self.transport.has_announced(DECLINED) {
             self.transport.announce(DECLINED, names);

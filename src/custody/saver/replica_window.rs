@@ -37,7 +37,7 @@ const ROUND_TRIPS: u32 = 8;
 
 /// The send window for a node's replica: the changes that the keeper has not acknowledged yet.
 #[derive(Debug)]
-pub struct CopyWindow {
+pub struct ReplicaWindow {
     state: KeeperState,
     last_batch: u64,
     /// The changes that wait for room in the send window: the number of their first batch, and their encoded bytes.
@@ -116,7 +116,7 @@ pub struct KeeperWay {
 
 /// One frame's worth of encoded changes for the keeper.
 #[derive(Debug, PartialEq, Eq)]
-pub struct CopyPiece<'a> {
+pub struct ReplicaPiece<'a> {
     /// The piece's sequence number within the replica, starting at 0.
     pub number: u64,
     pub bytes: &'a [u8],
@@ -155,9 +155,9 @@ impl KeeperState {
     }
 }
 
-impl CopyWindow {
-    pub(super) fn new(last_batch: u64, now: Instant) -> CopyWindow {
-        CopyWindow {
+impl ReplicaWindow {
+    pub(super) fn new(last_batch: u64, now: Instant) -> ReplicaWindow {
+        ReplicaWindow {
             state: KeeperState::Filling,
             last_batch,
             unsent: None,
@@ -184,14 +184,14 @@ impl CopyWindow {
     }
 
     /// Returns the last batch of which the keeper lacks nothing.
-    pub fn copied(&self) -> u64 {
+    pub fn replicated(&self) -> u64 {
         let first = self.parts.front().map(|part| part.first_batch);
         first.or(self.unsent.as_ref().map(|(first, _)| *first)).map_or(self.last_batch, |first| first - 1)
     }
 
     /// Returns whether the keeper has all of this node's state, and the other nodes' replicas that this node passes on.
     pub fn is_whole(&self) -> bool {
-        self.state.is_complete() && !self.is_passing && self.copied() >= self.last_fill
+        self.state.is_complete() && !self.is_passing && self.replicated() >= self.last_fill
     }
 
     /// Returns whether there are changes that the keeper has not acknowledged yet.
@@ -219,7 +219,7 @@ impl CopyWindow {
     /// Returns whether the next batch may carry more existing state to fill the replica. One portion is in flight at a
     /// time.
     pub fn may_fill(&self) -> bool {
-        self.state != KeeperState::Silent && self.copied() >= self.last_fill
+        self.state != KeeperState::Silent && self.replicated() >= self.last_fill
     }
 
     /// Returns whether the replica needs a batch to get on, even if nothing has changed.
@@ -271,9 +271,11 @@ impl CopyWindow {
             return;
         }
         self.parts.drain(..done);
-        let is_filled = self.is_filled && self.copied() >= self.last_fill;
+        let is_filled = self.is_filled && self.replicated() >= self.last_fill;
         self.state = match self.state {
-            KeeperState::Completing(first) if self.copied() >= first && !lacks_blocks => KeeperState::Awaited,
+            KeeperState::Completing(first) if self.replicated() >= first && !lacks_blocks => {
+                KeeperState::Awaited
+            }
             awaited @ (KeeperState::Completing(_) | KeeperState::Awaited) => awaited,
             _ if is_filled && may_await => KeeperState::Completing(self.last_batch + 1),
             KeeperState::Trailing => KeeperState::Trailing,
@@ -289,7 +291,7 @@ impl CopyWindow {
     }
 
     /// Checks the timeouts: marks the keeper as silent, or schedules a retransmission. Call this periodically while the
-    /// keeper [owes an answer](CopyWindow::is_busy).
+    /// keeper [owes an answer](ReplicaWindow::is_busy).
     pub fn handle_way(&mut self, way: KeeperWay, now: Instant) {
         self.is_away = !way.is_reachable;
         let Some(oldest) = self.parts.front() else { return };
@@ -326,13 +328,13 @@ impl CopyWindow {
     }
 
     /// Returns the next piece to send.
-    pub fn poll_piece(&mut self, now: Instant) -> Option<CopyPiece<'_>> {
+    pub fn poll_piece(&mut self, now: Instant) -> Option<ReplicaPiece<'_>> {
         let number = self.has_piece().then_some(self.sent)?;
         let part = self.parts.iter().find(|part| part.pieces.contains(&number))?;
         (self.sent, self.sent_at) = (number + 1, now);
         let from = (number - part.pieces.start) as usize * part.piece_len;
         let bytes = &part.bytes[from..part.bytes.len().min(from + part.piece_len)];
-        Some(CopyPiece { number, bytes, is_last: number + 1 == part.pieces.end })
+        Some(ReplicaPiece { number, bytes, is_last: number + 1 == part.pieces.end })
     }
 
     fn make_part(&mut self, now: Instant) {

@@ -13,7 +13,7 @@ use crate::backlog::LossReason;
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct StartEvidence {
     /// The serial number of the incarnation's last replica, and why that replica stopped receiving changes.
-    pub copy: Option<(u64, CopyEnd)>,
+    pub replica: Option<(u64, ReplicaEnd)>,
     /// How the incarnation has ended.
     pub end: StartEnd,
     /// Whether the incarnation is still in the replicated sets: no successor has recovered its state or reported it
@@ -54,18 +54,18 @@ pub enum DiskEnd {
 
 /// What one node knows about an ended incarnation's replica, in the format of cluster protocol 7.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-pub struct CopyEvidence {
+pub struct ReplicaEvidence {
     /// The incarnation whose state the replica holds.
     pub start: Incarnation,
     /// The serial number that the replicated incarnation gave the replica.
     pub series: u64,
     /// Why the replica stopped receiving changes.
-    pub end: CopyEnd,
+    pub end: ReplicaEnd,
 }
 
 /// Why a replica stopped receiving changes. If nodes disagree, the later variant wins.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-pub enum CopyEnd {
+pub enum ReplicaEnd {
     /// The keeper has ended while the node was running, or has never had all changes.
     KeeperEnded,
     /// The keeper received all changes until the replicated node stopped responding.
@@ -77,7 +77,7 @@ pub enum CopyEnd {
 impl StartEvidence {
     /// Adds the knowledge of another node.
     pub fn merge(&mut self, other: StartEvidence) {
-        (self.copy, self.end) = (self.copy.max(other.copy), self.end.max(other.end));
+        (self.replica, self.end) = (self.replica.max(other.replica), self.end.max(other.end));
         self.is_unsettled |= other.is_unsettled;
         self.inventory = std::mem::take(&mut self.inventory).max(other.inventory);
     }
@@ -85,15 +85,17 @@ impl StartEvidence {
     /// Returns why acknowledged messages may have been lost when the incarnation ended, or `None` if nothing suggests a
     /// loss.
     pub fn possible_loss(&self, disk: DiskEnd) -> Option<LossReason> {
-        let is_copied = self.copy.is_some_and(|(_, end)| end == CopyEnd::NodeSilent);
+        let is_replicated = self.replica.is_some_and(|(_, end)| end == ReplicaEnd::NodeSilent);
         match (disk, self.end) {
             (DiskEnd::Whole, _) | (_, StartEnd::Empty) => None,
             // The node stopped cleanly, but its disk does not show that. So the disk is outdated, and only a replica
             // helps.
-            (_, StartEnd::Stopped) => (!is_copied).then_some(LossReason::Session),
+            (_, StartEnd::Stopped) => (!is_replicated).then_some(LossReason::Session),
             (DiskEnd::Running, _) => None,
-            (DiskEnd::PowerCut(had_replica), _) => (!is_copied || !had_replica).then_some(LossReason::Power),
-            (DiskEnd::Missing, _) if !is_copied => Some(LossReason::Session),
+            (DiskEnd::PowerCut(had_replica), _) => {
+                (!is_replicated || !had_replica).then_some(LossReason::Power)
+            }
+            (DiskEnd::Missing, _) if !is_replicated => Some(LossReason::Session),
             (DiskEnd::Missing, end) => (end == StartEnd::Silent).then_some(LossReason::Isolated),
         }
     }
@@ -101,16 +103,16 @@ impl StartEvidence {
 
 #[cfg(test)]
 mod tests {
-    use super::CopyEnd::*;
     use super::DiskEnd::*;
+    use super::ReplicaEnd::*;
     use super::StartEnd::*;
     use super::*;
 
-    fn loss(copies: &[(u64, CopyEnd)], end: StartEnd, disk: DiskEnd) -> Option<LossReason> {
+    fn loss(replicas: &[(u64, ReplicaEnd)], end: StartEnd, disk: DiskEnd) -> Option<LossReason> {
         let mut all = StartEvidence { end, ..StartEvidence::default() };
-        copies
-            .iter()
-            .for_each(|copy| all.merge(StartEvidence { copy: Some(*copy), ..StartEvidence::default() }));
+        replicas.iter().for_each(|replica| {
+            all.merge(StartEvidence { replica: Some(*replica), ..StartEvidence::default() })
+        });
         all.possible_loss(disk)
     }
 

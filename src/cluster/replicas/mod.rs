@@ -23,7 +23,7 @@
 //! Nodes ask each other in rounds (`questions`), and answer in `answering`. The state machines of
 //! [`custody`](crate::custody) decide.
 //!
-//! With `session_copies = 1`, the keeper gets only the [wills](CopyScope::Wills) of the connected clients.
+//! With `session_copies = 1`, the keeper gets only the [wills](ReplicaScope::Wills) of the connected clients.
 
 mod answering;
 mod blocks;
@@ -56,16 +56,16 @@ use crate::cluster::readers::Readers;
 use crate::cluster::sets::{ROUTES, Sets};
 use crate::cluster::shared::SharedCopies;
 use crate::cluster::transport::ClusterTransport;
-use crate::cluster::wire::custody::{CopyMessage, CustodyMessage};
+use crate::cluster::wire::custody::{CustodyMessage, ReplicaMessage};
 use crate::cluster::wire::{PROCESS, RETURNING};
 use crate::custody::{Keeper, Life, LifeTimes, Phase, Settlement};
 use crate::expiring_map::{ExpiringMap, WhenFull};
 use crate::machine::clock;
 pub(super) use blocks::{collect_blocks, fetch_blocks};
-use own::OwnCopy;
-pub use own::{CopyAnswer, CopyScope, CopyTarget, KeeperChoice};
+use own::OwnReplica;
+pub use own::{KeeperChoice, ReplicaAnswer, ReplicaScope, ReplicaTarget};
 use questions::OpenQuestions;
-use receiving::IncomingCopies;
+use receiving::IncomingReplicas;
 use separation::Separation;
 pub use successors::await_successors;
 pub(super) use waking::watch_pulse;
@@ -74,7 +74,7 @@ pub(super) use waking::watch_pulse;
 const GIVEN_UP_MAX: usize = 1000;
 
 /// Manages the replica of this node on its keeper, and the replicas that this node keeps for other nodes.
-pub struct Copies {
+pub struct Replicas {
     context: Arc<ClusterContext>,
     transport: Arc<ClusterTransport>,
     age: Arc<ClusterAge>,
@@ -84,10 +84,10 @@ pub struct Copies {
     readers: Arc<Readers>,
     heirs: Arc<Heirs>,
     handovers: Arc<Handovers>,
-    own: Mutex<OwnCopy>,
+    own: Mutex<OwnReplica>,
     /// The keeper's last acknowledgement: the number of this node's replica, and how many pieces of it the keeper has.
     acknowledged: watch::Sender<(u64, u64)>,
-    incoming: IncomingCopies,
+    incoming: IncomingReplicas,
     keeper: Mutex<Keeper>,
     separation: Mutex<Separation>,
     /// The newest claim and the longest will delay for which keepers have published wills of this node's clients, as
@@ -116,7 +116,7 @@ pub struct Copies {
     has_rounds: Notify,
 }
 
-impl Copies {
+impl Replicas {
     #[expect(clippy::too_many_arguments, reason = "these are the parts that it uses")]
     pub(super) fn new(
         context: Arc<ClusterContext>,
@@ -128,11 +128,11 @@ impl Copies {
         readers: Arc<Readers>,
         heirs: Arc<Heirs>,
         handovers: Arc<Handovers>,
-    ) -> Copies {
+    ) -> Replicas {
         let (config, forget_after) = (&context.config, context.config.gossip.forget_after);
         let times =
             LifeTimes { join_grace: config.join_grace, announcements: config.takeover_timeout, forget_after };
-        Copies {
+        Replicas {
             life: Mutex::new(Life::new(times)),
             keeper: Mutex::new(Keeper::new(forget_after)),
             context,
@@ -146,7 +146,7 @@ impl Copies {
             handovers,
             own: Mutex::default(),
             acknowledged: watch::Sender::new((0, 0)),
-            incoming: IncomingCopies::default(),
+            incoming: IncomingReplicas::default(),
             separation: Mutex::default(),
             ended_wills: Mutex::default(),
             is_reuniting: Default::default(),
@@ -172,7 +172,7 @@ impl Copies {
 
     /// Returns whether replicas contain sessions and not only wills, going by this node's settings.
     fn have_sessions(&self) -> bool {
-        self.own.lock().scope != Some(CopyScope::Wills)
+        self.own.lock().scope != Some(ReplicaScope::Wills)
     }
 
     fn settlement(&self) -> Settlement {
@@ -185,10 +185,10 @@ impl Copies {
     }
 
     /// Handles a message of this node's keeper, or of a node whose keeper this one is.
-    pub(super) fn handle_message(&self, from: &IncarnationId, message: CopyMessage<'_>) {
+    pub(super) fn handle_message(&self, from: &IncarnationId, message: ReplicaMessage<'_>) {
         match message {
-            CopyMessage::Piece(piece) => self.handle_piece(from, piece),
-            CopyMessage::Ack(series, pieces, lacks) => self.handle_ack(series, pieces, lacks),
+            ReplicaMessage::Piece(piece) => self.handle_piece(from, piece),
+            ReplicaMessage::Ack(series, pieces, lacks) => self.handle_ack(series, pieces, lacks),
         }
     }
 
@@ -197,7 +197,7 @@ impl Copies {
         let now = clock::now();
         match message {
             CustodyMessage::Refused(series) => self.handle_refused(series),
-            CustodyMessage::Complete(series) => self.context.members.note_copied(from, series),
+            CustodyMessage::Complete(series) => self.context.members.note_replicated(from, series),
             CustodyMessage::AskReturned => self.tell_returned(from),
             CustodyMessage::Ask(number, question) => self.handle_question(from, number, question),
             CustodyMessage::Held(number, held) => self.questions.handle_answer(number, from, held),
@@ -205,7 +205,7 @@ impl Copies {
                 self.sets.with_replication(now, |it| it.node.handle_settled(from, now))
             }
             CustodyMessage::Taken(notice) => self.context.tell(from, &self.handle_taken(notice)),
-            CustodyMessage::TakenAck(copy, wills, is_whole) => self.handle_told(copy, &wills, is_whole),
+            CustodyMessage::TakenAck(replica, wills, is_whole) => self.handle_told(replica, &wills, is_whole),
             CustodyMessage::WillPublished(client, claim) => self.context.host.end_will(&client, claim),
             CustodyMessage::WantBlock(name) => self.serve_block(from, name),
             CustodyMessage::BlockLater(name) => self.handle_block_later(from, name),
@@ -227,7 +227,7 @@ impl Copies {
             CustodyMessage::LostClaims(claims) => {
                 _ = lost_sessions::announce_replaced(&self.context, &claims)
             }
-            CustodyMessage::Evidence(of, evidence) => self.gaps.note_copy(of, evidence),
+            CustodyMessage::Evidence(of, evidence) => self.gaps.note_replica(of, evidence),
             CustodyMessage::StartEnded(start, evidence) => self.gaps.note(start, evidence),
             CustodyMessage::SessionsLost(of) => {
                 let mut lost = self.sets.starts_of(&of);

@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use rumormq_gossip::IncarnationId;
 
-use super::Copies;
+use super::Replicas;
 use super::questions::Asker;
 use crate::cluster::sets::SESSIONS;
 use crate::cluster::wakeups;
@@ -15,25 +15,25 @@ use crate::machine::clock;
 
 /// Watches for suspensions of this process, until the node stops. This is a separate task, because the periodic work
 /// may be blocked by a large merge.
-pub(in crate::cluster) async fn watch_pulse(copies: Arc<Copies>) {
-    let (mut pulse, mut activity) = (Pulse::default(), copies.context.activity.watch());
+pub(in crate::cluster) async fn watch_pulse(replicas: Arc<Replicas>) {
+    let (mut pulse, mut activity) = (Pulse::default(), replicas.context.activity.watch());
     loop {
-        let peers = copies.context.reachable().into_iter().map(|peer| peer.name).collect();
+        let peers = replicas.context.reachable().into_iter().map(|peer| peer.name).collect();
         let last_beat = pulse.last_beat();
         if let Some(waking) = pulse.handle_beat(peers, clock::now()) {
-            let is_informed = copies.wake(waking).await;
-            copies.context.note_standstill(last_beat.map(clock::since).unwrap_or_default(), is_informed);
+            let is_informed = replicas.wake(waking).await;
+            replicas.context.note_standstill(last_beat.map(clock::since).unwrap_or_default(), is_informed);
             pulse = Pulse::default();
             continue;
         }
-        copies.context.trust_input_until(pulse.trusted_until());
-        copies.context.host.handle_caught_up();
+        replicas.context.trust_input_until(pulse.trusted_until());
+        replicas.context.host.handle_caught_up();
         // A busy node checks more often, because its timers may be late, and that must not look like a suspension.
         activity.pause(wakeups::ROUND, wakeups::SLOW_ROUND).await;
     }
 }
 
-impl Copies {
+impl Replicas {
     /// Waits, after a suspension, until this node has its peers' latest session claims. Returns whether they have come
     /// in time.
     async fn wake(&self, mut waking: Waking) -> bool {
@@ -47,8 +47,8 @@ impl Copies {
             asker.next_round().await;
             waking.handle_round(asker.ask(&self.context.reachable(), &CustodyQuestion::Claims).await);
         }
-        for copy in self.context.host.copies().iter().filter(|it| waking.misses(&it.head.of.name)) {
-            self.context.host.note_unfollowed(copy.id);
+        for replica in self.context.host.replicas().iter().filter(|it| waking.misses(&it.head.of.name)) {
+            self.context.host.note_unfollowed(replica.id);
         }
         tracing::info!(waited = ?clock::since(began), "the process has stood still, and has asked its peers before it reads from clients again");
         tracing::trace!(target: "rumormq::custody", machine = "pulse", state = "woken");

@@ -5,16 +5,16 @@ use std::collections::BTreeMap;
 use parking_lot::Mutex;
 use rumormq_gossip::IncarnationId;
 
-use super::Copies;
+use super::Replicas;
 use crate::cluster::context::SESSION_MAX;
-use crate::cluster::wire::custody::{CopyMessage, CustodyMessage, Piece};
+use crate::cluster::wire::custody::{CustodyMessage, Piece, ReplicaMessage};
 
 /// The progress of the replicas that nodes send here.
 #[derive(Default)]
-pub(super) struct IncomingCopies(Mutex<BTreeMap<IncarnationId, IncomingCopy>>);
+pub(super) struct IncomingReplicas(Mutex<BTreeMap<IncarnationId, IncomingReplica>>);
 
 #[derive(Debug, Default)]
-struct IncomingCopy {
+struct IncomingReplica {
     series: u64,
     /// The number of pieces that have arrived.
     pieces: u64,
@@ -24,55 +24,55 @@ struct IncomingCopy {
     is_refused: bool,
 }
 
-impl IncomingCopies {
+impl IncomingReplicas {
     /// Forgets the progress of the nodes that `stays` does not accept.
     pub fn retain(&self, stays: impl Fn(&IncarnationId) -> bool) {
         self.0.lock().retain(|from, _| stays(from));
     }
 }
 
-impl Copies {
+impl Replicas {
     /// Handles a piece of a replica from its node.
     pub(super) fn handle_piece(
         &self,
         from: &IncarnationId,
         Piece { series, number, bytes, is_last }: Piece<'_>,
     ) {
-        let mut copies = self.incoming.0.lock();
-        let copy = copies.entry(from.clone()).or_default();
-        if series > copy.series {
-            *copy = IncomingCopy { series, is_refused: number > 0, ..IncomingCopy::default() };
+        let mut replicas = self.incoming.0.lock();
+        let replica = replicas.entry(from.clone()).or_default();
+        if series > replica.series {
+            *replica = IncomingReplica { series, is_refused: number > 0, ..IncomingReplica::default() };
         }
-        if series < copy.series {
+        if series < replica.series {
             return;
         }
         // A stopping keeper refuses further pieces, because all that it has confirmed must be in its own last save.
-        copy.is_refused |= self.is_stopping() || copy.batch.len() + bytes.len() > SESSION_MAX;
-        if number == copy.pieces && !copy.is_refused {
-            copy.pieces += 1;
-            copy.batch.extend_from_slice(bytes);
+        replica.is_refused |= self.is_stopping() || replica.batch.len() + bytes.len() > SESSION_MAX;
+        if number == replica.pieces && !replica.is_refused {
+            replica.pieces += 1;
+            replica.batch.extend_from_slice(bytes);
             if is_last {
-                let taken = self.context.host.take_copy(
+                let taken = self.context.host.take_replica(
                     from,
                     series,
-                    copy.batches == 0,
-                    &std::mem::take(&mut copy.batch),
+                    replica.batches == 0,
+                    &std::mem::take(&mut replica.batch),
                 );
                 if taken.is_err() {
                     tracing::warn!(node = %from, "the replica of this node's sessions cannot be decoded and is ignored: upgrade all nodes to one version");
                 }
-                (copy.batches, copy.is_refused) = (copy.batches + 1, taken != Ok(true));
+                (replica.batches, replica.is_refused) = (replica.batches + 1, taken != Ok(true));
             }
         }
-        let (pieces, is_refused) = (copy.pieces, copy.is_refused);
-        copy.batch.truncate(if is_refused { 0 } else { usize::MAX });
-        drop(copies);
+        let (pieces, is_refused) = (replica.pieces, replica.is_refused);
+        replica.batch.truncate(if is_refused { 0 } else { usize::MAX });
+        drop(replicas);
         match is_refused {
             true => self.context.tell(from, &CustodyMessage::Refused(series)),
             // Acknowledges only the pieces that arrived without a gap. If one was lost, the sender repeats the batch.
             false => self.context.send_once(
                 from,
-                &CopyMessage::Ack(series, pieces, self.context.host.lacks_blocks(from, series)),
+                &ReplicaMessage::Ack(series, pieces, self.context.host.lacks_blocks(from, series)),
             ),
         }
     }

@@ -9,13 +9,13 @@ use rumormq_gossip::{IncarnationId, Stamp};
 use super::MalformedSession;
 use crate::cluster::activity::Activity;
 use crate::cluster::wire::custody::PublishedWill;
-use crate::custody::{CopyHead, CopyId, KeptCopy, Outdated, StreamPosition};
+use crate::custody::{KeptCopy, Outdated, ReplicaHead, ReplicaId, StreamPosition};
 
 /// Describes a client's session that is in a replica on this node.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Copied {
     /// The replica that has the session.
-    pub copy: CopyId,
+    pub replica: ReplicaId,
     /// The replica's own node, followed by the keepers that have passed it on. See [`KeptCopy::nodes`].
     pub nodes: Vec<IncarnationId>,
     /// The claim with which the replica's node had the session.
@@ -27,12 +27,12 @@ pub struct Copied {
 }
 
 /// The contents of the replicas on this node, and this node's own stored state.
-pub trait CopyHost {
+pub trait ReplicaHost {
     /// Stores a batch of a node's changes. The first batch of a series begins a replica.
     ///
     /// # Errors
     /// The changes are malformed. `Ok(false)` says that the replica is not intact any more.
-    fn take_copy(
+    fn take_replica(
         &self,
         of: &IncarnationId,
         series: u64,
@@ -46,26 +46,26 @@ pub trait CopyHost {
 
     /// Returns all replicas on this node. A replica that another keeper has passed on follows that keeper's own
     /// replica.
-    fn copies(&self) -> Vec<KeptCopy>;
+    fn replicas(&self) -> Vec<KeptCopy>;
 
     /// Applies `change` to the metadata of a replica.
-    fn change_copy(&self, copy: CopyId, change: fn(&mut CopyHead));
+    fn change_replica(&self, replica: ReplicaId, change: fn(&mut ReplicaHead));
 
     /// Notes that a replica's node has fallen silent while this process was suspended, so the replica may lack its last
     /// changes.
-    fn note_unfollowed(&self, copy: CopyId);
+    fn note_unfollowed(&self, replica: ReplicaId);
 
     /// Notes whether the node of a replica is silent. See [`KeptCopy::has_followed`].
-    fn note_silent(&self, copy: CopyId, is_silent: bool);
+    fn note_silent(&self, replica: ReplicaId, is_silent: bool);
 
     /// Sets whether a replica is a part of the state that this node's own keeper gets.
-    fn pass_on(&self, copy: CopyId, is_passed_on: bool);
+    fn pass_on(&self, replica: ReplicaId, is_passed_on: bool);
 
     /// Returns the replicas that have a session of this client. It takes no lock but that of the replicas.
-    fn copied(&self, client: &str) -> Vec<Copied>;
+    fn replicated(&self, client: &str) -> Vec<Copied>;
 
     /// Returns at most `max` clients whose sessions a replica has.
-    fn copied_clients(&self, copy: CopyId, max: usize) -> Vec<Box<str>>;
+    fn replicated_clients(&self, replica: ReplicaId, max: usize) -> Vec<Box<str>>;
 
     /// Continues a client's session here with this claim, as if its node had handed it over, or merges it into the
     /// session here. Returns `false` if it stays in the replica, because the session here is on its way to another
@@ -73,16 +73,16 @@ pub trait CopyHost {
     ///
     /// # Errors
     /// The session cannot be read. It is dropped from the replica.
-    fn revive(&self, copied: &Copied, claim: Stamp, client: &str) -> Result<bool, MalformedSession>;
+    fn revive(&self, replicated: &Copied, claim: Stamp, client: &str) -> Result<bool, MalformedSession>;
 
     /// Returns how far the sessions of a replica were in the streams of other nodes.
-    fn copied_positions(&self, copy: CopyId) -> BTreeMap<IncarnationId, StreamPosition>;
+    fn replicated_positions(&self, replica: ReplicaId) -> BTreeMap<IncarnationId, StreamPosition>;
     /// Drops a client's session from a replica.
-    fn forget_copied(&self, copy: CopyId, client: &str);
+    fn forget_replicated(&self, replica: ReplicaId, client: &str);
 
     /// Returns which state on a restarted node's disk is outdated by a replica. `last` is the incarnation and the
     /// number of the last batch on that disk.
-    fn outdates(&self, copy: CopyId, last: Option<&(IncarnationId, u64)>) -> Option<Outdated>;
+    fn outdates(&self, replica: ReplicaId, last: Option<&(IncarnationId, u64)>) -> Option<Outdated>;
 
     /// Ends the sessions that this node has restored from its disk, except those for which the client, or another
     /// node's version of the session, has turned up.
@@ -90,31 +90,31 @@ pub trait CopyHost {
 
     /// Excludes from a takeover the replica's sessions that have not changed after `batch`, unless any session has
     /// ended since.
-    fn skip_unchanged(&self, copy: CopyId, batch: u64);
+    fn skip_unchanged(&self, replica: ReplicaId, batch: u64);
 
     /// Publishes a replica's wills that have no session and a delay of at most `after`, unless their clients have
     /// reconnected. Returns the shortest delay among the remaining wills.
-    fn publish_wills(&self, copy: CopyId, after: Duration) -> Option<Duration>;
+    fn publish_wills(&self, replica: ReplicaId, after: Duration) -> Option<Duration>;
 
     /// Returns at most `max` published wills of which the replica's node does not know.
-    fn published_wills(&self, copy: CopyId, max: usize) -> Vec<PublishedWill>;
+    fn published_wills(&self, replica: ReplicaId, max: usize) -> Vec<PublishedWill>;
 
     /// Notes that the replica's node knows of these published wills.
-    fn forget_published(&self, copy: CopyId, numbers: &[u64]);
+    fn forget_published(&self, replica: ReplicaId, numbers: &[u64]);
 
     /// Takes over the undelivered forwards in a replica, to deliver them in place of the replica's node.
-    fn inherit_streams(&self, copy: CopyId);
+    fn inherit_streams(&self, replica: ReplicaId);
 
     /// Takes over all of a replica but its sessions and wills: delayed messages, messages for shared subscriptions,
     /// streams, and the replicas that came with it.
-    fn take_rest(&self, copy: CopyId);
+    fn take_rest(&self, replica: ReplicaId);
 
     /// Drops the contents of a replica, and the replicas that were passed on with it. What the replica's node has yet
     /// to be told, such as published wills, is kept.
-    fn retire_copy(&self, copy: CopyId);
+    fn retire_replica(&self, replica: ReplicaId);
 
     /// Drops a replica entirely, and the replicas that were passed on with it.
-    fn forget_copy(&self, copy: CopyId);
+    fn forget_replica(&self, replica: ReplicaId);
 
     /// Returns the last batch that this node's disk had of each of its earlier incarnations.
     fn restored_batches(&self) -> Vec<(IncarnationId, u64)>;
@@ -129,11 +129,11 @@ pub trait CopyHost {
     /// [`late_wills`](crate::cluster::handover).
     fn end_will(&self, client: &str, claim: Stamp);
 
-    /// Like [`CopyHost::end_will`], for all connections up to this claim whose wills have at most this delay. Those with persistent
+    /// Like [`ReplicaHost::end_will`], for all connections up to this claim whose wills have at most this delay. Those with persistent
     /// sessions count only with `of_persistent`.
     fn end_wills(&self, claim: Stamp, delay: Duration, of_persistent: bool);
 
-    /// Like [`CopyHost::end_will`], for each connection whose will has since become the retained message of its topic.
+    /// Like [`ReplicaHost::end_will`], for each connection whose will has since become the retained message of its topic.
     fn end_retained_wills(&self, now: std::time::Instant);
 
     /// Drops the wills without a session that this node has found on its disk, because another node publishes them.

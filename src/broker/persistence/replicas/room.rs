@@ -8,7 +8,7 @@ use std::collections::{BTreeMap, BinaryHeap, VecDeque};
 
 use rumormq_gossip::{IncarnationId, NodeName};
 
-use super::copy::{CopiedState, is_of_history};
+use super::replica::{ReplicatedState, is_of_history};
 use super::runs::backlog_of;
 use crate::broker::persistence::Storage;
 use crate::store::Key;
@@ -29,7 +29,7 @@ pub struct DeclinedBacklog {
 }
 
 /// The size of the history records in one replica.
-pub struct CopiedRecords {
+pub struct ReplicatedRecords {
     /// The node whose state the replica holds.
     pub of: IncarnationId,
     /// The bytes of history records that this keeper stores.
@@ -61,18 +61,18 @@ impl Storage {
     }
 
     /// Returns the bytes that the records of histories take in each replica.
-    pub(in crate::broker) fn copied_records(&self) -> Vec<CopiedRecords> {
-        let of_copy = |copy: &mut CopiedState| {
-            let here = copy.cost_of_records();
-            let declined: usize = copy
+    pub(in crate::broker) fn replicated_records(&self) -> Vec<ReplicatedRecords> {
+        let of_copy = |replica: &mut ReplicatedState| {
+            let here = replica.cost_of_records();
+            let declined: usize = replica
                 .runs
                 .declined()
                 .filter(|(key, _)| is_of_history(key))
                 .map(|(_, run)| run.block_bytes())
                 .sum();
-            CopiedRecords { of: copy.head.of.clone(), here, all: here + declined }
+            ReplicatedRecords { of: replica.head.of.clone(), here, all: here + declined }
         };
-        self.copies.lock().all_mut().map(of_copy).collect()
+        self.replicas.lock().all_mut().map(of_copy).collect()
     }
 
     /// Frees about `bytes` by dropping replicated message bodies whose keys `may_go` accepts, but leaves about
@@ -84,13 +84,16 @@ impl Storage {
         answers: impl Fn(&IncarnationId) -> bool,
         may_go: fn(&[u8]) -> bool,
     ) -> usize {
-        let mut copies = self.copies.lock().list();
-        copies.retain(|copy| copy.nodes.last().is_some_and(&answers));
-        let mut kept = self.copies.lock();
+        let mut replicas = self.replicas.lock().list();
+        replicas.retain(|replica| replica.nodes.last().is_some_and(&answers));
+        let mut kept = self.replicas.lock();
         let mut backlogs: BTreeMap<_, VecDeque<(Key, usize)>> = BTreeMap::new();
-        for id in copies.iter().map(|copy| copy.id) {
-            for (key, cost) in
-                kept.get(id).into_iter().flat_map(|copy| copy.costs_of_runs()).filter(|it| may_go(&it.0))
+        for id in replicas.iter().map(|replica| replica.id) {
+            for (key, cost) in kept
+                .get(id)
+                .into_iter()
+                .flat_map(|replica| replica.costs_of_runs())
+                .filter(|it| may_go(&it.0))
             {
                 backlogs.entry((id, Key::from(backlog_of(&key)))).or_default().push_back((key, cost));
             }
@@ -101,11 +104,11 @@ impl Storage {
         let wanted = bytes.min(largest.iter().map(|it| it.0).sum::<usize>().saturating_sub(reserve));
         let mut freed = 0;
         while let Some((size, name, mut runs)) = largest.pop().filter(|_| freed < wanted) {
-            let Some(((key, cost), copy)) = runs.pop_front().zip(kept.get_mut(name.0)) else { continue };
-            if copy.runs.declined().next().is_none() {
-                tracing::warn!(node = %copy.head.of, "there is no room for a replica of this node's largest backlogs, which `rumormq status` names: raise backlog_disk or backlog_memory");
+            let Some(((key, cost), replica)) = runs.pop_front().zip(kept.get_mut(name.0)) else { continue };
+            if replica.runs.declined().next().is_none() {
+                tracing::warn!(node = %replica.head.of, "there is no room for a replica of this node's largest backlogs, which `rumormq status` names: raise backlog_disk or backlog_memory");
             }
-            copy.decline(&key);
+            replica.decline(&key);
             freed += cost;
             largest.push((size - cost, name, runs));
         }
@@ -114,10 +117,10 @@ impl Storage {
 
     /// Fetches message bodies that replicas have left out for lack of space, as far as they fit into `room` bytes.
     pub(in crate::broker) fn accept_blocks(&self, room: usize) {
-        let mut kept = self.copies.lock();
+        let mut kept = self.replicas.lock();
         // Wait until earlier fetches have ended, because blocks count against the budget only when they have arrived.
-        if !kept.all_mut().any(|copy| copy.runs.lacks_blocks()) {
-            kept.all_mut().fold(room, |room, copy| copy.runs.accept_within(room));
+        if !kept.all_mut().any(|replica| replica.runs.lacks_blocks()) {
+            kept.all_mut().fold(room, |room, replica| replica.runs.accept_within(room));
         }
     }
 
@@ -125,14 +128,15 @@ impl Storage {
     /// messages, most first.
     pub fn declined_backlogs(&self) -> Vec<DeclinedBacklog> {
         let mut all = Vec::new();
-        for copy in self.copies.lock().all_mut() {
+        for replica in self.replicas.lock().all_mut() {
             let mut counts: BTreeMap<&[u8], u64> = BTreeMap::new();
-            copy.runs
+            replica
+                .runs
                 .declined()
                 .for_each(|(key, run)| *counts.entry(backlog_of(key)).or_default() += run.count() as u64);
             all.extend(counts.into_iter().map(|(name, messages)| DeclinedBacklog {
-                node: copy.head.of.name.clone(),
-                receiver: copy.receiver_of(name),
+                node: replica.head.of.name.clone(),
+                receiver: replica.receiver_of(name),
                 messages,
             }));
         }

@@ -6,27 +6,27 @@ use std::sync::Arc;
 use rumormq_gossip::NodeName;
 
 use super::questions::Asker;
-use super::{Copies, lost_sessions};
+use super::{Replicas, lost_sessions};
 use crate::cluster::wire::custody::CustodyQuestion;
 use crate::custody::{Forgotten, NeededBlocks, Pace, Stopping, Takeover};
 use crate::machine::clock;
 
-impl Copies {
+impl Replicas {
     /// Checks, while this keeper stops, whether the nodes whose replicas it holds still answer. A node that answers
     /// goes on without this keeper, because the question follows the announcement of the stop. A node that does not had
     /// failed unnoticed before, so its replica is not outdated.
-    pub(super) async fn probe_copied_nodes(self: Arc<Self>) {
+    pub(super) async fn probe_replicated_nodes(self: Arc<Self>) {
         let (context, mut asker) = (&self.context, Asker::new(&self, Pace::PROMPT));
-        let mut copies = context.host.copies();
-        copies.retain(|copy| copy.head.parent.is_none() && context.is_reachable(&copy.head.of));
-        while !copies.is_empty() {
+        let mut replicas = context.host.replicas();
+        replicas.retain(|replica| replica.head.parent.is_none() && context.is_reachable(&replica.head.of));
+        while !replicas.is_empty() {
             asker.next_round().await;
-            let nodes = Vec::from_iter(copies.iter().map(|copy| copy.head.of.clone()));
+            let nodes = Vec::from_iter(replicas.iter().map(|replica| replica.head.of.clone()));
             let answers = asker.ask::<NeededBlocks>(&nodes, &CustodyQuestion::Blocks(Vec::new())).await;
-            copies.retain(|copy| {
-                let has_answered = answers.others.contains_key(&copy.head.of);
-                if has_answered || !context.answers(&copy.head.of) {
-                    context.host.note_silent(copy.id, !has_answered);
+            replicas.retain(|replica| {
+                let has_answered = answers.others.contains_key(&replica.head.of);
+                if has_answered || !context.answers(&replica.head.of) {
+                    context.host.note_silent(replica.id, !has_answered);
                 }
                 !has_answered
             });
@@ -79,26 +79,26 @@ impl Copies {
             let answers = asker.ask_all(&CustodyQuestion::TakeOver(name.clone())).await;
             takeover.handle_round(&answers, &self.origins_in(&answers), &self.possible_keepers(name));
         }
-        self.announce_forgotten(name, takeover.had_copy() && self.have_sessions());
+        self.announce_forgotten(name, takeover.had_replica() && self.have_sessions());
         asker.ask_all::<Forgotten>(&CustodyQuestion::Forget(name.clone())).await;
         while self.sets.node().withdraws(name) {
             asker.next_round().await;
         }
     }
 
-    /// Reports what is lost with a forgotten member. `had_copy` says whether a keeper has just taken over its sessions.
-    fn announce_forgotten(&self, name: &NodeName, had_copy: bool) {
-        let Copies { context, sets, .. } = self;
+    /// Reports what is lost with a forgotten member. `had_replica` says whether a keeper has just taken over its sessions.
+    fn announce_forgotten(&self, name: &NodeName, had_replica: bool) {
+        let Replicas { context, sets, .. } = self;
         let starts = sets.starts_of(name);
         // A keeper that was unreachable for a time lacks the newest sessions. It has claimed all others by now, so the
         // lost ones are known once this node has converged.
-        let is_known = !had_copy || sets.node().converged();
+        let is_known = !had_replica || sets.node().converged();
         let is_any_lost = is_known && lost_sessions::announce(context, sets, &starts);
         // With a replica, its sessions may still reach their new owners and read the messages kept for them, so these
         // are not lost.
-        if !had_copy {
+        if !had_replica {
             let is_any_replaced = lost_sessions::tell_owners(context, sets, &starts);
-            let is_unknown = starts.is_empty() && !self.gaps.knows_copy_of(name);
+            let is_unknown = starts.is_empty() && !self.gaps.knows_replica_of(name);
             if is_any_lost || is_any_replaced || is_unknown {
                 lost_sessions::tell_origins(context, sets, &self.streams, name);
             }

@@ -3,13 +3,13 @@
 //! For example, node A queues a message on `cmd/7` for the offline client `pump-7`, and sends that change to its keeper
 //! B. If A is lost, B continues the session from its replica of A.
 //!
-//! A node sends its keeper what it would write to a disk. The keeper holds these entries unchanged in memory (`copy`)
+//! A node sends its keeper what it would write to a disk. The keeper holds these entries unchanged in memory (`replica`)
 //! and on its own disk (`kept`), and does not use them while the node is reachable. Blocks of paged-out message bodies
 //! are only on the disk. `takeover` continues a lost node's work. A keeper that lacks `room` declines the blocks of
 //! some `runs`.
 
-mod copy;
 mod kept;
+mod replica;
 mod room;
 mod runs;
 mod takeover;
@@ -27,10 +27,10 @@ use super::sessions::{MESSAGES, PROGRESS, QUEUED, RUNS, SESSIONS};
 use super::shares::{SHARED_RUNS, SHARES};
 use super::wills::{SavedWill, WILLS};
 use crate::broker::record::SessionHead;
-use crate::cluster::copies::CopyScope;
+use crate::cluster::replicas::ReplicaScope;
 use crate::store::{Changes, Table};
-pub(in crate::broker) use kept::CopiedStates;
 pub use kept::Kept;
+pub(in crate::broker) use kept::ReplicatedStates;
 
 /// The table of the replicas on this node. A key is the replica's number, the index of a table in [`TABLES`], and a key
 /// in that table. The replica's number alone is the key of its metadata.
@@ -40,7 +40,7 @@ const KEPT: Table = Table("kept");
 const PUBLISHED: Table = Table("published");
 /// A table that exists only in batches sent to the keeper: new blocks of message bodies, by name.
 const BLOCKS: Table = Table("blocks");
-/// The key in [`BATCHES`] that marks a replica that has only wills ([`CopyScope::Wills`]).
+/// The key in [`BATCHES`] that marks a replica that has only wills ([`ReplicaScope::Wills`]).
 const ONLY_WILLS: &[u8] = &[];
 /// The key in [`BATCHES`] that marks a replica whose keeper was receiving its changes until the replicated node fell
 /// silent.
@@ -80,27 +80,27 @@ struct Change<'a>(
 );
 
 /// Returns whether any of these changes is in a table that is replicated to the keeper.
-pub(super) fn are_copied(changes: &Changes) -> bool {
+pub(super) fn are_replicated(changes: &Changes) -> bool {
     TABLES.iter().any(|table| changes.has(*table))
 }
 
 /// Encodes the changes within `scope` for the keeper. Changes of the replicas that this node holds are left out.
-pub fn write_changes(changes: &Changes, scope: CopyScope) -> Vec<u8> {
+pub fn write_changes(changes: &Changes, scope: ReplicaScope) -> Vec<u8> {
     let mut bytes = Vec::new();
     for (table, key, value) in changes.iter().filter(|(table, ..)| *table != KEPT) {
         match scope {
-            CopyScope::Sessions => append(&mut bytes, table, key, value),
-            CopyScope::Wills if table == WILLS => append(&mut bytes, table, key, value),
-            CopyScope::Wills if table == BATCHES => {
+            ReplicaScope::Sessions => append(&mut bytes, table, key, value),
+            ReplicaScope::Wills if table == WILLS => append(&mut bytes, table, key, value),
+            ReplicaScope::Wills if table == BATCHES => {
                 append(&mut bytes, table, key, value);
                 append(&mut bytes, table, ONLY_WILLS, Some(&[]));
             }
             // The keeper gets only the session's will. The key stays, because sessions and wills share one range of
             // numbers.
-            CopyScope::Wills if table == SESSIONS => {
+            ReplicaScope::Wills if table == SESSIONS => {
                 append(&mut bytes, WILLS, key, value.and_then(will_of).as_deref())
             }
-            CopyScope::Wills => {}
+            ReplicaScope::Wills => {}
         }
     }
     bytes

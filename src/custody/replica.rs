@@ -8,23 +8,23 @@ use rumormq_gossip::IncarnationId;
 use serde::{Deserialize, Serialize};
 
 /// The local identifier of a replica that this node holds.
-pub type CopyId = u64;
+pub type ReplicaId = u64;
 
 /// The metadata that a keeper stores with a replica.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct CopyHead {
+pub struct ReplicaHead {
     /// The incarnation whose state the replica holds.
     pub of: IncarnationId,
     /// The serial number that the replicated node gave this replica. A newer replica has a higher number.
     pub series: u64,
     /// If another keeper has passed this replica on to this node: the replica of that keeper's own state. A passed-on
     /// replica is used only while that keeper is unreachable, too.
-    pub parent: Option<CopyId>,
+    pub parent: Option<ReplicaId>,
     /// Whether the keeper that passes this replica on has not sent all of it yet. Until then the replica is not used.
     pub is_arriving: bool,
     /// Whether the replicated node has sent all of its state.
     pub is_complete: bool,
-    pub stage: CopyStage,
+    pub stage: ReplicaStage,
     /// The number of the last delayed message that the keeper has taken over from the replica.
     pub delayed_through: u64,
     /// The backlog numbers of the shared subscriptions' messages that the keeper has taken over from the replica.
@@ -37,7 +37,7 @@ pub struct CopyHead {
 
 /// How far a keeper has taken over a replica.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-pub enum CopyStage {
+pub enum ReplicaStage {
     /// Nothing was taken over: the replica has everything that the replicated node has sent.
     Intact,
     /// The keeper has taken a session or a will out of the replica, so the replicated node cannot go on updating it.
@@ -52,9 +52,9 @@ pub enum CopyStage {
 /// A summary of a replica that this node holds as a keeper.
 #[derive(Clone, Debug)]
 pub struct KeptCopy {
-    pub id: CopyId,
+    pub id: ReplicaId,
     /// The metadata that is stored with the replica.
-    pub head: CopyHead,
+    pub head: ReplicaHead,
     /// The replicated node, followed by the keepers that have passed the replica on to this node.
     pub nodes: Vec<IncarnationId>,
     /// The number of the last batch of changes that the replica has received.
@@ -129,7 +129,7 @@ impl Accounted {
 impl KeptCopy {
     /// Returns whether the replica is neither taken over nor retired, so it may hold data that exists nowhere else.
     pub fn is_untaken(&self) -> bool {
-        self.head.stage < CopyStage::Taken
+        self.head.stage < ReplicaStage::Taken
     }
 
     /// Returns whether the keeper has published wills or taken over state that the replicated node does not know of

@@ -5,9 +5,9 @@ use std::time::{Duration, Instant};
 
 use rumormq_gossip::IncarnationId;
 
-use super::Copies;
+use super::Replicas;
 use crate::cluster::wire::custody::{CustodyMessage, TakenNotice};
-use crate::custody::{CopyId, KeptCopy, Outdated};
+use crate::custody::{KeptCopy, Outdated, ReplicaId};
 use crate::machine::clock;
 use crate::rules::SinkKeys;
 
@@ -19,78 +19,83 @@ const TAKE_TIME: Duration = Duration::from_millis(20);
 /// The most published wills that a keeper lists in one message to their node.
 const WILLS_MAX: usize = 1000;
 
-impl Copies {
+impl Replicas {
     /// Handles a node's acknowledgement that it knows of the `wills` published from its replica. `is_whole` says
     /// whether it also acknowledges the takeover of that replica.
-    pub(super) fn handle_told(&self, copy: CopyId, wills: &[u64], is_whole: bool) {
-        self.context.host.forget_published(copy, wills);
+    pub(super) fn handle_told(&self, replica: ReplicaId, wills: &[u64], is_whole: bool) {
+        self.context.host.forget_published(replica, wills);
         if is_whole {
-            self.context.host.change_copy(copy, |head| head.has_to_report = false);
+            self.context.host.change_replica(replica, |head| head.has_to_report = false);
         }
     }
 
     /// Takes over the sessions of a replica, a few at a time, and then the rest of it. Returns whether its time has run
     /// out.
-    pub(super) fn take_over(&self, copy: &KeptCopy, now: Instant) -> bool {
+    pub(super) fn take_over(&self, replica: &KeptCopy, now: Instant) -> bool {
         if self.sets.awaits_announcements(now) {
             return false;
         }
         let (host, began) = (&self.context.host, clock::now());
-        for client in host.copied_clients(copy.id, TAKE_MAX) {
+        for client in host.replicated_clients(replica.id, TAKE_MAX) {
             if clock::since(began) > TAKE_TIME {
                 return true;
             }
-            let Some(copied) = host.copied(&client).into_iter().find(|it| it.copy == copy.id) else {
+            let Some(replicated) = host.replicated(&client).into_iter().find(|it| it.replica == replica.id)
+            else {
                 continue;
             };
-            if self.sets.discards_below(&client) > copied.claim {
-                host.forget_copied(copy.id, &client);
+            if self.sets.discards_below(&client) > replicated.claim {
+                host.forget_replicated(replica.id, &client);
                 continue;
             }
             // If another node has claimed the session with this stamp or a later one, this keeper does not claim it,
             // but offers the replicated session to that node.
             let is_claimed = self.sets.session_owner(&client).is_some_and(|claim| {
-                claim.stamp > copied.claim || claim.stamp == copied.claim && claim.owner != copy.head.of
+                claim.stamp > replicated.claim
+                    || claim.stamp == replicated.claim && claim.owner != replica.head.of
             });
-            if self.context.continue_session(&copied, copied.claim, &client) {
+            if self.context.continue_session(&replicated, replicated.claim, &client) {
                 if !is_claimed {
                     let connected =
-                        host.connection(&client).map_or(copied.connected, |(connected, _)| connected);
-                    let own =
-                        host.session_claim(&client).filter(|own| own.0 < u64::MAX).unwrap_or(copied.claim);
+                        host.connection(&client).map_or(replicated.connected, |(connected, _)| connected);
+                    let own = host
+                        .session_claim(&client)
+                        .filter(|own| own.0 < u64::MAX)
+                        .unwrap_or(replicated.claim);
                     host.set_claim(
                         &client,
-                        self.sets.reclaim(&client, own.max(copied.claim), connected, now),
+                        self.sets.reclaim(&client, own.max(replicated.claim), connected, now),
                     );
                 }
-                self.handovers.offer_to_owner(&client, host.session_claim(&client).unwrap_or(copied.claim));
+                self.handovers
+                    .offer_to_owner(&client, host.session_claim(&client).unwrap_or(replicated.claim));
             }
         }
-        if host.copied_clients(copy.id, 1).is_empty() {
-            tracing::debug!(of = %copy.head.of, "the sessions in the replica are taken over");
-            self.note_taken(&copy.head.of, now);
-            host.take_rest(copy.id);
+        if host.replicated_clients(replica.id, 1).is_empty() {
+            tracing::debug!(of = %replica.head.of, "the sessions in the replica are taken over");
+            self.note_taken(&replica.head.of, now);
+            host.take_rest(replica.id);
             self.sets.review_heirs();
         }
         false
     }
 
     /// Tells the present incarnation of a replica's node what was taken from the replica.
-    pub(super) fn tell_taken(&self, to: &IncarnationId, copy: &KeptCopy, outdates: Outdated) {
+    pub(super) fn tell_taken(&self, to: &IncarnationId, replica: &KeptCopy, outdates: Outdated) {
         let notice = TakenNotice {
-            copy: copy.id,
-            of: copy.head.of.clone(),
-            wills: self.context.host.published_wills(copy.id, WILLS_MAX),
-            whole: copy.head.has_to_report.then_some((copy.head.delayed_through, outdates)),
-            positions: self.context.host.copied_positions(copy.id),
-            shares: copy.head.taken_shares.clone(),
+            replica: replica.id,
+            of: replica.head.of.clone(),
+            wills: self.context.host.published_wills(replica.id, WILLS_MAX),
+            whole: replica.head.has_to_report.then_some((replica.head.delayed_through, outdates)),
+            positions: self.context.host.replicated_positions(replica.id),
+            shares: replica.head.taken_shares.clone(),
         };
         if to.name != *self.context.name_of_node() {
             return self.context.tell(to, &CustodyMessage::Taken(notice));
         }
         let numbers: Vec<u64> = notice.wills.iter().map(|(number, ..)| *number).collect();
         self.handle_taken(notice);
-        self.handle_told(copy.id, &numbers, true);
+        self.handle_told(replica.id, &numbers, true);
     }
 
     /// Disconnects the clients whose wills any keeper has published, so that they announce themselves again.
@@ -102,7 +107,7 @@ impl Copies {
         let published = starts.iter().filter_map(|start| self.sets.wills_published(start)).max();
         let is_news = std::mem::replace(&mut *self.ended_wills.lock(), published) != published;
         if let Some((claim, delay)) = published.filter(|_| is_news) {
-            self.context.host.end_wills(claim, delay, scope != Some(super::CopyScope::Sessions));
+            self.context.host.end_wills(claim, delay, scope != Some(super::ReplicaScope::Sessions));
         }
         // After a long partition, only the retained messages may show which wills were published: the keeper has
         // dropped the replica.
@@ -118,7 +123,7 @@ impl Copies {
     /// Drops what a keeper has taken from its replica of this node. Returns the answer.
     pub(super) fn handle_taken(
         &self,
-        TakenNotice { copy, of, wills, whole, positions, shares }: TakenNotice,
+        TakenNotice { replica, of, wills, whole, positions, shares }: TakenNotice,
     ) -> CustodyMessage {
         let host = &self.context.host;
         wills.iter().for_each(|(_, client, claim)| host.end_will(client, *claim));
@@ -147,6 +152,6 @@ impl Copies {
         if let Some((_, outdated)) = whole {
             self.life.lock().handle_taken(of, if is_own { Outdated::Nothing } else { outdated });
         }
-        CustodyMessage::TakenAck(copy, wills.iter().map(|(number, ..)| *number).collect(), whole.is_some())
+        CustodyMessage::TakenAck(replica, wills.iter().map(|(number, ..)| *number).collect(), whole.is_some())
     }
 }

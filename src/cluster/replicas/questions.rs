@@ -8,7 +8,7 @@ use rumormq_gossip::IncarnationId;
 use tokio::sync::mpsc;
 use tokio::time::{sleep_until, timeout_at};
 
-use super::Copies;
+use super::Replicas;
 use crate::cluster::wakeups;
 use crate::cluster::wire::custody::{CustodyMessage, CustodyQuestion};
 use crate::cluster::wire::held::{Answer, Held};
@@ -28,7 +28,7 @@ pub(super) struct OpenQuestions(Mutex<BTreeMap<u64, mpsc::Sender<(IncarnationId,
 
 /// Sends questions to other nodes in paced rounds, and collects their answers.
 pub(super) struct Asker<'a> {
-    copies: &'a Copies,
+    replicas: &'a Replicas,
     rounds: Rounds<Held>,
 }
 
@@ -40,12 +40,12 @@ impl OpenQuestions {
 }
 
 impl<'a> Asker<'a> {
-    pub fn new(copies: &'a Copies, pace: Pace) -> Asker<'a> {
-        Asker { copies, rounds: Rounds::new(pace, clock::now()) }
+    pub fn new(replicas: &'a Replicas, pace: Pace) -> Asker<'a> {
+        Asker { replicas, rounds: Rounds::new(pace, clock::now()) }
     }
 
     fn poll_pause(&mut self) -> Option<std::time::Instant> {
-        self.rounds.congestion_pause = self.copies.context.congestion_pause();
+        self.rounds.congestion_pause = self.replicas.context.congestion_pause();
         self.rounds.poll_pause(clock::now())
     }
 
@@ -72,7 +72,7 @@ impl<'a> Asker<'a> {
 
     /// Asks all nodes that can be reached, and this one.
     pub async fn ask_all<A: Answer>(&mut self, question: &CustodyQuestion) -> Answers<A> {
-        self.ask_with_own(&self.copies.context.reachable(), question).await
+        self.ask_with_own(&self.replicas.context.reachable(), question).await
     }
 
     /// Asks `nodes` the question, then answers it on this node, too. Returns all answers.
@@ -83,7 +83,7 @@ impl<'a> Asker<'a> {
     ) -> Answers<A> {
         let answers = self.ask(nodes, question).await;
         Answers {
-            own: Some(A::read(self.copies.answer(&self.copies.context.me(), question).await)),
+            own: Some(A::read(self.replicas.answer(&self.replicas.context.me(), question).await)),
             ..answers
         }
     }
@@ -94,7 +94,7 @@ impl<'a> Asker<'a> {
         nodes: &[IncarnationId],
         question: &CustodyQuestion,
     ) -> Answers<A> {
-        let Copies { context, questions, .. } = self.copies;
+        let Replicas { context, questions, .. } = self.replicas;
         let (number, (sender, mut arrivals)) =
             (context.number(), mpsc::channel(REPEATS_MAX * nodes.len().max(1)));
         let send = |to: &IncarnationId| context.tell(to, &CustodyMessage::Ask(number, question.clone()));
@@ -125,7 +125,7 @@ impl<'a> Asker<'a> {
     }
 }
 
-impl Copies {
+impl Replicas {
     /// Returns the origin numbers (as in publish IDs) of this node and of the nodes that a round has asked.
     pub(super) fn origins_in<A>(&self, answers: &Answers<A>) -> BTreeSet<u64> {
         answers.asked.iter().chain([&self.context.me()]).map(origin_of).collect_set()

@@ -8,7 +8,7 @@ use std::time::Instant;
 use rumormq_gossip::{Incarnation, IncarnationId, NodeName};
 
 use super::questions::Asker;
-use super::{Copies, lost_sessions};
+use super::{Replicas, lost_sessions};
 use crate::cluster::wire::custody::{CustodyMessage, CustodyQuestion};
 use crate::cluster::wire::{AWAITED, LAST_FOUND, RESUMED, RETURNING, origin_of};
 use crate::custody::DiskEnd;
@@ -21,7 +21,7 @@ use crate::topic::TopicFilter;
 /// The most names that this node gossips of keepers that it waits for.
 const ANNOUNCED_MAX: usize = 4;
 
-impl Copies {
+impl Replicas {
     /// Notes that the node has found its sessions on its disk. Call this before the node communicates with others.
     pub fn note_restored(&self) {
         self.note(Life::handle_restored);
@@ -52,7 +52,7 @@ impl Copies {
         self.review_life(clock::now());
     }
 
-    /// Returns whether [`Copies::review_life`] may have work even if the topology stays as it is.
+    /// Returns whether [`Replicas::review_life`] may have work even if the topology stays as it is.
     pub(in crate::cluster) fn has_life_to_review(&self) -> bool {
         self.context.phase() < Phase::Serving
             || self.age.founded().is_none()
@@ -81,7 +81,7 @@ impl Copies {
     /// Notes that the node stops or leaves.
     pub fn note_stopping(self: &Arc<Self>) {
         self.note(Life::handle_stop);
-        self.transport.spawn(self.clone().probe_copied_nodes());
+        self.transport.spawn(self.clone().probe_replicated_nodes());
     }
 
     /// Returns whether sessions of this node's earlier incarnations may be only on a node that is unreachable.
@@ -158,7 +158,7 @@ impl Copies {
         self.context.show_phase(self.life.lock().phase());
     }
 
-    /// Like [`Copies::advance`], but does nothing while another task carries out lifecycle steps. The caller must try
+    /// Like [`Replicas::advance`], but does nothing while another task carries out lifecycle steps. The caller must try
     /// again.
     fn poll(&self, change: impl FnOnce(&mut Life) -> Vec<LifeStep>) {
         if !self.life_steps.is_locked() {
@@ -175,7 +175,7 @@ impl Copies {
     }
 
     fn carry_out(&self, step: LifeStep, now: Instant) {
-        let Copies { context, sets, streams, transport, .. } = self;
+        let Replicas { context, sets, streams, transport, .. } = self;
         match step {
             LifeStep::AwaitKeepers(names, begins) => {
                 let text = Vec::from_iter(names.iter().take(ANNOUNCED_MAX).map(NodeName::as_str)).join(" ");
@@ -210,7 +210,7 @@ impl Copies {
                     sets.unroute_earlier_starts();
                 }
             }
-            LifeStep::WarnOfCopies => tracing::warn!(
+            LifeStep::WarnOfReplicas => tracing::warn!(
                 "clients are let in before all sessions have a replica again: check that session_copies is 2 on all nodes before you stop another one"
             ),
             LifeStep::KeepForUnknown => {
@@ -226,7 +226,7 @@ impl Copies {
     /// Reports the sessions of this node's earlier incarnations that no disk and no keeper has brought back. A peer is
     /// asked to do that if possible, because WAN links never send a site its own claims.
     fn announce_lost_sessions(&self, found: Accounted, has_earlier_start: bool) {
-        let (me, Copies { context, sets, transport, .. }) = (self.context.me(), self);
+        let (me, Replicas { context, sets, transport, .. }) = (self.context.me(), self);
         self.report_own_starts();
         if !has_earlier_start {
             let last = found.taken.iter().chain(&found.stored).map(|start| start.incarnation.0).max();
@@ -248,7 +248,7 @@ impl Copies {
     }
 
     fn outlook(&self, answers: &Answers<ReturnAnswer>, now: Instant) -> Outlook {
-        let Copies { context, sets, .. } = self;
+        let Replicas { context, sets, .. } = self;
         let (reachable, me) = (context.reachable(), context.me());
         let incarnation_ids: Vec<IncarnationId> = sets.node().replicas().cloned().collect();
         // Includes the keepers that the answers name, because gossip may not have listed them as members yet.
@@ -256,14 +256,14 @@ impl Copies {
         absent.retain(|name| *name != me.name && !self.transport.has_forgotten(name));
         absent.extend(sets.member_names(now));
         absent.retain(|name| !sets.has_left(name) && reachable.iter().all(|it| it.name != *name));
-        let gets_copies = |name: &NodeName| context.site().copies_across || !context.is_far(name);
+        let gets_replicas = |name: &NodeName| context.site().copies_across || !context.is_far(name);
         let is_stranded = |id: &str| sets.owner_elsewhere(id).is_some_and(|it| !context.answers(&it.owner));
         let away = incarnation_ids.iter().filter(|it| **it != me && !reachable.contains(it));
         Outlook {
             reached: reachable.len(),
             origins: (self.origins_in(answers), away.map(origin_of).collect()),
             members: incarnation_ids.into_iter().map(|it| it.name).collect(),
-            absent: absent.iter().map(|name| (name.clone(), gets_copies(name))).collect(),
+            absent: absent.iter().map(|name| (name.clone(), gets_replicas(name))).collect(),
             has_moves: self.handovers.has_moves(),
             has_stranded: self.handovers.departing().iter().any(|id| is_stranded(id)),
             owes_forwards: reachable
@@ -273,37 +273,37 @@ impl Copies {
                 .iter()
                 .any(|of| sets.is_unknown(&of.name) && !sets.knows_routes_of(&of.name, now)),
             stored: self.disk_state().batches.into_iter().map(|(start, _)| start).max(),
-            copies_sessions: self.have_sessions(),
+            replicates_sessions: self.have_sessions(),
         }
     }
 }
 
 /// Asks the other nodes in rounds what they have or need of this node's earlier incarnations. Runs until the node
 /// stops.
-async fn run(copies: Arc<Copies>) {
-    let mut asker = Asker::new(&copies, Pace::PROMPT);
+async fn run(replicas: Arc<Replicas>) {
+    let mut asker = Asker::new(&replicas, Pace::PROMPT);
     loop {
         asker.next_round().await;
-        if !copies.life.lock().poll_round() {
-            copies.has_rounds.notified().await;
-            asker = Asker::new(&copies, Pace::PROMPT);
+        if !replicas.life.lock().poll_round() {
+            replicas.has_rounds.notified().await;
+            asker = Asker::new(&replicas, Pace::PROMPT);
             continue;
         }
-        let joins_late = copies.age.has_to_ask();
+        let joins_late = replicas.age.has_to_ask();
         let mut answers =
-            asker.ask_all::<ReturnAnswer>(&CustodyQuestion::Returned(copies.disk_state())).await;
+            asker.ask_all::<ReturnAnswer>(&CustodyQuestion::Returned(replicas.disk_state())).await;
         let now = clock::now();
         // Replicas stay within their site, so this node does not wait for those of other sites to become complete.
-        answers.others.iter_mut().for_each(|(from, it)| it.is_whole |= copies.context.is_far(&from.name));
-        copies.sets.note_former_groups(answers.all().flat_map(|it| it.groups.clone()));
-        answers.all().for_each(|it| copies.sets.route_to_unknown(&it.unknown, now));
+        answers.others.iter_mut().for_each(|(from, it)| it.is_whole |= replicas.context.is_far(&from.name));
+        replicas.sets.note_former_groups(answers.all().flat_map(|it| it.groups.clone()));
+        answers.all().for_each(|it| replicas.sets.route_to_unknown(&it.unknown, now));
         if joins_late && answers.are_complete() && !answers.asked.is_empty() {
-            copies.age.handle_answered();
+            replicas.age.handle_answered();
         }
-        let outlook = copies.outlook(&answers, now);
-        copies.advance(|life| life.handle_round(&answers, outlook, now));
-        copies.context.activity.note();
-        copies.context.custody_news.notify();
-        tracing::trace!(target: "rumormq::custody", machine = "return", state = copies.life.lock().state());
+        let outlook = replicas.outlook(&answers, now);
+        replicas.advance(|life| life.handle_round(&answers, outlook, now));
+        replicas.context.activity.note();
+        replicas.context.custody_news.notify();
+        tracing::trace!(target: "rumormq::custody", machine = "return", state = replicas.life.lock().state());
     }
 }

@@ -5,13 +5,13 @@ use std::time::{Duration, Instant};
 use rumormq_gossip::{IncarnationId, MemberState};
 use tokio::sync::watch;
 
-use super::Copies;
+use super::Replicas;
 use crate::cluster::handover::{DrainTarget, preferred_node};
 use crate::cluster::link::QUIET_PROTOCOL;
 use crate::cluster::mesh::Delay;
-use crate::cluster::wire::custody::{CopyMessage, CustodyMessage, Piece};
-use crate::cluster::wire::{COPIED, FORMER_KEEPER, KEEPER, WILLS_KEEPER};
-use crate::custody::saver::{CopyPiece, KeeperWay};
+use crate::cluster::wire::custody::{CustodyMessage, Piece, ReplicaMessage};
+use crate::cluster::wire::{FORMER_KEEPER, KEEPER, REPLICATED, WILLS_KEEPER};
+use crate::custody::saver::{KeeperWay, ReplicaPiece};
 use crate::machine::clock;
 
 /// How long a silent keeper is not chosen again.
@@ -23,7 +23,7 @@ const REFUSED: u64 = u64::MAX;
 
 /// This node's record of its own replica: which keeper has it, and how complete it is.
 #[derive(Debug, Default)]
-pub(super) struct OwnCopy {
+pub(super) struct OwnReplica {
     keeper: Option<IncarnationId>,
     /// The number of the current replica. It grows each time a replica is begun from scratch.
     series: u64,
@@ -41,26 +41,26 @@ pub(super) struct OwnCopy {
     /// Whether the node leaves. Its keeper may then be in another site.
     is_leaving: bool,
     /// The part of the state that the keeper gets.
-    pub scope: Option<CopyScope>,
+    pub scope: Option<ReplicaScope>,
     /// The incarnations of this process that have had a keeper.
     pub incarnations: Vec<IncarnationId>,
 }
 
 /// The part of a node's state that its keeper gets.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum CopyScope {
+pub enum ReplicaScope {
     /// Everything: sessions, wills and waiting messages.
     Sessions,
     /// Only the wills.
     Wills,
 }
 
-impl CopyScope {
+impl ReplicaScope {
     /// Returns the gossip key under which a node names its keeper.
     fn key(self) -> &'static str {
         match self {
-            CopyScope::Sessions => KEEPER,
-            CopyScope::Wills => WILLS_KEEPER,
+            ReplicaScope::Sessions => KEEPER,
+            ReplicaScope::Wills => WILLS_KEEPER,
         }
     }
 }
@@ -79,7 +79,7 @@ pub enum KeeperChoice {
 
 /// The sender's handle to one replica of this node: its keeper, its number, and the keeper's acknowledgements.
 #[derive(Debug)]
-pub struct CopyTarget {
+pub struct ReplicaTarget {
     keeper: IncarnationId,
     series: u64,
     acknowledged: watch::Receiver<(u64, u64)>,
@@ -87,15 +87,15 @@ pub struct CopyTarget {
 
 /// The last answer of a keeper.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum CopyAnswer {
+pub enum ReplicaAnswer {
     /// The keeper has received this many pieces of the replica.
     Pieces(u64),
     /// The keeper accepts no more pieces of this replica.
     Refused,
 }
 
-impl CopyTarget {
-    /// Resolves when the keeper has answered since the last [`CopyTarget::answer`].
+impl ReplicaTarget {
+    /// Resolves when the keeper has answered since the last [`ReplicaTarget::answer`].
     pub async fn answered(&mut self) {
         if self.acknowledged.changed().await.is_err() {
             std::future::pending().await
@@ -103,31 +103,31 @@ impl CopyTarget {
     }
 
     /// Returns the keeper's last answer.
-    pub fn answer(&mut self) -> CopyAnswer {
+    pub fn answer(&mut self) -> ReplicaAnswer {
         match *self.acknowledged.borrow_and_update() {
-            (series, _) if series != self.series => CopyAnswer::Pieces(0),
-            (_, REFUSED) => CopyAnswer::Refused,
-            (_, pieces) => CopyAnswer::Pieces(pieces),
+            (series, _) if series != self.series => ReplicaAnswer::Pieces(0),
+            (_, REFUSED) => ReplicaAnswer::Refused,
+            (_, pieces) => ReplicaAnswer::Pieces(pieces),
         }
     }
 }
 
-impl Copies {
+impl Replicas {
     /// Abandons this node's current replica. The next keeper is sent all of the node's state.
-    pub fn begin_copy_anew(&self) {
+    pub fn begin_replica_anew(&self) {
         let mut own = self.own.lock();
         (own.keeper, own.is_whole) = (None, false);
     }
 
     /// Returns the present replica, if there is a keeper.
-    pub fn target(&self) -> Option<CopyTarget> {
+    pub fn target(&self) -> Option<ReplicaTarget> {
         let own = self.own.lock();
         let (keeper, series) = (own.keeper.clone()?, own.series);
-        Some(CopyTarget { keeper, series, acknowledged: self.acknowledged.subscribe() })
+        Some(ReplicaTarget { keeper, series, acknowledged: self.acknowledged.subscribe() })
     }
 
     /// Returns the state of the link or path to a replica's keeper.
-    pub fn way_to(&self, CopyTarget { keeper, .. }: &CopyTarget) -> KeeperWay {
+    pub fn way_to(&self, ReplicaTarget { keeper, .. }: &ReplicaTarget) -> KeeperWay {
         KeeperWay {
             is_reachable: self.context.is_reachable(keeper),
             answers: self.context.answers(keeper),
@@ -143,19 +143,25 @@ impl Copies {
     }
 
     /// Returns the network delay to a replica's keeper, if the keeper is in this site.
-    pub fn delay_to(&self, to: &CopyTarget) -> Option<Delay> {
+    pub fn delay_to(&self, to: &ReplicaTarget) -> Option<Delay> {
         self.context.peer(&to.keeper.name).filter(|peer| !peer.is_far()).map(|peer| peer.delay())
     }
 
     /// Sends a piece of this node's replica to the keeper. Returns whether the send queue has room for another piece.
-    pub fn send_piece(&self, to: &CopyTarget, CopyPiece { number, bytes, is_last }: CopyPiece<'_>) -> bool {
-        self.context
-            .send_once(&to.keeper, &CopyMessage::Piece(Piece { series: to.series, number, bytes, is_last }));
+    pub fn send_piece(
+        &self,
+        to: &ReplicaTarget,
+        ReplicaPiece { number, bytes, is_last }: ReplicaPiece<'_>,
+    ) -> bool {
+        self.context.send_once(
+            &to.keeper,
+            &ReplicaMessage::Piece(Piece { series: to.series, number, bytes, is_last }),
+        );
         self.context.has_room(&to.keeper)
     }
 
     /// Notes whether a replica's keeper is silent. Then another one is chosen, if there is any.
-    pub fn note_silent(&self, CopyTarget { keeper, .. }: &CopyTarget, is_silent: bool) {
+    pub fn note_silent(&self, ReplicaTarget { keeper, .. }: &ReplicaTarget, is_silent: bool) {
         let mut own = self.own.lock();
         match is_silent {
             true => own.silent = Some((keeper.clone(), clock::now())),
@@ -215,7 +221,7 @@ impl Copies {
 
     pub(super) fn handle_refused(&self, series: u64) {
         if self.own.lock().series == series {
-            self.begin_copy_anew();
+            self.begin_replica_anew();
             // A keeper that refuses is not silent, so it may be chosen again for the next replica.
             self.own.lock().silent = None;
             self.handle_ack(series, REFUSED, false);
@@ -231,14 +237,15 @@ impl Copies {
             let own = self.own.lock();
             own.keeper.clone().filter(|_| own.is_whole && !own.lacks_blocks)?
         };
-        let copies = self.context.host.copies();
-        let mut alone = copies.iter().filter(|copy| !copy.head.is_arriving && !copy.is_passed_on);
-        (is_there(&keeper) && alone.all(|copy| copy.nodes.last().is_some_and(is_there))).then_some(keeper)
+        let replicas = self.context.host.replicas();
+        let mut alone = replicas.iter().filter(|replica| !replica.head.is_arriving && !replica.is_passed_on);
+        (is_there(&keeper) && alone.all(|replica| replica.nodes.last().is_some_and(is_there)))
+            .then_some(keeper)
     }
 
     /// Returns the state of this node's keeper. Chooses a new keeper if the current one is gone or silent, or another
     /// node is better suited. Returns `None` if no node can be the keeper.
-    pub fn keeper(&self, scope: CopyScope) -> Option<KeeperChoice> {
+    pub fn keeper(&self, scope: ReplicaScope) -> Option<KeeperChoice> {
         let now = clock::now();
         let (present, silent, may_resume) = {
             let mut own = self.own.lock();
@@ -296,7 +303,7 @@ impl Copies {
             self.withdraw_keeper();
             return Some(KeeperChoice::Silent);
         }
-        self.begin_copy(scope, chosen, present.is_some())
+        self.begin_replica(scope, chosen, present.is_some())
     }
 
     /// Announces that the keeper of the sessions does not have everything any more.
@@ -307,13 +314,13 @@ impl Copies {
         }
     }
 
-    fn begin_copy(
+    fn begin_replica(
         &self,
-        scope: CopyScope,
+        scope: ReplicaScope,
         keeper: Option<IncarnationId>,
         had_keeper: bool,
     ) -> Option<KeeperChoice> {
-        self.begin_copy_anew();
+        self.begin_replica_anew();
         self.withdraw_keeper();
         if had_keeper || keeper.is_some() {
             self.transport.announce(scope.key(), String::new());
@@ -351,7 +358,7 @@ impl Copies {
         let is_needed = !self.sets.all_others_go()
             || !peers.far_nodes().is_empty()
             || peers.all().iter().any(|peer| peer.backlog(clock::now()).messages > 0);
-        is_needed && self.own.lock().scope == Some(CopyScope::Sessions)
+        is_needed && self.own.lock().scope == Some(ReplicaScope::Sessions)
     }
 
     /// Returns the nodes that can keep a replica.
@@ -365,7 +372,7 @@ impl Copies {
     }
 
     /// Tells all nodes that this node's replica is complete, and which keeper has it.
-    pub fn name_keeper(&self, scope: CopyScope) {
+    pub fn name_keeper(&self, scope: ReplicaScope) {
         let (keeper, series) = {
             let own = self.own.lock();
             (own.keeper.clone(), own.series)
@@ -373,7 +380,7 @@ impl Copies {
         let Some(keeper) = keeper else { return };
         tracing::debug!(%keeper, series, "the replica is complete");
         self.context.tell_all(&CustodyMessage::Complete(series));
-        self.transport.announce(COPIED, series.to_string());
+        self.transport.announce(REPLICATED, series.to_string());
         self.transport.announce(scope.key(), keeper.name.to_string());
     }
 
@@ -384,11 +391,11 @@ impl Copies {
     }
 
     /// Returns the name of the keeper that has a complete replica of the given incarnation, as far as is known here.
-    pub fn copy_of(&self, incarnation_id: &IncarnationId) -> Option<String> {
+    pub fn replica_holder_of(&self, incarnation_id: &IncarnationId) -> Option<String> {
         if *incarnation_id != self.context.me() {
             return self.context.members.published_by(incarnation_id).keepers.present;
         }
-        let has_sessions = self.own.lock().scope == Some(CopyScope::Sessions);
+        let has_sessions = self.own.lock().scope == Some(ReplicaScope::Sessions);
         self.whole_keeper()
             .filter(|_| has_sessions && !self.awaits_keeper())
             .map(|keeper| keeper.name.to_string())

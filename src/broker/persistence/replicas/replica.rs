@@ -6,7 +6,7 @@ use std::sync::Arc;
 use rumormq_gossip::{IncarnationId, Stamp};
 use serde::de::DeserializeOwned;
 
-use super::runs::CopiedRuns;
+use super::runs::ReplicatedRuns;
 use super::{ONLY_WILLS, place_of};
 use crate::backlog::{Blocks, Run};
 use crate::broker::persistence::batches::BATCHES;
@@ -21,7 +21,7 @@ use crate::broker::persistence::sessions::{
 use crate::broker::persistence::shares::SHARED_RUNS;
 use crate::broker::persistence::stored_session::{StoredQueued, StoredSession};
 use crate::broker::record::{SessionHead, SessionImage};
-use crate::custody::{CopyHead, Outdated, StreamPosition};
+use crate::custody::{Outdated, ReplicaHead, StreamPosition};
 use crate::machine::clock::Clocks;
 use crate::message::Message;
 use crate::session::image::Accept;
@@ -31,15 +31,15 @@ use crate::topic::SubscriptionFilter;
 
 /// The replica of another node: that node's store entries, with an index of its sessions.
 #[derive(Debug)]
-pub struct CopiedState {
-    pub head: CopyHead,
+pub struct ReplicatedState {
+    pub head: ReplicaHead,
     /// The values by the index of their table, followed by their key.
     values: PackedMap,
     /// The keys to write and the keys to remove at the next write to the keeper's disk. Most messages come and go
     /// between two such writes, and are never written. `None` without a disk.
     unwritten: Option<(Vec<Key>, Vec<Key>)>,
     /// References to the blocks that hold the bodies of the replica's paged-out messages.
-    pub runs: CopiedRuns,
+    pub runs: ReplicatedRuns,
     /// The number of the session and its claim, by client identifier.
     clients: PackedMap,
     /// The number of the last batch of changes that the replica has got. `changed` has the last batch that changed each
@@ -73,13 +73,13 @@ pub fn is_of_history(key: &[u8]) -> bool {
         .is_some_and(crate::cluster::shared::BacklogKey::is_of_records)
 }
 
-impl CopiedState {
-    pub fn new(head: CopyHead, has_disk: bool, blocks: Arc<Blocks>) -> CopiedState {
-        CopiedState {
+impl ReplicatedState {
+    pub fn new(head: ReplicaHead, has_disk: bool, blocks: Arc<Blocks>) -> ReplicatedState {
+        ReplicatedState {
             head,
             values: PackedMap::default(),
             unwritten: has_disk.then(Default::default),
-            runs: CopiedRuns::new(blocks),
+            runs: ReplicatedRuns::new(blocks),
             clients: PackedMap::default(),
             batch: None,
             changed: PackedMap::default(),
@@ -155,12 +155,12 @@ impl CopiedState {
     }
 
     /// Returns a table's runs (paged-out ranges of messages) whose keys begin with `prefix`, each with its key. See
-    /// [`CopiedRuns::link`].
+    /// [`ReplicatedRuns::link`].
     pub fn runs(&self, table: Table, prefix: &[u8]) -> impl Iterator<Item = (&[u8], Run)> + use<'_> {
         self.values(table, prefix).filter_map(|(key, run)| Some((key, self.runs.link(run)?)))
     }
 
-    /// Returns the [bytes](CopiedRuns::cost) that the replica's paged-out history records take on this node.
+    /// Returns the [bytes](ReplicatedRuns::cost) that the replica's paged-out history records take on this node.
     pub fn cost_of_records(&self) -> usize {
         let table = place_of(SHARED_RUNS);
         let runs = self.values.from(&[table]).take_while(|run| run.key[0] == table);
@@ -168,7 +168,7 @@ impl CopiedState {
     }
 
     /// Returns the key of each run (paged-out range of messages) whose bodies this node keeps, in order, with the
-    /// [bytes](CopiedRuns::cost) that they take.
+    /// [bytes](ReplicatedRuns::cost) that they take.
     pub fn costs_of_runs(&self) -> impl Iterator<Item = (Key, usize)> {
         let of_table = |table: u8| self.values.from(&[table]).take_while(move |run| run.key[0] == table);
         RUN_TABLES
@@ -280,7 +280,7 @@ impl CopiedState {
     }
 
     /// Returns which part of a node's disk state this replica supersedes. `last` is the last batch on that disk. See
-    /// [`CopyHost::outdates`](crate::cluster::host::CopyHost::outdates).
+    /// [`ReplicaHost::outdates`](crate::cluster::host::ReplicaHost::outdates).
     pub fn outdates(&self, last: Option<&(IncarnationId, u64)>) -> Outdated {
         let descends = last.is_none_or(|(start, batch)| self.read(BATCHES, &write(start)) >= Some(*batch));
         match () {

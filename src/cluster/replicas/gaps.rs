@@ -7,10 +7,10 @@ use std::time::Instant;
 use parking_lot::Mutex;
 use rumormq_gossip::{Incarnation, IncarnationId, NodeName};
 
-use super::Copies;
+use super::Replicas;
 use crate::cluster::link::QUIET_PROTOCOL;
 use crate::cluster::wire::custody::CustodyMessage;
-use crate::custody::{CopyEnd, CopyEvidence, DiskEnd, FoundState, StartEnd, StartEvidence};
+use crate::custody::{DiskEnd, FoundState, ReplicaEnd, ReplicaEvidence, StartEnd, StartEvidence};
 use crate::machine::{self, clock};
 
 /// The most incarnations about which evidence is kept. The limit is needed because peers can name any number of them.
@@ -24,7 +24,7 @@ pub(super) struct Gaps {
     evidence: Mutex<BTreeMap<IncarnationId, StartEvidence>>,
     /// For each restarted member, the last of its replicas that this node has told it about. That replica may be
     /// dropped by the time the member asks again.
-    told: Mutex<BTreeMap<NodeName, CopyEvidence>>,
+    told: Mutex<BTreeMap<NodeName, ReplicaEvidence>>,
     /// The last incarnation of each member that is known to be lost.
     lost: Mutex<BTreeMap<NodeName, Incarnation>>,
 }
@@ -39,8 +39,8 @@ impl Gaps {
     }
 
     /// Returns whether any node has told of a replica of a member.
-    pub fn knows_copy_of(&self, name: &NodeName) -> bool {
-        self.evidence.lock().iter().any(|(start, it)| start.name == *name && it.copy.is_some())
+    pub fn knows_replica_of(&self, name: &NodeName) -> bool {
+        self.evidence.lock().iter().any(|(start, it)| start.name == *name && it.replica.is_some())
     }
 
     pub fn note(&self, start: IncarnationId, evidence: StartEvidence) {
@@ -55,24 +55,25 @@ impl Gaps {
     fn repeat_told(&self, of: &IncarnationId, evidence: &mut StartEvidence) {
         let (mut told, start) = (self.told.lock(), of.incarnation);
         let before = told.get(&of.name).copied();
-        evidence.copy =
-            evidence.copy.max(before.filter(|it| it.start == start).map(|it| (it.series, it.end)));
+        evidence.replica =
+            evidence.replica.max(before.filter(|it| it.start == start).map(|it| (it.series, it.end)));
         if told.len() < STARTS_MAX || before.is_some() {
-            let last = before.max(evidence.copy.map(|(series, end)| CopyEvidence { start, series, end }));
+            let last =
+                before.max(evidence.replica.map(|(series, end)| ReplicaEvidence { start, series, end }));
             told.extend(last.map(|it| (of.name.clone(), it)));
         }
     }
 
     /// Records how the replica of an incarnation has ended, from the older message that peers with protocol 7 send.
-    pub fn note_copy(&self, name: NodeName, CopyEvidence { start, series, end }: CopyEvidence) {
+    pub fn note_replica(&self, name: NodeName, ReplicaEvidence { start, series, end }: ReplicaEvidence) {
         self.note(
             IncarnationId { name, incarnation: start },
-            StartEvidence { copy: Some((series, end)), ..StartEvidence::default() },
+            StartEvidence { replica: Some((series, end)), ..StartEvidence::default() },
         );
     }
 }
 
-impl Copies {
+impl Replicas {
     /// Tells `asker`, which may be this node, how the earlier incarnations of the node `about` and their replicas have
     /// ended. `disk` is the state that `about` has found on its disk.
     pub(super) fn tell_evidence(&self, asker: &IncarnationId, about: &NodeName, disk: &FoundState) {
@@ -87,12 +88,12 @@ impl Copies {
                 self.gaps.note(start, evidence);
             } else if self.context.protocol_of(asker) >= Some(QUIET_PROTOCOL) {
                 self.context.tell(asker, &CustodyMessage::StartEnded(start, evidence));
-            } else if let Some((series, end)) = evidence.copy.filter(|_| self.have_sessions()) {
+            } else if let Some((series, end)) = evidence.replica.filter(|_| self.have_sessions()) {
                 self.context.tell(
                     asker,
                     &CustodyMessage::Evidence(
                         start.name,
-                        CopyEvidence { start: start.incarnation, series, end },
+                        ReplicaEvidence { start: start.incarnation, series, end },
                     ),
                 );
             }
@@ -152,23 +153,24 @@ impl Copies {
     }
 
     pub(super) fn evidence_about(&self, name: &NodeName) -> BTreeMap<IncarnationId, StartEvidence> {
-        let mut copies = self.context.host.copies();
-        copies.retain(|copy| copy.head.of.name == *name && self.have_sessions());
-        let copied = copies.iter().map(|copy| copy.head.of.incarnation).chain(self.sets.last_taken(name));
-        let mut all = self.sets.evidence_about(name, copied.collect(), clock::now());
-        for copy in copies {
-            let (Some(known), head) = (all.get_mut(&copy.head.of), &copy.head) else { continue };
-            let is_complete =
-                head.is_complete || self.context.members.published_by(&head.of).copied >= Some(head.series);
+        let mut replicas = self.context.host.replicas();
+        replicas.retain(|replica| replica.head.of.name == *name && self.have_sessions());
+        let replicated =
+            replicas.iter().map(|replica| replica.head.of.incarnation).chain(self.sets.last_taken(name));
+        let mut all = self.sets.evidence_about(name, replicated.collect(), clock::now());
+        for replica in replicas {
+            let (Some(known), head) = (all.get_mut(&replica.head.of), &replica.head) else { continue };
+            let is_complete = head.is_complete
+                || self.context.members.published_by(&head.of).replicated >= Some(head.series);
             // Acknowledgements to clients do not wait for a keeper in another site, so its replica may lag unless the
             // node has stopped cleanly.
             let is_awaited = !self.context.is_far(name) || known.end >= StartEnd::Stopped;
-            let end = if copy.has_followed && is_complete && is_awaited {
-                CopyEnd::NodeSilent
+            let end = if replica.has_followed && is_complete && is_awaited {
+                ReplicaEnd::NodeSilent
             } else {
-                CopyEnd::KeeperEnded
+                ReplicaEnd::KeeperEnded
             };
-            known.copy = known.copy.max(Some((head.series, end)));
+            known.replica = known.replica.max(Some((head.series, end)));
         }
         all
     }

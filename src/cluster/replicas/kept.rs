@@ -5,20 +5,22 @@ use std::time::Instant;
 
 use rumormq_gossip::{Incarnation, IncarnationId};
 
-use super::Copies;
-use super::own::CopyScope;
+use super::Replicas;
+use super::own::ReplicaScope;
 use crate::cluster::observe::Work;
 use crate::cluster::wakeups::{ROUND, earliest, next_round, next_slow_round};
 use crate::cluster::wire::custody::CustodyMessage;
-use crate::custody::{CopyId, CopyStage, Duty, FoundState, KeeperStep, KeptCopy, Outdated, Phase, Sighting};
+use crate::custody::{
+    Duty, FoundState, KeeperStep, KeptCopy, Outdated, Phase, ReplicaId, ReplicaStage, Sighting,
+};
 use crate::machine::clock;
 
-impl Copies {
+impl Replicas {
     /// Notes that a restarted node has recovered the sessions of its earlier incarnations. Returns whether the routes
     /// of those incarnations may be removed now.
     pub(in crate::cluster) fn admit_settled(&self, start: &IncarnationId) -> bool {
-        let copies = self.context.host.copies();
-        self.keeper.lock().handle_settled(start, &copies)
+        let replicas = self.context.host.replicas();
+        self.keeper.lock().handle_settled(start, &replicas)
     }
 
     /// Returns whether a client, last heard at `heard`, has fallen silent together with most other nodes. Then this
@@ -28,17 +30,17 @@ impl Copies {
     }
 
     /// Returns whether a replica was compared with the state that its node has found on disk after a restart.
-    pub(in crate::cluster) fn is_judged(&self, copy: CopyId) -> bool {
-        self.keeper.lock().is_judged(copy)
+    pub(in crate::cluster) fn is_judged(&self, replica: ReplicaId) -> bool {
+        self.keeper.lock().is_judged(replica)
     }
 
     /// Does the periodic work for the replicas on this node: passes them on, publishes their wills, takes them over or
     /// drops them.
     pub(in crate::cluster) fn handle_tick(&self, now: Instant) {
-        let copies = self.context.host.copies();
+        let replicas = self.context.host.replicas();
         self.end_published_wills(now);
-        self.announce_declined(&copies);
-        let is_any_away = copies.iter().any(|copy| !self.context.answers(&copy.head.of));
+        self.announce_declined(&replicas);
+        let is_any_away = replicas.iter().any(|replica| !self.context.answers(&replica.head.of));
         let is_minority = (is_any_away || !self.context.reaches_all()) && self.is_minority(now);
         let mut mates = self
             .context
@@ -52,46 +54,49 @@ impl Copies {
         let is_cut_off =
             self.separation.lock().handle_minority(is_minority, self.context.config.minority_wait, now);
         let (mut untaken, mut is_cut_short) = (0, false);
-        for copy in &copies {
-            self.pass_on_if_alone(copy);
-            let seen = self.sighting(copy, is_cut_off);
-            let steps = self.keeper.lock().handle_sighting(copy, &seen, now);
+        for replica in &replicas {
+            self.pass_on_if_alone(replica);
+            let seen = self.sighting(replica, is_cut_off);
+            let steps = self.keeper.lock().handle_sighting(replica, &seen, now);
             self.context.activity.note_if(|| !steps.is_empty());
-            untaken += if steps.contains(&KeeperStep::TakeOver) { copy.sessions } else { 0 };
-            steps.into_iter().for_each(|step| is_cut_short |= self.keep(copy, step, now));
+            untaken += if steps.contains(&KeeperStep::TakeOver) { replica.sessions } else { 0 };
+            steps.into_iter().for_each(|step| is_cut_short |= self.keep(replica, step, now));
         }
-        let left = self.context.host.copies();
-        let settled = self.keeper.lock().handle_copies(&left);
+        let left = self.context.host.replicas();
+        let settled = self.keeper.lock().handle_replicas(&left);
         for start in &settled {
             self.sets.with_replication(now, |it| it.node.handle_settled(start, now));
         }
         self.context.work.note(Work::Takeover, untaken, now);
-        self.incoming
-            .retain(|from| copies.iter().any(|copy| copy.head.of == *from) || self.context.has_way_to(from));
-        let wants_copy = self.own.lock().scope == Some(CopyScope::Sessions);
-        let is_single = wants_copy
+        self.incoming.retain(|from| {
+            replicas.iter().any(|replica| replica.head.of == *from) || self.context.has_way_to(from)
+        });
+        let wants_replica = self.own.lock().scope == Some(ReplicaScope::Sessions);
+        let is_single = wants_replica
             && self.whole_keeper().is_none()
             && (self.has_site_mates() || self.context.site().copies_across);
         if let Some(since) = std::mem::replace(&mut *self.single_at.lock(), is_single.then_some(now)) {
             self.context
                 .counters
-                .single_copy_seconds
+                .single_replica_seconds
                 .inc_by(now.saturating_duration_since(since).as_secs_f64());
         }
         // A takeover that has used up its time resumes after a short pause, so that other tasks can run.
         *self.resumes_at.lock() = is_cut_short.then(|| clock::now() + ROUND / 20);
     }
 
-    /// Returns when to call [`Copies::handle_tick`], unless there is activity before.
+    /// Returns when to call [`Replicas::handle_tick`], unless there is activity before.
     pub(in crate::cluster) fn poll_timeout(&self, now: Instant) -> Option<Instant> {
         let (context, resumes_at) = (&self.context, *self.resumes_at.lock());
-        let mut copies = context.host.copies();
-        copies.retain(|copy| {
-            !context.answers(&copy.head.of) || copy.has_news() || copy.head.stage > CopyStage::Intact
+        let mut replicas = context.host.replicas();
+        replicas.retain(|replica| {
+            !context.answers(&replica.head.of)
+                || replica.has_news()
+                || replica.head.stage > ReplicaStage::Intact
         });
-        let stands_in = copies.iter().any(|copy| copy.is_untaken() || copy.has_wills);
+        let stands_in = replicas.iter().any(|replica| replica.is_untaken() || replica.has_wills);
         let is_single = self.single_at.lock().is_some();
-        let waits = is_single || !copies.is_empty() || !context.reaches_all();
+        let waits = is_single || !replicas.is_empty() || !context.reaches_all();
         earliest([resumes_at, stands_in.then(|| next_round(now)), waits.then(|| next_slow_round(now))])
     }
 
@@ -114,39 +119,45 @@ impl Copies {
     /// Returns whether this node is the responsible keeper of another node's replica. It is, unless the replica is
     /// still arriving, or an earlier keeper that passed it on is still reachable. A stopping keeper counts as
     /// unreachable.
-    pub(super) fn answers_for(&self, copy: &KeptCopy) -> bool {
+    pub(super) fn answers_for(&self, replica: &KeptCopy) -> bool {
         let me = self.context.me();
         let is_away = |node: &IncarnationId| {
             *node != me && !(self.context.answers(node) && self.context.is_reachable(node))
         };
-        !copy.head.is_arriving && copy.head.of != me && copy.nodes.iter().skip(1).all(is_away)
+        !replica.head.is_arriving && replica.head.of != me && replica.nodes.iter().skip(1).all(is_away)
     }
 
     /// Compares a replica with the state that its node has found on disk after restarting as `start`, and acts on the
     /// result.
-    pub(super) fn handle_disk(&self, copy: &KeptCopy, start: Incarnation, disk: &FoundState, now: Instant) {
-        let steps = self.keeper.lock().handle_disk(copy, start, disk);
-        steps.into_iter().for_each(|step| _ = self.keep(copy, step, now));
+    pub(super) fn handle_disk(
+        &self,
+        replica: &KeptCopy,
+        start: Incarnation,
+        disk: &FoundState,
+        now: Instant,
+    ) {
+        let steps = self.keeper.lock().handle_disk(replica, start, disk);
+        steps.into_iter().for_each(|step| _ = self.keep(replica, step, now));
     }
 
     /// Passes a replica on to this node's own keeper while the node that sent it is unreachable, so that two nodes have
     /// it.
-    fn pass_on_if_alone(&self, copy: &KeptCopy) {
-        let is_alone =
-            !copy.head.is_arriving && copy.nodes.last().is_some_and(|node| !self.context.is_reachable(node));
+    fn pass_on_if_alone(&self, replica: &KeptCopy) {
+        let is_alone = !replica.head.is_arriving
+            && replica.nodes.last().is_some_and(|node| !self.context.is_reachable(node));
         // A stopping keeper refuses further changes and closes its links, so it cannot conclude that the other node is
         // silent.
         if !self.is_stopping() {
-            self.context.host.note_silent(copy.id, is_alone);
+            self.context.host.note_silent(replica.id, is_alone);
         }
-        self.context.host.pass_on(copy.id, is_alone);
+        self.context.host.pass_on(replica.id, is_alone);
     }
 
-    fn sighting(&self, copy: &KeptCopy, is_cut_off: bool) -> Sighting {
-        let (context, of, me) = (&self.context, &copy.head.of, self.context.me());
+    fn sighting(&self, replica: &KeptCopy, is_cut_off: bool) -> Sighting {
+        let (context, of, me) = (&self.context, &replica.head.of, self.context.me());
         let duty = match () {
-            () if copy.head.parent.is_none() && *of == me => Duty::Owns,
-            () if !self.answers_for(copy) || self.is_stopping() => Duty::Stores,
+            () if replica.head.parent.is_none() && *of == me => Duty::Owns,
+            () if !self.answers_for(replica) || self.is_stopping() => Duty::Stores,
             // The silence of another site is no sign that its nodes are lost.
             () if is_cut_off || context.is_far(&of.name) => Duty::Waits,
             () => Duty::Answers,
@@ -157,37 +168,39 @@ impl Copies {
             present: if of.name == me.name { Some(me) } else { context.peers.destination(of.name.as_str()) },
             answers: context.answers(of),
             has_left,
-            whole: context.members.published_by(of).copied,
+            whole: context.members.published_by(of).replicated,
             round_trip: context.round_trip_to(of),
         }
     }
 
     /// Carries out one step of the keeper for a replica. Returns `true` if the step is a takeover that has run out of
     /// time.
-    fn keep(&self, copy: &KeptCopy, step: KeeperStep, now: Instant) -> bool {
-        let (context, host, id) = (&self.context, &self.context.host, copy.id);
+    fn keep(&self, replica: &KeptCopy, step: KeeperStep, now: Instant) -> bool {
+        let (context, host, id) = (&self.context, &self.context.host, replica.id);
         match step {
-            KeeperStep::NoteWhole => host.change_copy(id, |head| head.is_complete = true),
-            KeeperStep::Retire => host.retire_copy(id),
-            KeeperStep::Forget => host.forget_copy(id),
-            KeeperStep::Refuse => context.tell(&copy.head.of, &CustodyMessage::Refused(copy.head.series)),
+            KeeperStep::NoteWhole => host.change_replica(id, |head| head.is_complete = true),
+            KeeperStep::Retire => host.retire_replica(id),
+            KeeperStep::Forget => host.forget_replica(id),
+            KeeperStep::Refuse => {
+                context.tell(&replica.head.of, &CustodyMessage::Refused(replica.head.series))
+            }
             KeeperStep::AskDisk(start) if start.name == *context.name_of_node() => {
-                self.handle_disk(copy, start.incarnation, &self.disk_state(), now);
+                self.handle_disk(replica, start.incarnation, &self.disk_state(), now);
             }
             KeeperStep::AskDisk(start) => context.tell(&start, &CustodyMessage::AskReturned),
             KeeperStep::SkipUnchanged(batch) => host.skip_unchanged(id, batch),
             KeeperStep::Compare(with) => {
                 let outdates = host.outdates(id, with.last.as_ref()).unwrap_or(Outdated::Nothing);
-                tracing::debug!(of = %copy.head.of, copy = ?copy.batch, ?with, "the node that a replica belongs to is back");
+                tracing::debug!(of = %replica.head.of, copy = ?replica.batch, ?with, "the node that a replica belongs to is back");
                 self.keeper.lock().handle_compared(id, &with, outdates);
             }
-            KeeperStep::Tell(start, outdates) => self.tell_taken(&start, copy, outdates),
+            KeeperStep::Tell(start, outdates) => self.tell_taken(&start, replica, outdates),
             KeeperStep::InheritStreams => host.inherit_streams(id),
             KeeperStep::PublishWills(delay) => {
                 let next = host.publish_wills(id, delay).unwrap_or_default();
                 self.keeper.lock().handle_wills(id, next);
             }
-            KeeperStep::TakeOver => return self.take_over(copy, now),
+            KeeperStep::TakeOver => return self.take_over(replica, now),
         }
         false
     }

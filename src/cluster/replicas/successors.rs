@@ -14,7 +14,7 @@ use std::sync::Arc;
 
 use rumormq_gossip::{IncarnationId, NodeName};
 
-use super::Copies;
+use super::Replicas;
 use super::questions::Asker;
 use crate::cluster::sets::Doubts;
 use crate::cluster::wire::custody::CustodyQuestion;
@@ -23,9 +23,9 @@ use crate::machine::clock;
 
 /// Releases the messages kept for departed nodes and earlier incarnations, once no session on any member needs them.
 /// Runs until the node stops.
-pub async fn await_successors(copies: Arc<Copies>) {
-    let Copies { context, sets, streams, .. } = &*copies;
-    let (asker, me) = (&mut Asker::new(&copies, Pace::SLOW), context.name_of_node());
+pub async fn await_successors(replicas: Arc<Replicas>) {
+    let Replicas { context, sets, streams, .. } = &*replicas;
+    let (asker, me) = (&mut Asker::new(&replicas, Pace::SLOW), context.name_of_node());
     let mut rounds: BTreeMap<NodeName, Successors> = BTreeMap::new();
     let mut of_heirs = (0, Successors::default());
     let read = || {
@@ -33,7 +33,7 @@ pub async fn await_successors(copies: Arc<Copies>) {
             streams.leftovers(|to| sets.has_left(to)),
             streams.inbound().new_origins(),
             // A node that has just started has no peer yet for the members that it remembers.
-            context.reaches_all() && copies.possible_heirs(None).is_some(),
+            context.reaches_all() && replicas.possible_heirs(None).is_some(),
             sets.doubts(),
         )
     };
@@ -44,7 +44,7 @@ pub async fn await_successors(copies: Arc<Copies>) {
         if of_heirs.0 != doubts.epoch {
             of_heirs = (doubts.epoch, Successors::default());
         }
-        ask_for_heirs(&copies, asker, doubts, &mut of_heirs.1).await;
+        ask_for_heirs(&replicas, asker, doubts, &mut of_heirs.1).await;
         rounds.retain(|name, _| left.contains_key(name) || name == me && !new.is_empty());
         for (name, origins) in left.iter().filter(|(name, _)| *name != me) {
             let question = CustodyQuestion::Needs(name.clone());
@@ -56,8 +56,8 @@ pub async fn await_successors(copies: Arc<Copies>) {
         }
         if !new.is_empty() {
             let answers =
-                asker.ask_all::<ReturnAnswer>(&CustodyQuestion::Returned(copies.disk_state())).await;
-            let needed = answers.sure_needs(&copies.life.lock().needing());
+                asker.ask_all::<ReturnAnswer>(&CustodyQuestion::Returned(replicas.disk_state())).await;
+            let needed = answers.sure_needs(&replicas.life.lock().needing());
             streams.inbound().end_new(&handle_round(
                 "successors",
                 rounds.entry(me.clone()).or_default(),
@@ -71,10 +71,10 @@ pub async fn await_successors(copies: Arc<Copies>) {
 
 /// Asks members whether they are heirs of ended origins, that is, hold their undelivered messages. Origins with a
 /// possible heir that cannot be asked are left out of this round.
-async fn ask_for_heirs(copies: &Copies, asker: &mut Asker<'_>, doubts: Doubts, rounds: &mut Successors) {
+async fn ask_for_heirs(replicas: &Replicas, asker: &mut Asker<'_>, doubts: Doubts, rounds: &mut Successors) {
     let (mut origins, mut members) = (BTreeSet::new(), BTreeSet::new());
     for (origin, node) in &doubts.origins {
-        if let Some(possible) = copies.possible_heirs(node.as_ref()) {
+        if let Some(possible) = replicas.possible_heirs(node.as_ref()) {
             origins.insert(*origin);
             members.extend(possible);
         }
@@ -84,13 +84,13 @@ async fn ask_for_heirs(copies: &Copies, asker: &mut Asker<'_>, doubts: Doubts, r
         return;
     }
     let answers = asker.ask_with_own::<HeirsAnswer>(&Vec::from_iter(members), &CustodyQuestion::Heirs).await;
-    let (known, me) = (copies.sets.presence(clock::now()).heirs, copies.context.me());
+    let (known, me) = (replicas.sets.presence(clock::now()).heirs, replicas.context.me());
     let heirs = answers.others.iter().chain(answers.own.iter().map(|own| (&me, own)));
     let named = heirs.flat_map(|(heir, answer)| answer.origins.iter().map(move |origin| (*origin, heir)));
     let unannounced = named.filter(|(origin, heir)| known.get(origin).is_none_or(|it| !it.contains(heir)));
     let are_sure = answers.are_complete() && !answers.all().any(|answer| answer.may_inherit);
     let unannounced = are_sure.then(|| unannounced.map(|(origin, _)| origin).collect());
-    copies.sets.note_heirs_known(&handle_round("heirs", rounds, &origins, unannounced), doubts.epoch);
+    replicas.sets.note_heirs_known(&handle_round("heirs", rounds, &origins, unannounced), doubts.epoch);
 }
 
 fn handle_round(
@@ -110,7 +110,7 @@ fn handle_round(
     unneeded
 }
 
-impl Copies {
+impl Replicas {
     /// Returns the members that may hold the undelivered messages of an ended origin: those of its site, or all if its
     /// keeper may have been in another site. Returns `None` if one of these members cannot be asked.
     fn possible_heirs(&self, origin: Option<&NodeName>) -> Option<Vec<IncarnationId>> {

@@ -13,9 +13,9 @@ use crate::broker::persistence::Kept;
 use crate::broker::retained::value;
 use crate::cluster::activity::Activity;
 use crate::cluster::host::MalformedSession;
-use crate::cluster::host::{Copied, CopyHost};
+use crate::cluster::host::{Copied, ReplicaHost};
 use crate::cluster::wire::custody::PublishedWill;
-use crate::custody::{CopyHead, CopyId, KeptCopy, Outdated, StreamPosition};
+use crate::custody::{KeptCopy, Outdated, ReplicaHead, ReplicaId, StreamPosition};
 use crate::machine::clock;
 use crate::topic::Topic;
 
@@ -25,45 +25,45 @@ impl ClusterHost {
         self.0.upgrade().map(|broker| work(&broker)).unwrap_or_default()
     }
 
-    fn with_copies<T: Default>(&self, work: impl FnOnce(&mut Kept) -> T) -> T {
-        self.with_broker(|broker| work(&mut broker.storage.copies()))
+    fn with_replicas<T: Default>(&self, work: impl FnOnce(&mut Kept) -> T) -> T {
+        self.with_broker(|broker| work(&mut broker.storage.replicas()))
     }
 }
 
-impl CopyHost for ClusterHost {
-    fn take_copy(
+impl ReplicaHost for ClusterHost {
+    fn take_replica(
         &self,
         of: &IncarnationId,
         series: u64,
         is_first: bool,
         changes: &[u8],
     ) -> Result<bool, MalformedSession> {
-        self.with_copies(|kept| Some(kept.apply(of, series, is_first, changes))).unwrap_or(Ok(false))
+        self.with_replicas(|kept| Some(kept.apply(of, series, is_first, changes))).unwrap_or(Ok(false))
     }
 
     fn lacks_blocks(&self, of: &IncarnationId, series: u64) -> bool {
-        self.with_copies(|kept| kept.lacks_blocks(of, series))
+        self.with_replicas(|kept| kept.lacks_blocks(of, series))
     }
 
-    fn copies(&self) -> Vec<KeptCopy> {
-        self.with_copies(|kept| kept.list())
+    fn replicas(&self) -> Vec<KeptCopy> {
+        self.with_replicas(|kept| kept.list())
     }
 
-    fn change_copy(&self, copy: CopyId, change: fn(&mut CopyHead)) {
-        self.with_copies(|kept| kept.change_head(copy, change));
+    fn change_replica(&self, replica: ReplicaId, change: fn(&mut ReplicaHead)) {
+        self.with_replicas(|kept| kept.change_head(replica, change));
     }
 
-    fn note_unfollowed(&self, copy: CopyId) {
-        self.with_copies(|kept| kept.note_unfollowed(copy));
+    fn note_unfollowed(&self, replica: ReplicaId) {
+        self.with_replicas(|kept| kept.note_unfollowed(replica));
     }
 
-    fn note_silent(&self, copy: CopyId, is_silent: bool) {
-        self.with_copies(|kept| kept.note_silent(copy, is_silent));
+    fn note_silent(&self, replica: ReplicaId, is_silent: bool) {
+        self.with_replicas(|kept| kept.note_silent(replica, is_silent));
     }
 
-    fn pass_on(&self, copy: CopyId, is_passed_on: bool) {
-        let has_news = self.with_copies(|kept| {
-            kept.pass_on(copy, is_passed_on);
+    fn pass_on(&self, replica: ReplicaId, is_passed_on: bool) {
+        let has_news = self.with_replicas(|kept| {
+            kept.pass_on(replica, is_passed_on);
             kept.has_news()
         });
         if has_news {
@@ -71,56 +71,56 @@ impl CopyHost for ClusterHost {
         }
     }
 
-    fn copied(&self, client: &str) -> Vec<Copied> {
-        self.with_copies(|kept| kept.copied(client))
+    fn replicated(&self, client: &str) -> Vec<Copied> {
+        self.with_replicas(|kept| kept.replicated(client))
     }
 
-    fn copied_clients(&self, copy: CopyId, max: usize) -> Vec<Box<str>> {
-        self.with_copies(|kept| {
-            kept.get(copy).into_iter().flat_map(|it| it.clients()).take(max).map(Box::from).collect()
+    fn replicated_clients(&self, replica: ReplicaId, max: usize) -> Vec<Box<str>> {
+        self.with_replicas(|kept| {
+            kept.get(replica).into_iter().flat_map(|it| it.clients()).take(max).map(Box::from).collect()
         })
     }
 
-    fn revive(&self, copied: &Copied, claim: Stamp, client: &str) -> Result<bool, MalformedSession> {
-        let revived = self.0.upgrade().ok_or(MalformedSession)?.installer.revive(copied, claim, client);
+    fn revive(&self, replicated: &Copied, claim: Stamp, client: &str) -> Result<bool, MalformedSession> {
+        let revived = self.0.upgrade().ok_or(MalformedSession)?.installer.revive(replicated, claim, client);
         // Remove the session from the replica only after it is installed, so that each saved batch has it in one of the
         // two.
         if revived != Ok(false) {
-            self.forget_copied(copied.copy, client);
+            self.forget_replicated(replicated.replica, client);
         }
         revived
     }
 
-    fn copied_positions(&self, copy: CopyId) -> BTreeMap<IncarnationId, StreamPosition> {
-        self.with_copies(|kept| kept.get(copy).map(|copy| copy.positions()).unwrap_or_default())
+    fn replicated_positions(&self, replica: ReplicaId) -> BTreeMap<IncarnationId, StreamPosition> {
+        self.with_replicas(|kept| kept.get(replica).map(|replica| replica.positions()).unwrap_or_default())
     }
 
-    fn forget_copied(&self, copy: CopyId, client: &str) {
-        self.with_copies(|kept| kept.remove_session(copy, client));
+    fn forget_replicated(&self, replica: ReplicaId, client: &str) {
+        self.with_replicas(|kept| kept.remove_session(replica, client));
     }
 
-    fn outdates(&self, copy: CopyId, last: Option<&(IncarnationId, u64)>) -> Option<Outdated> {
-        self.with_copies(|kept| kept.get(copy).map(|copy| copy.outdates(last)))
+    fn outdates(&self, replica: ReplicaId, last: Option<&(IncarnationId, u64)>) -> Option<Outdated> {
+        self.with_replicas(|kept| kept.get(replica).map(|replica| replica.outdates(last)))
     }
 
     fn end_restored_sessions(&self) {
         self.with_broker(|broker| broker.endings.end_restored_sessions());
     }
 
-    fn skip_unchanged(&self, copy: CopyId, batch: u64) {
-        self.with_copies(|kept| kept.skip_unchanged(copy, batch));
+    fn skip_unchanged(&self, replica: ReplicaId, batch: u64) {
+        self.with_replicas(|kept| kept.skip_unchanged(replica, batch));
     }
 
-    fn inherit_streams(&self, copy: CopyId) {
-        self.with_broker(|broker| broker.storage.inherit_streams(copy));
+    fn inherit_streams(&self, replica: ReplicaId) {
+        self.with_broker(|broker| broker.storage.inherit_streams(replica));
     }
 
-    fn take_rest(&self, copy: CopyId) {
-        self.with_broker(|broker| broker.storage.take_rest(copy));
+    fn take_rest(&self, replica: ReplicaId) {
+        self.with_broker(|broker| broker.storage.take_rest(replica));
     }
 
-    fn forget_copy(&self, copy: CopyId) {
-        self.with_copies(|kept| kept.forget(copy));
+    fn forget_replica(&self, replica: ReplicaId) {
+        self.with_replicas(|kept| kept.forget(replica));
     }
 
     fn restored_batches(&self) -> Vec<(IncarnationId, u64)> {
@@ -181,15 +181,15 @@ impl CopyHost for ClusterHost {
         self.with_broker(|broker| broker.storage.drop_restored_shares(origins));
     }
 
-    fn publish_wills(&self, copy: CopyId, after: Duration) -> Option<Duration> {
+    fn publish_wills(&self, replica: ReplicaId, after: Duration) -> Option<Duration> {
         let (broker, mut batch) = (self.0.upgrade()?, Batch::new(clock::now()));
         let mut last = None;
-        let next = broker.storage.publish_copied_wills(copy, after, batch.now, |id, claim, will| {
+        let next = broker.storage.publish_replicated_wills(replica, after, batch.now, |id, claim, will| {
             let is_published = broker.publishing.publish_orphaned_will(id, claim, will, &mut batch);
             last = last.max(is_published.then_some(claim));
             is_published
         });
-        let of = broker.storage.copies().get(copy).map(|copy| copy.head.of.clone());
+        let of = broker.storage.replicas().get(replica).map(|replica| replica.head.of.clone());
         if let (Some(cluster), Some(of), Some(last)) = (broker.context.cluster(), of, last) {
             cluster.sets.note_wills_published(&of, last, after, batch.now);
         }
@@ -197,15 +197,15 @@ impl CopyHost for ClusterHost {
         next
     }
 
-    fn published_wills(&self, copy: CopyId, max: usize) -> Vec<PublishedWill> {
-        self.with_copies(|kept| kept.published_wills(copy, max))
+    fn published_wills(&self, replica: ReplicaId, max: usize) -> Vec<PublishedWill> {
+        self.with_replicas(|kept| kept.published_wills(replica, max))
     }
 
-    fn forget_published(&self, copy: CopyId, numbers: &[u64]) {
-        self.with_copies(|kept| kept.forget_published(copy, numbers));
+    fn forget_published(&self, replica: ReplicaId, numbers: &[u64]) {
+        self.with_replicas(|kept| kept.forget_published(replica, numbers));
     }
 
-    fn retire_copy(&self, copy: CopyId) {
-        self.with_copies(|kept| kept.retire(copy));
+    fn retire_replica(&self, replica: ReplicaId) {
+        self.with_replicas(|kept| kept.retire(replica));
     }
 }
