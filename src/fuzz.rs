@@ -40,7 +40,7 @@ pub const TARGETS: &[FuzzTarget] = &[
     #[cfg(feature = "cli")]
     ("import", crate::cli::import::fuzz),
     ("invitation", crate::node::fuzz_invitation),
-    ("line", crate::cluster::fuzz_line),
+    ("line", crate::cluster::fuzz_wan_link),
     ("link", link),
     ("link_graph", crate::cluster::mesh::fuzz),
     ("mdns", crate::cluster::addresses::fuzz),

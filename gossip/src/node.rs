@@ -16,14 +16,13 @@
 //!
 //! The other files: `members`, `departed` and `status` know the incarnations; `settlement` and `pending_acks` follow a
 //! change until it has reached all members; `neighbours` decides which links are needed; `registers` has the stamped
-//! sets; `paths` reaches members beyond two links, and `lines` and `far` other sites; `turns` spreads the work for large lanes;
+//! sets; `paths` reaches members beyond two links, and `wan_links` and `far` other sites; `turns` spreads the work for large lanes;
 //! `slot` gives numbers to incarnations, so that data of every link and lane fits into tables.
 
 mod beat;
 mod departed;
 mod digest;
 mod far;
-mod lines;
 mod members;
 mod merge;
 mod neighbours;
@@ -37,6 +36,7 @@ mod settlement;
 mod slot;
 mod status;
 mod turns;
+mod wan_links;
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::Arc;
@@ -58,7 +58,6 @@ use crate::stamp::HybridClock;
 use beat::BeatState;
 use departed::{Departed, Revoked};
 pub use far::FarMessage;
-pub use lines::LineSets;
 use members::Member;
 use push::Pushes;
 pub use registers::Written;
@@ -66,6 +65,7 @@ use repair::{EarlyDeltas, Repair};
 use settlement::Settlement;
 use slot::{Slot, Slots, Versions};
 pub use status::{LaneStatus, LinkState, MemberStatus};
+pub use wan_links::LineSets;
 
 /// The event queue keeps room for this many events. Memory above that, which a large lane took on arrival, is released.
 const MANY_EVENTS: usize = 4096;
@@ -98,10 +98,10 @@ pub struct Node {
     /// Whether the application was asked to restart the lane, so that it is asked once.
     restart_asked: bool,
     links: BTreeMap<IncarnationId, Link>,
-    lines: BTreeMap<IncarnationId, lines::Line>,
-    line_sets: LineSets,
+    wan_links: BTreeMap<IncarnationId, wan_links::Line>,
+    wan_link_sets: LineSets,
     /// See [`Node::set_line_holders`].
-    line_holders: BTreeSet<crate::NodeName>,
+    wan_link_holders: BTreeSet<crate::NodeName>,
     /// See [`Node::wait_for_far_members`].
     waits_for_far: bool,
     far_outbox: VecDeque<(IncarnationId, FarMessage)>,
@@ -227,9 +227,9 @@ impl Node {
             revoked: Revoked::default(),
             restart_asked: false,
             links: BTreeMap::new(),
-            lines: BTreeMap::new(),
-            line_sets: LineSets::default(),
-            line_holders: BTreeSet::new(),
+            wan_links: BTreeMap::new(),
+            wan_link_sets: LineSets::default(),
+            wan_link_holders: BTreeSet::new(),
             waits_for_far: false,
             far_outbox: VecDeque::new(),
             far_asked: now,
@@ -327,7 +327,7 @@ impl Node {
         for peer in self.links.keys().cloned().collect::<Vec<_>>() {
             self.handle_link_down(&peer, now);
         }
-        for peer in self.lines.keys().cloned().collect::<Vec<_>>() {
+        for peer in self.wan_links.keys().cloned().collect::<Vec<_>>() {
             self.handle_line_down(&peer, now);
         }
         let new = IncarnationId { name: self.me.name.clone(), incarnation };
@@ -358,7 +358,7 @@ impl Node {
         // The news may come back. A new lane would be a member that never leaves.
         self.restart_asked = true;
         let digest = Arc::new(Digest { left: vec![self.me.clone()], ..Digest::default() });
-        for peer in self.links.keys().chain(self.lines.keys()) {
+        for peer in self.links.keys().chain(self.wan_links.keys()) {
             self.outbox.push_back((peer.clone(), Outgoing::Message(Message::Digest(digest.clone()))));
         }
     }
@@ -503,7 +503,7 @@ impl Node {
             self.next_review = now + self.round() / 2;
             self.review(now);
             self.review_links(now);
-            self.review_lines();
+            self.review_wan_links();
             self.review_far(now);
             self.review_paths(now);
         }
@@ -539,7 +539,7 @@ impl Node {
     /// Like [`poll_timeout`](Node::poll_timeout), for a caller that ticks about once a second anyway. While the node knows
     /// no other one, its periodic work waits for those ticks.
     pub fn poll_urgent_timeout(&self) -> Option<Instant> {
-        if self.members.is_empty() && self.links.is_empty() && self.lines.is_empty() {
+        if self.members.is_empty() && self.links.is_empty() && self.wan_links.is_empty() {
             self.next_deadline()
         } else {
             self.poll_timeout()

@@ -93,12 +93,12 @@ impl Remote {
         self.turn += 1;
     }
 
-    /// Connects to the other broker. With `shares_line`, the socket keeps its queues short, because the bridge's urgent
+    /// Connects to the other broker. With `shares_uplink`, the socket keeps its queues short, because the bridge's urgent
     /// and ordinary connections share one WAN link.
-    pub async fn connect(&self, shares_line: bool) -> io::Result<Box<dyn Stream>> {
+    pub async fn connect(&self, shares_uplink: bool) -> io::Result<Box<dyn Stream>> {
         let stream = socket::connect_in_turn(&self.address, self.turn).await?;
-        if shares_line {
-            stream.control().tune_for_line();
+        if shares_uplink {
+            stream.control().tune_for_wan_link();
         }
         match &self.tls {
             None => Ok(Box::new(stream)),

@@ -65,9 +65,9 @@ impl Cluster {
     }
 
     /// Waits briefly, so that this node's WAN links can carry its last changes to the replicated sets.
-    pub async fn flush_lines(self: &Arc<Self>) {
+    pub async fn flush_wan_links(self: &Arc<Self>) {
         self.review_sites(clock::now());
-        if !self.context.sites.lines().is_empty() {
+        if !self.context.sites.wan_links().is_empty() {
             let has_work = || self.sets.node().lines_with_work(clock::now()).next().is_some();
             wait_while(clock::now() + FOLLOW_MAX, has_work).await;
             tokio::time::sleep(self.context.sites.round_trip().min(FOLLOW_MAX)).await;
@@ -85,7 +85,7 @@ impl Cluster {
         self.transport.refuse_links();
         self.sets.with_replication(clock::now(), |replication| replication.node.announce_left());
         self.transport.announce(STATUS, "left".to_owned());
-        self.flush_lines().await;
+        self.flush_wan_links().await;
         self.transport.end().await;
     }
 }

@@ -23,7 +23,7 @@
 //! | `founding` | `ClusterAge` | notices that the node has served outside its cluster |
 //! | `transport` | `ClusterTransport` | has the secrets and the membership gossip, and decides when to dial |
 //! | `context` | `ClusterContext` | has what all parts use: settings, broker, other nodes and the paths to them |
-//! | `line` | | is the WAN link, the one connection between two sites |
+//! | `wan_link` | | is the WAN link, the one connection between two sites |
 //! | `membership` | | knows the other nodes |
 //! | `observe`, `config` | | have counters and events, and the settings |
 //! | `stream` | | has the two ends of a stream |
@@ -52,7 +52,6 @@ mod heirs;
 pub mod hop;
 pub mod host;
 mod lifecycle;
-pub mod line;
 pub mod link;
 pub mod membership;
 pub mod mesh;
@@ -72,6 +71,7 @@ pub mod time;
 mod timekeeping;
 pub mod transport;
 pub mod wakeups;
+pub mod wan_link;
 pub mod wire;
 
 use std::sync::{Arc, Weak};
@@ -102,7 +102,7 @@ pub use transport::{ClusterTransport, Downtime, NameTaken, SecretsError};
 pub use wire::origin_of;
 
 #[cfg(any(test, fuzzing))]
-pub(crate) use hop::fuzz as fuzz_line;
+pub(crate) use hop::fuzz as fuzz_wan_link;
 
 /// A node as a member of its cluster. It composes its parts, and passes them what other nodes send.
 pub struct Cluster {

@@ -77,7 +77,7 @@ impl Dialer {
             true => self.proxies.connect(&as_https, round).await?,
             false => socket::connect_in_turn(&server, round).await?,
         };
-        tcp.control().tune_for_line();
+        tcp.control().tune_for_wan_link();
         let stream: Box<dyn Stream> = match self.tls.as_ref().filter(|_| address.has_tls) {
             None => Box::new(tcp),
             Some(tls) => {

@@ -191,8 +191,8 @@ impl<S: Transport> Transport for Compressible<S> {
         self.stream.certificate()
     }
 
-    fn tune_for_line(&self) {
-        self.stream.tune_for_line();
+    fn tune_for_wan_link(&self) {
+        self.stream.tune_for_wan_link();
     }
 }
 

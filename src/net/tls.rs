@@ -274,8 +274,8 @@ pub struct TlsStream {
 }
 
 impl Transport for TlsStream {
-    fn tune_for_line(&self) {
-        self.stream.get_ref().0.tune_for_line();
+    fn tune_for_wan_link(&self) {
+        self.stream.get_ref().0.tune_for_wan_link();
     }
 
     fn has_unread(&self) -> bool {

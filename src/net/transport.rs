@@ -42,7 +42,7 @@ pub trait Transport: AsyncRead + AsyncWrite + Unpin + Send + 'static {
     }
 
     /// Prepares the connection for a long or thin WAN link.
-    fn tune_for_line(&self) {}
+    fn tune_for_wan_link(&self) {}
 }
 
 /// Plain TCP.
@@ -65,8 +65,8 @@ impl Tcp {
 }
 
 impl Transport for Tcp {
-    fn tune_for_line(&self) {
-        self.write.control().tune_for_line();
+    fn tune_for_wan_link(&self) {
+        self.write.control().tune_for_wan_link();
     }
 
     fn direct(&self) -> Option<Arc<dyn DirectWrite>> {

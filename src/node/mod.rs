@@ -563,7 +563,7 @@ impl Node {
             .replicas
             .await_fetches(self.identity_writer.as_ref().map(|_| self.step_deadline()))
             .await;
-        self.cluster.flush_lines().await;
+        self.cluster.flush_wan_links().await;
         self.cluster.transport.close().await;
         if let Some(saver) = self.saver.take() {
             saver.stop().await;

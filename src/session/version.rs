@@ -9,7 +9,7 @@ use serde::{Deserialize, Serialize};
 
 /// The most lines of a holding, and the most that it notes of others. Beyond them, the oldest are forgotten, and their
 /// messages may come twice from a holding that is as old.
-const LINES_MAX: usize = 16;
+const SERIES_MAX: usize = 16;
 /// The most moves that a holding notes. Each takes room in every write of its progress.
 const MOVES_MAX: usize = 8;
 
@@ -29,7 +29,7 @@ pub struct Version {
     /// The rank.
     pub rank: Rank,
     /// The lines of its own messages, oldest first.
-    lines: Vec<Line>,
+    all_series: Vec<Line>,
     /// Whether further messages continue the last line.
     is_open: bool,
     /// The lines of holdings that were merged into it.
@@ -43,7 +43,7 @@ pub struct Version {
 /// The name of a message in all holdings of its session.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct Dot {
-    line: u64,
+    series: u64,
     number: u64,
 }
 
@@ -54,7 +54,7 @@ impl Version {
     /// The version of a holding that has had nothing.
     pub const NONE: Version = Version {
         rank: Rank { connected: 0, changes: 0 },
-        lines: Vec::new(),
+        all_series: Vec::new(),
         is_open: false,
         merged: Vec::new(),
         moved_from: Vec::new(),
@@ -84,7 +84,7 @@ impl Version {
 
     /// Returns the number of the last message.
     pub fn last(&self) -> u64 {
-        self.lines.last().map_or(0, |line| line.number)
+        self.all_series.last().map_or(0, |series| series.number)
     }
 
     /// Notes that messages are numbered up to `last`. Returns whether they begin a line, which `name` then names.
@@ -92,12 +92,12 @@ impl Version {
         if last <= self.last() {
             return false;
         }
-        if let Some(line) = self.lines.last_mut().filter(|_| self.is_open) {
-            line.number = last;
+        if let Some(series) = self.all_series.last_mut().filter(|_| self.is_open) {
+            series.number = last;
             return false;
         }
-        self.lines.push(Line { line: name(), number: last });
-        self.lines.drain(..self.lines.len().saturating_sub(LINES_MAX));
+        self.all_series.push(Line { series: name(), number: last });
+        self.all_series.drain(..self.all_series.len().saturating_sub(SERIES_MAX));
         self.is_open = true;
         true
     }
@@ -122,14 +122,14 @@ impl Version {
 
     /// Returns the name of the message with this number.
     pub fn dot(&self, number: u64) -> Option<Dot> {
-        let line = self.lines.iter().find(|line| line.number >= number).filter(|_| number > 0)?;
-        Some(Dot { number, ..*line })
+        let series = self.all_series.iter().find(|series| series.number >= number).filter(|_| number > 0)?;
+        Some(Dot { number, ..*series })
     }
 
     /// Returns whether the holding has had a message.
     pub fn has_had(&self, dot: Dot) -> bool {
-        let lines = self.lines.iter().filter(|_| dot.number > self.damaged_through);
-        lines.chain(&self.merged).any(|own| own.line == dot.line && own.number >= dot.number)
+        let all_series = self.all_series.iter().filter(|_| dot.number > self.damaged_through);
+        all_series.chain(&self.merged).any(|own| own.series == dot.series && own.number >= dot.number)
     }
 
     /// Returns whether the holding has had all messages that `other` has numbered from `first` to `last`.
@@ -137,7 +137,7 @@ impl Version {
         other
             .dot(first)
             .zip(other.dot(last))
-            .is_some_and(|(first, last)| first.line == last.line && self.has_had(last))
+            .is_some_and(|(first, last)| first.series == last.series && self.has_had(last))
     }
 
     /// Returns whether the holding has had all that `other` had when its last message had this number.
@@ -147,13 +147,13 @@ impl Version {
 
     /// Notes that the holding has had all that `other` has had.
     pub fn merge(&mut self, other: &Version) {
-        for line in other.merged.iter().chain(&other.lines) {
-            if !self.has_had(*line) {
-                self.merged.retain(|own| own.line != line.line);
-                self.merged.push(*line);
+        for series in other.merged.iter().chain(&other.all_series) {
+            if !self.has_had(*series) {
+                self.merged.retain(|own| own.series != series.series);
+                self.merged.push(*series);
             }
         }
-        self.merged.drain(..self.merged.len().saturating_sub(LINES_MAX));
+        self.merged.drain(..self.merged.len().saturating_sub(SERIES_MAX));
     }
 }
 
@@ -161,10 +161,10 @@ impl Version {
 mod tests {
     use super::*;
 
-    fn continued(from: &Version, line: u64, last: u64) -> Version {
+    fn continued(from: &Version, series: u64, last: u64) -> Version {
         let mut version = from.clone();
         version.fork();
-        version.advance(last, || line);
+        version.advance(last, || series);
         version
     }
 
@@ -186,8 +186,9 @@ mod tests {
     #[test]
     fn a_restart_without_new_messages_adds_no_line_and_old_lines_are_forgotten() {
         let first = continued(&Version::NONE, 1, 1);
-        assert_eq!(continued(&first, 2, 1).lines, first.lines);
-        let last = (2..=LINES_MAX as u64).fold(first.clone(), |last, line| continued(&last, line, line));
+        assert_eq!(continued(&first, 2, 1).all_series, first.all_series);
+        let last =
+            (2..=SERIES_MAX as u64).fold(first.clone(), |last, series| continued(&last, series, series));
         assert!(last.includes(&first, 1));
         assert!(!continued(&last, 99, 99).includes(&first, 1));
     }

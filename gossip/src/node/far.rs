@@ -61,20 +61,20 @@ impl Node {
 
     /// Names the nodes of this site that hold WAN links. Every node of the site links to them.
     pub fn set_line_holders(&mut self, holders: BTreeSet<NodeName>) {
-        self.line_holders = holders;
+        self.wan_link_holders = holders;
     }
 
     /// Handles a message that the application has carried from a member.
     pub fn handle_far_message(&mut self, from: &IncarnationId, message: FarMessage, now: Instant) {
         match message {
             _ if !self.is_far(from) => self.handle_path_message(from, message, now),
-            FarMessage::Ask(set, seq) if self.line_sets.contains(set) => {
+            FarMessage::Ask(set, seq) if self.wan_link_sets.contains(set) => {
                 if let Some(far) = self.members.get_mut(from).and_then(|member| member.far.as_mut()) {
                     far.wanted[usize::from(set.0)] = seq;
                     self.answer_far(set, from);
                 }
             }
-            FarMessage::Ack(ack) if ack.replica == self.me && self.line_sets.contains(ack.set) => {
+            FarMessage::Ack(ack) if ack.replica == self.me && self.wan_link_sets.contains(ack.set) => {
                 self.member_applied(from, ack.set, ack.seq, &ack.heads, now);
             }
             _ => {}
@@ -88,7 +88,7 @@ impl Node {
 
     /// Returns whether changes of a set wait for members in other sites.
     pub(super) fn waits_afar(&self, set: SetId) -> bool {
-        self.waits_for_far && self.line_sets.contains(set)
+        self.waits_for_far && self.wan_link_sets.contains(set)
     }
 
     /// Acknowledges a member's lane if it has asked for that, and the lane has come so far.
@@ -99,8 +99,10 @@ impl Node {
         };
         if (1..=seq).contains(&far.wanted[usize::from(set.0)]) {
             far.wanted[usize::from(set.0)] = 0;
-            let heads =
-                self.heads().into_iter().filter(|(set, head)| head.seq > 0 && self.line_sets.contains(*set));
+            let heads = self
+                .heads()
+                .into_iter()
+                .filter(|(set, head)| head.seq > 0 && self.wan_link_sets.contains(*set));
             let heads = heads.map(|(set, head)| (set, head.seq)).collect();
             let ack = Ack { set, replica: incarnation_id.clone(), seq, by: self.me.clone(), heads };
             self.far_outbox.push_back((incarnation_id.clone(), FarMessage::Ack(ack)));
@@ -130,7 +132,7 @@ impl Node {
         for set in self.set_ids() {
             let has_tombstones =
                 self.registers[usize::from(set.0)].as_ref().is_some_and(|it| it.tombstones() > 0);
-            if has_tombstones && self.line_sets.contains(set) {
+            if has_tombstones && self.wan_link_sets.contains(set) {
                 self.ask_far(set, self.head(set).seq, true);
             }
         }

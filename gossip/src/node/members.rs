@@ -276,7 +276,8 @@ impl Node {
         if *incarnation_id == self.me || self.members.contains_key(incarnation_id) {
             return true;
         }
-        let is_connected = self.links.contains_key(incarnation_id) || self.lines.contains_key(incarnation_id);
+        let is_connected =
+            self.links.contains_key(incarnation_id) || self.wan_links.contains_key(incarnation_id);
         let linked = is_connected && incarnation_id.incarnation <= Incarnation::MAX;
         if !linked && !self.is_credible(incarnation_id) {
             return false;
@@ -509,7 +510,7 @@ impl Node {
                 incarnation_id.name == forgotten.name && incarnation_id <= forgotten
             };
             let returned = self.departed.is_forgotten(forgotten)
-                && (beats || self.links.keys().chain(self.lines.keys()).any(is_meant));
+                && (beats || self.links.keys().chain(self.wan_links.keys()).any(is_meant));
             let is_known =
                 || self.incarnations(&forgotten.name).any(|(incarnation_id, _)| is_meant(incarnation_id));
             self.newer_than(forgotten).is_none() && (returned || is_known())
@@ -713,7 +714,7 @@ impl Node {
         for link in self.links.values_mut() {
             link.forget_lane(member.slot);
         }
-        self.lines.values_mut().for_each(|line| line.has.forget(member.slot));
+        self.wan_links.values_mut().for_each(|wan_link| wan_link.has.forget(member.slot));
         self.slots.give_back(member.slot);
         self.settle_all(now);
     }

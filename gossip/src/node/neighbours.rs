@@ -33,14 +33,16 @@ impl Need {
 impl Node {
     /// Returns whether the replicated sets need a link to the node of this name.
     pub fn wants_link(&self, name: &NodeName) -> bool {
-        self.mesh.wants(name) || self.line_holders.contains(name) || self.line_holders.contains(&self.me.name)
+        self.mesh.wants(name)
+            || self.wan_link_holders.contains(name)
+            || self.wan_link_holders.contains(&self.me.name)
     }
 
     /// Returns the live members to which a link is needed and missing.
     pub fn missing_links(&self) -> Vec<IncarnationId> {
         let wanted: Vec<(&IncarnationId, &Member)> = match self.mesh.neighbours() {
-            Some(neighbours) if !self.line_holders.contains(&self.me.name) => {
-                neighbours.union(&self.line_holders).flat_map(|name| self.incarnations(name)).collect()
+            Some(neighbours) if !self.wan_link_holders.contains(&self.me.name) => {
+                neighbours.union(&self.wan_link_holders).flat_map(|name| self.incarnations(name)).collect()
             }
             _ => self.members.iter().collect(),
         };
@@ -79,9 +81,9 @@ impl Node {
             self.mesh.handle_members(&self.me.name, live.map(|(incarnation_id, _)| &incarnation_id.name));
         }
         for (peer, link) in &mut self.links {
-            let holds_line =
-                [&peer.name, &self.me.name].into_iter().any(|name| self.line_holders.contains(name));
-            if link.need.in_use || self.mesh.wants(&peer.name) || holds_line {
+            let holds_wan_link =
+                [&peer.name, &self.me.name].into_iter().any(|name| self.wan_link_holders.contains(name));
+            if link.need.in_use || self.mesh.wants(&peer.name) || holds_wan_link {
                 link.need.idle_since = None;
             } else {
                 link.need.idle_since.get_or_insert(now);

@@ -113,7 +113,7 @@ impl Node {
         let me = self.me.clone();
         let seq = self.sets[usize::from(set.0)].head().seq;
         self.stir(now);
-        self.offer_on_lines(set, &me, &me, now);
+        self.offer_on_wan_links(set, &me, &me, now);
         for (peer, link) in &mut self.links {
             let Some(push) = link.push_or_begin(set, &me, Slot::OWN) else { continue };
             if push.is_ready(seq, now, &self.config, &mut self.next_flush) {
@@ -134,15 +134,15 @@ impl Node {
         from: &IncarnationId,
         now: Instant,
     ) {
-        self.offer_on_lines(set, incarnation_id, from, now);
+        self.offer_on_wan_links(set, incarnation_id, from, now);
         let others = self.links.keys().filter(|peer| *peer != from && *peer != incarnation_id);
-        let is_from_line = self.lines.contains_key(from);
+        let is_from_wan_link = self.wan_links.contains_key(from);
         let is_beyond = |peer: &&IncarnationId| {
             [from, incarnation_id].iter().all(|it| !self.graph.is_reported(peer, it, now))
         };
-        let peers: Vec<IncarnationId> = if is_from_line {
+        let peers: Vec<IncarnationId> = if is_from_wan_link {
             others.cloned().collect()
-        } else if self.is_far(incarnation_id) && self.line_holders.contains(&from.name) {
+        } else if self.is_far(incarnation_id) && self.wan_link_holders.contains(&from.name) {
             others.filter(is_beyond).cloned().collect()
         } else if self.links.contains_key(incarnation_id) {
             let change_relay = self.graph.change_relay(incarnation_id, now);
@@ -159,7 +159,7 @@ impl Node {
             let push =
                 self.links.get_mut(&peer).and_then(|link| link.push_or_begin(set, incarnation_id, lane));
             // The WAN link has collected the changes already, and data that follows them there must not overtake them.
-            if let Some(push) = push.filter(|_| is_from_line) {
+            if let Some(push) = push.filter(|_| is_from_wan_link) {
                 push.in_flight = 0;
             }
             self.push_if_ready(&peer, set, incarnation_id, now);

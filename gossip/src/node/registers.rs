@@ -324,7 +324,7 @@ impl Node {
             if due.is_none_or(|due| due > now) && !too_many {
                 continue;
             }
-            let has_set = |member: &super::Member| member.far.is_none() || self.line_sets.contains(set);
+            let has_set = |member: &super::Member| member.far.is_none() || self.wan_link_sets.contains(set);
             let acknowledged = self
                 .members
                 .values()

@@ -4,7 +4,7 @@
 use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
 
-use super::lines::PULL_TIMEOUT;
+use super::wan_links::PULL_TIMEOUT;
 use super::{Node, Outgoing};
 use crate::delta::{Delta, Frontier, Interval, SetId};
 use crate::incarnation_id::IncarnationId;
@@ -190,7 +190,7 @@ impl Node {
     /// Returns how long to wait for the answer to a request. A quiet link has not lost the earlier `attempts`, but is slow.
     fn pull_timeout(&self, peer: &IncarnationId, attempts: usize) -> Duration {
         let doublings = if self.is_quiet(peer) { (attempts / 2).min(4) } else { 0 };
-        if self.lines.contains_key(peer) {
+        if self.wan_links.contains_key(peer) {
             PULL_TIMEOUT
         } else {
             self.config.pull_timeout * (1 << doublings) + 2 * self.pause
@@ -213,13 +213,16 @@ impl Node {
         if owner_has && (attempts.is_multiple_of(2) || others.is_empty()) {
             return Some(incarnation_id.clone());
         }
-        let mut lines =
-            self.lines.iter().filter(|(_, line)| line.has.get(set, slot) >= wanted).map(|(peer, _)| peer);
+        let mut wan_links = self
+            .wan_links
+            .iter()
+            .filter(|(_, wan_link)| wan_link.has.get(set, slot) >= wanted)
+            .map(|(peer, _)| peer);
         // A peer that has not answered twice may be gone.
         let near = others.get((attempts / 2) % others.len().max(1)).copied();
         match attempts % 4 {
-            3 => lines.next().or(near),
-            _ => near.or_else(|| lines.next()),
+            3 => wan_links.next().or(near),
+            _ => near.or_else(|| wan_links.next()),
         }
         .cloned()
     }

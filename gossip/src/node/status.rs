@@ -153,8 +153,8 @@ impl Node {
         // If no linked peer has a state of an incarnation that may be dead, that state may never arrive.
         let expected = |member: &super::Member, set| match member.state {
             None => {
-                let lines = self.lines.values().map(|line| line.has.get(set, member.slot));
-                self.links.values().map(|link| link.has(set, member.slot)).chain(lines).max().unwrap_or(0)
+                let wan_links = self.wan_links.values().map(|wan_link| wan_link.has.get(set, member.slot));
+                self.links.values().map(|link| link.has(set, member.slot)).chain(wan_links).max().unwrap_or(0)
             }
             Some(_) => member.known_seq(set),
         };

@@ -108,8 +108,8 @@ impl Sleeper {
         }
         let messages: SmallVec<[QueuedMessage; 1]> = self.queue.save_new(&mut head.progress)?.into();
         let last = messages.last().expect("there is a new message").saved;
-        let begins_line = head.version.advance(last, || getrandom::u64().unwrap_or_default());
-        let progress = head.progress.stored().filter(|_| begins_line);
+        let begins_series = head.version.advance(last, || getrandom::u64().unwrap_or_default());
+        let progress = head.progress.stored().filter(|_| begins_series);
         let progress = progress
             .map(|(progress, reserves_ids)| Box::new((progress.clone(), head.version.clone(), reserves_ids)));
         match encode(&head) {

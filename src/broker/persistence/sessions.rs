@@ -414,7 +414,7 @@ fn compare(client: &Arc<Client>, how: Collecting, context: &BrokerContext) -> Op
     let sends_unsaved = state.attachment.is_some() && !copy.gate.waits_for_disk();
     let reserves_ids = sends_unsaved || state.session.skips_ids();
     let ClientState { session: messages, record, .. } = &mut *state;
-    let begins_line = has_messages && record.lineage.advance(messages);
+    let begins_series = has_messages && record.lineage.advance(messages);
     let mut difference = match has_messages {
         true => messages.save(&mut copy.messages),
         false => messages.save_numbered(&mut copy.messages),
@@ -426,14 +426,14 @@ fn compare(client: &Arc<Client>, how: Collecting, context: &BrokerContext) -> Op
     let ancestry = record.lineage.ancestry.allocate();
     ancestry.version.rank.changes +=
         u64::from(ancestry.is_served && (copy.is_record_changed || difference.progress.is_some()));
-    let is_on_disk = client.is_asleep() && !needs_messages && !begins_line && difference.progress.is_none();
+    let is_on_disk = client.is_asleep() && !needs_messages && !begins_series && difference.progress.is_none();
     if is_complete {
         let whole = messages.saved(&copy.messages);
         (difference.progress, difference.added, difference.runs.added) =
             (whole.progress, whole.added, whole.runs.added);
     }
     let is_record_changed = std::mem::take(&mut copy.is_record_changed) || is_complete;
-    if difference.progress.is_none() && (begins_line || is_record_changed) {
+    if difference.progress.is_none() && (begins_series || is_record_changed) {
         difference.progress = copy.messages.progress().cloned();
     }
     let version = if difference.progress.is_some() { ancestry.version.clone() } else { Version::NONE };

@@ -12,9 +12,9 @@ impl SystemTopics {
     pub(super) fn publish_site_states(&self, batch: &mut Batch) {
         let Some(cluster) = self.context.cluster().filter(|it| it.context.has_sites()) else { return };
         let statuses = cluster.context.sites.statuses();
-        let states = statuses
-            .iter()
-            .map(|it| (format!("$SYS/sites/{}/state", it.name), if it.line.is_some() { "1" } else { "0" }));
+        let states = statuses.iter().map(|it| {
+            (format!("$SYS/sites/{}/state", it.name), if it.wan_link.is_some() { "1" } else { "0" })
+        });
         let states: Vec<_> = states.collect();
         let former = std::mem::replace(&mut self.state.lock().sites, states.clone());
         let gone = former

@@ -121,7 +121,7 @@ impl Cables {
     }
 
     /// Cuts the cables between all sites.
-    pub(super) fn cut_lines(&self) {
+    pub(super) fn cut_wan_links(&self) {
         let nodes = || (0..).take(self.plugs.len());
         let pairs = nodes().flat_map(|one| nodes().map(move |other| (one, other)));
         let apart = pairs.filter(|(one, other)| self.lines.site_of(*one) != self.lines.site_of(*other));

@@ -18,7 +18,7 @@ pub(super) enum ConsoleCommand {
     /// Cuts the cable between two nodes.
     Cut(u16, u16),
     /// Cuts the cables between all sites.
-    CutLine,
+    CutWanLink,
     /// Sets their round trip, in milliseconds.
     Slow(u16),
     /// Sets their rate in kbit/s, or 0 for no limit.
@@ -45,7 +45,7 @@ impl ConsoleCommand {
             |word: &str| word.parse().map_err(|_| format!("{word} is not a number from 0 to {}", u16::MAX));
         match words[..] {
             [] => None,
-            ["cut", "line"] => Some(Ok(ConsoleCommand::CutLine)),
+            ["cut", "line"] => Some(Ok(ConsoleCommand::CutWanLink)),
             ["slow", time] => Some(number(time).map(ConsoleCommand::Slow)),
             ["thin", rate] => Some(number(rate).map(ConsoleCommand::Thin)),
             ["cut", node] => Some(index(node).map(ConsoleCommand::CutOff)),

@@ -27,7 +27,7 @@ use tokio::task::JoinSet;
 use self::cables::Cables;
 use self::console::ConsoleCommand;
 use self::data::DataDirs;
-use self::lines::Lines as SiteLines;
+use self::lines::Lines as SiteWanLinks;
 use self::ports::Ports;
 use self::shape::Shape;
 use super::failure::Failure;
@@ -127,7 +127,7 @@ impl Dev {
         let cables = Cables::lay(
             (0..self.nodes).map(|index| ports.cluster(index)),
             self.shape,
-            SiteLines::new(self.nodes / self.sites),
+            SiteWanLinks::new(self.nodes / self.sites),
             self.network,
         )
         .await;
@@ -172,13 +172,13 @@ impl Dev {
                 cables.cut(one, other);
                 format!("node{} and node{} do not reach each other any more", one + 1, other + 1)
             }
-            Some(Ok(ConsoleCommand::CutLine | ConsoleCommand::Slow(_) | ConsoleCommand::Thin(_)))
+            Some(Ok(ConsoleCommand::CutWanLink | ConsoleCommand::Slow(_) | ConsoleCommand::Thin(_)))
                 if self.sites == 1 =>
             {
                 "there is no WAN link: start with --sites 2".to_owned()
             }
-            Some(Ok(ConsoleCommand::CutLine)) => {
-                cables.cut_lines();
+            Some(Ok(ConsoleCommand::CutWanLink)) => {
+                cables.cut_wan_links();
                 "the sites do not reach each other any more".to_owned()
             }
             Some(Ok(ConsoleCommand::Slow(time))) => {

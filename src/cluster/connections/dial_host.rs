@@ -12,11 +12,11 @@ use tokio::time::timeout;
 
 use super::link;
 use crate::cluster::Cluster;
-use crate::cluster::line::Line;
 use crate::cluster::link::{Accepts, Connection, Hello, LinkError};
 use crate::cluster::mesh::{FAST, Transport, UNMEASURED};
 use crate::cluster::sites::SiteName;
 use crate::cluster::transport::{Dial, DialOutcome, DialPlan};
+use crate::cluster::wan_link::WanLink;
 use crate::machine::{Pending, socket, spawn_in};
 
 /// Longest time for resolving a name.
@@ -174,16 +174,15 @@ pub async fn dial_site(cluster: &Arc<Cluster>, site: &SiteName, host: &str) {
     let dial = Dial { plan, round_trip: Some(measured.max(UNMEASURED)), is_metered: true };
     // The other site may have dialled meanwhile. A second WAN link would replace the first, and lose its frames.
     let sites = &cluster.context.sites;
-    let has_line = || {
-        sites.lines().iter().any(|line| line.site == *site)
-            || sites
-                .statuses()
-                .iter()
-                .any(|it| it.name == *site && it.line.as_ref().is_some_and(|line| line.through.is_none()))
+    let has_wan_link = || {
+        sites.wan_links().iter().any(|wan_link| wan_link.site == *site)
+            || sites.statuses().iter().any(|it| {
+                it.name == *site && it.wan_link.as_ref().is_some_and(|wan_link| wan_link.through.is_none())
+            })
     };
     if let Ok((address, opened)) =
         socket::connect_to_any(found, |it| cluster.transport.connect(it, dial)).await
-        && !has_line()
+        && !has_wan_link()
     {
         run_opened(cluster, address, Ok(opened), dial, &|_| true).await;
     }
@@ -193,12 +192,17 @@ pub async fn dial_site(cluster: &Arc<Cluster>, site: &SiteName, host: &str) {
 ///
 /// The old link loses its last frames, which breaks off a session's move. With `may_yield`, the old link stays if a
 /// session is moving.
-pub fn change_transport(cluster: Arc<Cluster>, line: &Line, to: Transport, may_yield: bool) -> Pending<()> {
+pub fn change_transport(
+    cluster: Arc<Cluster>,
+    wan_link: &WanLink,
+    to: Transport,
+    may_yield: bool,
+) -> Pending<()> {
     let dial =
-        Dial { plan: DialPlan::Change(to), round_trip: Some(line.link.round_trip()), is_metered: false };
-    let (end, address, id) = (line.link.incarnation_id.clone(), line.link.remote, line.id);
+        Dial { plan: DialPlan::Change(to), round_trip: Some(wan_link.link.round_trip()), is_metered: false };
+    let (end, address, id) = (wan_link.link.incarnation_id.clone(), wan_link.link.remote, wan_link.id);
     Box::pin(async move {
-        let is_wanted = || cluster.context.sites.line_to(&end).is_some_and(|present| present.id == id);
+        let is_wanted = || cluster.context.sites.wan_link_to(&end).is_some_and(|present| present.id == id);
         let accepts =
             |hello: &Hello| hello.incarnation_id == end && !(may_yield && cluster.handovers.has_moves());
         match cluster.transport.connect(address, dial).await {

@@ -47,7 +47,7 @@ impl Dialing {
         members.into_iter().for_each(|(name, member)| dial_member(cluster, name, member, now));
 
         // A node that reaches all members needs no seeds. A node without links also tries the members that it knew.
-        let is_cut_off = context.sites.round_trip().is_zero() && context.sites.lines().is_empty();
+        let is_cut_off = context.sites.round_trip().is_zero() && context.sites.wan_links().is_empty();
         let is_lacking = transport.lacks_member(&sets.node());
         self.since = [(self.since[0], is_cut_off), (self.since[1], is_lacking)]
             .map(|(since, holds)| holds.then(|| since.unwrap_or(now)));

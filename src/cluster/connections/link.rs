@@ -14,12 +14,12 @@ use super::link_reader::{Input, Reader};
 use super::link_watch::watch;
 use super::link_writer::Writer;
 use crate::cluster::Cluster;
-use crate::cluster::line::Line;
 use crate::cluster::link::{
     Accepts, Connection, Established, LinkError, Preamble, exchange_preambles, shake_hands_with,
 };
 use crate::cluster::membership::{Link, Peer};
 use crate::cluster::mesh::Transport;
+use crate::cluster::wan_link::WanLink;
 use crate::machine::{clock, spawn_in};
 
 /// Longest time for the handshake.
@@ -34,7 +34,7 @@ pub enum End {
     /// A node of this site.
     Peer(Arc<Peer>),
     /// Another site.
-    Site(Arc<Line>),
+    Site(Arc<WanLink>),
 }
 
 /// Runs a link until it ends. `delay` is the expected round trip. `accepts` is given if this node has dialled `remote`.
@@ -99,11 +99,11 @@ pub async fn run(
     } else {
         let opened = cluster.handle_line_up(&own, &hello, &link);
         cluster.transport.note_handshake(&hello, remote, dialled);
-        let line = opened?;
+        let wan_link = opened?;
         // Add the WAN link to this node's entry in the set of sites before the entry is sent. Otherwise the other end
         // finds no path to this site, and takes its members for dead.
         cluster.review_sites(clock::now());
-        End::Site(line)
+        End::Site(wan_link)
     };
     let _up = Up { cluster: &cluster, end: &end, link: &link };
     let advertised = cluster.context.members.address_of(&link.incarnation_id);
@@ -118,7 +118,7 @@ pub async fn run(
     let watching = async {
         match &end {
             End::Peer(peer) => watch(&cluster, peer, &link, !dialled && !is_known, &*acknowledgements).await,
-            End::Site(line) => super::line::watch(&cluster, line, dialled).await,
+            End::Site(wan_link) => super::wan_link::watch(&cluster, wan_link, dialled).await,
         }
     };
     // The reader wakes the writer for each answer. If they were one task, that task would wake itself, and for that the
@@ -139,9 +139,9 @@ pub async fn run(
     {
         cluster.context.members.note_closed(&link.incarnation_id, clock::now());
     }
-    if let (End::Site(line), Err(LinkError::Io(_))) = (&end, &result) {
+    if let (End::Site(wan_link), Err(LinkError::Io(_))) = (&end, &result) {
         drop(writing);
-        super::line::await_successor(&cluster, line).await;
+        super::wan_link::await_successor(&cluster, wan_link).await;
     }
     result
 }
@@ -157,7 +157,7 @@ impl Drop for Up<'_> {
     fn drop(&mut self) {
         match self.end {
             End::Peer(peer) => self.cluster.handle_link_down(peer, self.link),
-            End::Site(line) => self.cluster.handle_line_down(line),
+            End::Site(wan_link) => self.cluster.handle_line_down(wan_link),
         }
     }
 }

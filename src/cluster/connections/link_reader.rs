@@ -17,10 +17,10 @@ use super::link::End;
 use super::routed::RoutedInbound;
 use crate::cluster::Cluster;
 use crate::cluster::hop::{Decoded, Decoder, StreamReader};
-use crate::cluster::line::Line;
 use crate::cluster::link::{GossipDecoder, LinkError, ReadHalf, RecordOpener, open_into, read_body};
 use crate::cluster::membership::{Link, Peer};
 use crate::cluster::stream::Received;
+use crate::cluster::wan_link::WanLink;
 use crate::cluster::wire::forward::append_small;
 use crate::cluster::wire::frame::Frame;
 use crate::cluster::wire::kind;
@@ -79,10 +79,10 @@ impl<'a> Reader<'a> {
             let (now, mut rest) = (clock::now(), &plain[..]);
             match end {
                 End::Peer(_) => self.handle_frames(&mut rest, is_partial, now)?,
-                End::Site(line) => {
+                End::Site(wan_link) => {
                     self.link.note_heard(now);
-                    line.counters.received.fetch_add(count as u64, Ordering::Relaxed);
-                    while self.handle_chunks(&mut rest, Some(line), clock::now())? {
+                    wan_link.counters.received.fetch_add(count as u64, Ordering::Relaxed);
+                    while self.handle_chunks(&mut rest, Some(wan_link), clock::now())? {
                         tokio::task::yield_now().await;
                     }
                 }
@@ -172,14 +172,14 @@ impl<'a> Reader<'a> {
     fn handle_chunks(
         &mut self,
         input: &mut &[u8],
-        line: Option<&Line>,
+        wan_link: Option<&WanLink>,
         now: Instant,
     ) -> Result<bool, LinkError> {
         let mut streams = match self.streams.take() {
             Some(streams) => streams,
             None => Box::new(StreamReader::new(self.is_compressed)?),
         };
-        let has_more = streams.read(input, |decoded| self.handle_decoded(decoded, line, now));
+        let has_more = streams.read(input, |decoded| self.handle_decoded(decoded, wan_link, now));
         self.streams = Some(streams);
         has_more
     }
@@ -187,17 +187,19 @@ impl<'a> Reader<'a> {
     fn handle_decoded(
         &mut self,
         decoded: Decoded<'_>,
-        line: Option<&Line>,
+        wan_link: Option<&WanLink>,
         now: Instant,
     ) -> Result<(), LinkError> {
-        match (decoded, line) {
+        match (decoded, wan_link) {
             (Decoded::Frames(head, mut frames), _) if head.is_direct() => {
                 self.handle_each(&mut frames, false, now)?
             }
             (Decoded::Frames(head, frames), _) => {
                 self.routed.handle(self.cluster, self.link, head, frames, now)
             }
-            (Decoded::Control(control), Some(line)) => self.cluster.handle_control(line, control, now)?,
+            (Decoded::Control(control), Some(wan_link)) => {
+                self.cluster.handle_control(wan_link, control, now)?
+            }
             (Decoded::Control(_), None) => return Err(LinkError::MalformedFrame(kind::RECORDS)),
         }
         Ok(())

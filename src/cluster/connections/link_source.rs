@@ -50,7 +50,7 @@ impl LinkSource {
     pub fn ping(&mut self) {
         match &self.end {
             End::Peer(_) => self.is_probe_due = true,
-            End::Site(line) => line.ping(),
+            End::Site(wan_link) => wan_link.ping(),
         }
     }
 
@@ -80,8 +80,8 @@ impl LinkSource {
         match &self.end {
             _ if frames == 0 => {}
             End::Peer(peer) => peer.counters.passed_link_full.inc_by(frames),
-            End::Site(line) => {
-                _ = line.counters.dropped.fetch_add(frames, std::sync::atomic::Ordering::Relaxed)
+            End::Site(wan_link) => {
+                _ = wan_link.counters.dropped.fetch_add(frames, std::sync::atomic::Ordering::Relaxed)
             }
         }
     }
@@ -131,8 +131,8 @@ impl Source for LinkSource {
     }
 
     fn poll_sets(&mut self, is_urgent: bool, now: Instant) -> Option<Message> {
-        let End::Site(line) = &self.end else { return None };
-        self.sets.poll_line(line, is_urgent, now)
+        let End::Site(wan_link) = &self.end else { return None };
+        self.sets.poll_line(wan_link, is_urgent, now)
     }
 }
 

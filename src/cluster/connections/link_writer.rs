@@ -163,8 +163,8 @@ impl Writer {
         link.has_long_frame.store(streams.has_long(), Ordering::Relaxed);
         self.source.count_dropped(part.dropped);
         match &self.source.end {
-            End::Site(line) => {
-                line.counters.plain.fetch_add(part.plain as u64, Ordering::Relaxed);
+            End::Site(wan_link) => {
+                wan_link.counters.plain.fetch_add(part.plain as u64, Ordering::Relaxed);
                 *out = part.bytes;
             }
             End::Peer(_) => append_chunks(out, &part.bytes)?,
@@ -196,14 +196,16 @@ impl Writer {
         content: BytesByPurpose,
     ) -> Result<(), LinkError> {
         let (link, began) = (&self.source.link, self.streams.is_some().then(clock::now));
-        let line = if let End::Site(line) = &self.source.end { Some(line) } else { None };
-        let rate = line.and_then(|line| line.rate);
+        let wan_link = if let End::Site(wan_link) = &self.source.end { Some(wan_link) } else { None };
+        let rate = wan_link.and_then(|wan_link| wan_link.rate);
         for piece in bytes.chunks(rate.map_or(usize::MAX, |rate| (rate as usize / 10).max(PACKET.1))) {
             let whole = piece.len() + PACKET.0 * piece.len().div_ceil(PACKET.1);
             let next = rate.map(|rate| clock::now() + Duration::from_secs_f64(whole as f64 / rate as f64));
             write_within(write, link, piece).await?;
             link.sent.add_write(content, piece.len());
-            line.inspect(|line| _ = line.counters.sent.fetch_add(piece.len() as u64, Ordering::Relaxed));
+            wan_link.inspect(|wan_link| {
+                _ = wan_link.counters.sent.fetch_add(piece.len() as u64, Ordering::Relaxed)
+            });
             if let Some(next) = next {
                 sleep_until(next.into()).await;
             }
@@ -221,7 +223,7 @@ impl Writer {
         self.streams.as_ref().filter(|streams| !streams.has_more())?;
         let (network, least) = match &self.source.end {
             End::Peer(_) => (self.source.link.pings.lock().network, None),
-            End::Site(line) => (line.conditions(), Some(line.gather())),
+            End::Site(wan_link) => (wan_link.conditions(), Some(wan_link.gather())),
         };
         if written >= SMALL_WRITE {
             return least;

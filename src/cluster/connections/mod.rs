@@ -10,7 +10,6 @@ mod dial_host;
 mod dialing;
 mod endpoint;
 mod frame_handler;
-mod line;
 mod link;
 mod link_events;
 mod link_reader;
@@ -24,6 +23,7 @@ mod routed;
 mod site_review;
 mod site_status;
 mod topology;
+mod wan_link;
 
 pub use endpoint::Endpoint;
 pub use site_review::Review;

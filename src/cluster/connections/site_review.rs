@@ -12,7 +12,7 @@ use super::site_status::{Drains, MEASURE_EVERY};
 use crate::cluster::link::Addresses;
 use crate::cluster::membership::Route;
 use crate::cluster::mesh::Delay;
-use crate::cluster::sets::{Replication, SETS, SITES, crosses_lines};
+use crate::cluster::sets::{Replication, SETS, SITES, crosses_wan_links};
 use crate::cluster::sites::{
     Convoy, DialTarget, Directory, FarMember, MEMBERS_MAX, NodeEntry, Placement, Seen, SiteDialer, SiteName,
     topology,
@@ -83,10 +83,10 @@ impl Cluster {
         let is_over = |id| review.replaced.get(&id).is_some_and(|ends| now >= *ends);
         self.context
             .sites
-            .lines()
+            .wan_links()
             .iter()
-            .filter(|line| is_over(line.id))
-            .for_each(|line| line.link.closed.notify_one());
+            .filter(|wan_link| is_over(wan_link.id))
+            .for_each(|wan_link| wan_link.link.closed.notify_one());
         self.review_far_ways(review, now);
         self.dial_sites(review, now);
         self.note_statuses(review, is_changed, now);
@@ -133,7 +133,7 @@ impl Cluster {
             let empty = node
                 .heads()
                 .into_iter()
-                .filter(|(set, head)| *set != SITES && (head.seq == 0 || !crosses_lines(*set)));
+                .filter(|(set, head)| *set != SITES && (head.seq == 0 || !crosses_wan_links(*set)));
             Placement {
                 site: site.clone(),
                 host: self.context.config.advertise.cluster.clone(),
@@ -143,14 +143,14 @@ impl Cluster {
         });
         let placement = Placement { host: self.transport.locator.advertised().cluster, ..placement };
         let mut own = NodeEntry { announced: self.transport.announced(), ..NodeEntry::new(placement) };
-        own.lines = self
+        own.wan_links = self
             .context
             .sites
-            .lines()
+            .wan_links()
             .iter()
-            .map(|line| (line.link.incarnation_id.clone(), line.entry()))
+            .map(|wan_link| (wan_link.link.incarnation_id.clone(), wan_link.entry()))
             .collect();
-        own.sees = if own.lines.is_empty() { BTreeMap::new() } else { sees };
+        own.sees = if own.wan_links.is_empty() { BTreeMap::new() } else { sees };
         let is_written = former.as_ref() != Some(&own);
         if is_written {
             let (before, after) = (former.map(|entry| entry.elements()).unwrap_or_default(), own.elements());
@@ -174,16 +174,16 @@ impl Cluster {
             far.iter().filter_map(|(it, member)| Some((it.clone(), member.route.clone()?))).collect_map();
         let longest = context.sites.set_routes(routes);
         let (mut unpushed, mut replaced) = (Vec::new(), BTreeMap::new());
-        for line in context.sites.lines() {
-            let end = &line.link.incarnation_id;
-            if topology::is_replaced(directory, near.iter(), end, line.id) {
+        for wan_link in context.sites.wan_links() {
+            let end = &wan_link.link.incarnation_id;
+            if topology::is_replaced(directory, near.iter(), end, wan_link.id) {
                 let ends = now + OVERLAP + 2 * longest;
-                replaced.insert(line.id, review.replaced.get(&line.id).copied().unwrap_or(ends));
+                replaced.insert(wan_link.id, review.replaced.get(&wan_link.id).copied().unwrap_or(ends));
             }
             unpushed.push((end.clone(), topology::reached_otherwise(directory, &me, end)));
         }
         let holders =
-            near.iter().filter(|it| directory.get(*it).is_some_and(|entry| !entry.lines.is_empty()));
+            near.iter().filter(|it| directory.get(*it).is_some_and(|entry| !entry.wan_links.is_empty()));
         let (unmet, newest) = self.sets.with_replication(now, |replication| {
             let node = &mut replication.node;
             unpushed
@@ -282,7 +282,7 @@ impl Cluster {
         for ((incarnation_id, member), state) in review.far.iter().zip(states) {
             let Some((route, state)) = member.route.as_ref().zip(state) else { continue };
             let via = match route.holder == me {
-                true => context.sites.line_to(&route.far_end).map(|line| line.link.clone()),
+                true => context.sites.wan_link_to(&route.far_end).map(|wan_link| wan_link.link.clone()),
                 false => context.link_towards(&route.holder),
             };
             let Some(via) = via else { continue };
@@ -353,18 +353,18 @@ impl Cluster {
             return;
         }
         let ends =
-            near.iter().filter_map(|holder| directory.get(holder)).flat_map(|entry| entry.lines.keys());
-        let held = self.context.sites.lines().into_iter().map(|line| line.site.clone());
+            near.iter().filter_map(|holder| directory.get(holder)).flat_map(|entry| entry.wan_links.keys());
+        let held = self.context.sites.wan_links().into_iter().map(|wan_link| wan_link.site.clone());
         let lined: BTreeSet<SiteName> =
             ends.filter_map(|end| Some(far.get(end)?.site.clone())).chain(held).collect_set();
         let reached: BTreeSet<&SiteName> =
             far.values().filter(|it| it.route.is_some()).map(|it| &it.site).collect_set();
         dialers.retain(|site, _| addresses.contains_key(site));
         for (site, addresses) in addresses.iter() {
-            let (has_line, own) = (lined.contains(site), turn(site, self.context.name_of_node()));
-            let rank = near.iter().filter(|it| !has_line && turn(site, &it.name) < own).count() as u32;
+            let (has_wan_link, own) = (lined.contains(site), turn(site, self.context.name_of_node()));
+            let rank = near.iter().filter(|it| !has_wan_link && turn(site, &it.name) < own).count() as u32;
             let (is_reached, is_second) = (reached.contains(site), self.context.site().name() > site);
-            let target = DialTarget { addresses, has_line, is_reached, rank, is_second };
+            let target = DialTarget { addresses, has_wan_link, is_reached, rank, is_second };
             if let Some(address) = dialers.entry(site.clone()).or_default().poll(target, now).cloned() {
                 let (cluster, site) = (self.clone(), site.clone());
                 spawn(async move {

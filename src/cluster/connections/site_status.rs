@@ -6,7 +6,7 @@ use std::time::{Duration, Instant};
 use rumormq_gossip::NodeName;
 
 use super::site_review::Review;
-use crate::cluster::context::{LineStatus, SiteStatus};
+use crate::cluster::context::{SiteStatus, WanLinkStatus};
 use crate::cluster::observe::{EventSubject, News};
 use crate::cluster::sites::{Seen, SiteName, topology};
 use crate::cluster::{Cluster, wakeups};
@@ -65,7 +65,7 @@ impl Cluster {
                 continue;
             };
             status.live += usize::from(member.seen == Some(Seen::Live));
-            status.line = Some(LineStatus {
+            status.wan_link = Some(WanLinkStatus {
                 holder: route.holder.name.clone(),
                 far_end: route.far_end.name.clone(),
                 through: review
@@ -85,18 +85,18 @@ impl Cluster {
             if is_due {
                 let shrunk =
                     before.map_or(0, |it| it.backlog.messages) as f64 - status.backlog.messages as f64;
-                *rate = if status.line.is_some() {
+                *rate = if status.wan_link.is_some() {
                     0.7 * *rate + 0.3 * shrunk / since.as_secs_f64()
                 } else {
                     0.0
                 };
             }
             status.catches_up_in = Duration::try_from_secs_f64(status.backlog.messages as f64 / *rate).ok();
-            if before.is_some_and(|it| it.line.is_some()) != status.line.is_some() {
+            if before.is_some_and(|it| it.wan_link.is_some()) != status.wan_link.is_some() {
                 let text = format!(
                     "site {} is {}",
                     status.name,
-                    if status.line.is_some() { "reachable" } else { "unreachable" }
+                    if status.wan_link.is_some() { "reachable" } else { "unreachable" }
                 );
                 tracing::info!("{text}");
                 context.events.note(News { subject: EventSubject::Link, node: None, text });

@@ -32,13 +32,13 @@ use crate::machine::clock;
 use crate::router::PeerSet;
 pub(super) use sending::SESSION_MAX;
 use site_routes::SiteRoutes;
-pub use site_routes::{LineStatus, SiteStatus};
+pub use site_routes::{SiteStatus, WanLinkStatus};
 
 /// How many questions of other nodes are answered at the same time. Further questions are ignored.
 const ANSWERS_MAX: usize = 4096;
 
 /// The extra time that a step of a session's move may spend in the buffers of a slow network, such as a busy WAN link.
-pub(super) const BUSY_LINE: Duration = Duration::from_secs(15);
+pub(super) const BUSY_WAN_LINK: Duration = Duration::from_secs(15);
 
 /// How long a node that the cluster had forgotten counts as recently back. During this time it merges the sessions that
 /// other nodes had taken over.
@@ -174,7 +174,7 @@ impl ClusterContext {
 
     /// Returns the links and the WAN links that are up.
     pub(super) fn connections(&self) -> impl Iterator<Item = Arc<Link>> {
-        self.peers.links().chain(self.sites.lines().into_iter().map(|line| line.link.clone()))
+        self.peers.links().chain(self.sites.wan_links().into_iter().map(|wan_link| wan_link.link.clone()))
     }
 
     /// Returns whether any link or WAN link is up.
@@ -216,7 +216,7 @@ impl ClusterContext {
     /// site: a busy WAN link is slow, and detects its own failure.
     pub(super) fn move_timeout_with(&self, other: Option<&IncarnationId>) -> Duration {
         let is_far = other.is_some_and(|other| self.is_far(&other.name));
-        self.move_timeout() + if is_far { BUSY_LINE } else { Duration::ZERO }
+        self.move_timeout() + if is_far { BUSY_WAN_LINK } else { Duration::ZERO }
     }
 
     /// Returns the phase of the node's life.

@@ -21,7 +21,7 @@ impl ClusterContext {
     pub(crate) fn pass_routed(&self, from: &Link, head: &RoutedHead, frames: &[u8], now: Instant) {
         let next = match self.sites.route_to(&head.to) {
             Some(route) if route.holder.name == *self.name_of_node() => {
-                self.sites.line_to(&route.far_end).map(|line| line.link.clone())
+                self.sites.wan_link_to(&route.far_end).map(|wan_link| wan_link.link.clone())
             }
             Some(route) => self.link_towards(&route.holder),
             None => self.link_towards(&head.to),
@@ -36,8 +36,8 @@ impl ClusterContext {
             return;
         };
         let head = RoutedHead { hops, ..head.clone() };
-        if let Some(line) = self.sites.line_to(&next.incarnation_id) {
-            return line.send(&head, frames, now);
+        if let Some(wan_link) = self.sites.wan_link_to(&next.incarnation_id) {
+            return wan_link.send(&head, frames, now);
         }
         let dropped = next.pass(&head, frames, now);
         if let Some(peer) = self.peers.find(&next.incarnation_id.name) {

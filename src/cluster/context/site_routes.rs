@@ -10,9 +10,9 @@ use rumormq_gossip::{IncarnationId, NodeName};
 
 use super::ClusterContext;
 use crate::backlog::BacklogSize;
-use crate::cluster::line::{Line, LineCounters};
 use crate::cluster::mesh::Gauge;
 use crate::cluster::sites::{Route, SiteName};
+use crate::cluster::wan_link::{WanLink, WanLinkCounters};
 
 /// Two nodes of one site whose round trip is longer than this should be in separate sites.
 const DISTANT_FROM: Duration = Duration::from_millis(20);
@@ -30,18 +30,18 @@ pub struct SiteStatus {
     /// How many of the site's members are alive.
     pub live: usize,
     /// The first WAN link on the path to the site. `None` while the site is unreachable.
-    pub line: Option<LineStatus>,
+    pub wan_link: Option<WanLinkStatus>,
     /// This node's messages that wait for the site. A message counts once, however many nodes there want it.
     pub backlog: BacklogSize,
     /// The estimated time until the backlog for the site is empty. `None` unless the backlog shrinks.
     pub catches_up_in: Option<Duration>,
     /// The counters of all WAN links that this node has held to the site.
-    pub counters: Option<Arc<LineCounters>>,
+    pub counters: Option<Arc<WanLinkCounters>>,
 }
 
 /// The first WAN link on the way to a site.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct LineStatus {
+pub struct WanLinkStatus {
     /// The node at this site's end of the WAN link.
     pub holder: NodeName,
     /// The node at the other end of the WAN link.
@@ -56,11 +56,11 @@ pub struct LineStatus {
 #[derive(Default)]
 pub struct SiteRoutes {
     /// The WAN links that this node holds, by their other ends.
-    lines: RwLock<BTreeMap<IncarnationId, Arc<Line>>>,
+    wan_links: RwLock<BTreeMap<IncarnationId, Arc<WanLink>>>,
     routes: RwLock<BTreeMap<IncarnationId, Route>>,
     /// The longest round trip to a member of another site, in milliseconds.
     round_trip_ms: AtomicU64,
-    counters: Mutex<BTreeMap<SiteName, Arc<LineCounters>>>,
+    counters: Mutex<BTreeMap<SiteName, Arc<WanLinkCounters>>>,
     gauges: Mutex<BTreeMap<SiteName, Arc<Mutex<Gauge>>>>,
     /// The status of each other site, as of the last periodic update.
     statuses: Mutex<Arc<[SiteStatus]>>,
@@ -78,29 +78,29 @@ impl SiteRoutes {
     }
 
     /// Returns this node's own WAN link to the given incarnation, if there is one.
-    pub(crate) fn line_to(&self, incarnation_id: &IncarnationId) -> Option<Arc<Line>> {
-        self.lines.read().get(incarnation_id).cloned()
+    pub(crate) fn wan_link_to(&self, incarnation_id: &IncarnationId) -> Option<Arc<WanLink>> {
+        self.wan_links.read().get(incarnation_id).cloned()
     }
 
     /// Returns the WAN links that this node holds.
-    pub(crate) fn lines(&self) -> Vec<Arc<Line>> {
-        self.lines.read().values().cloned().collect()
+    pub(crate) fn wan_links(&self) -> Vec<Arc<WanLink>> {
+        self.wan_links.read().values().cloned().collect()
     }
 
     /// Adds a WAN link, and returns the one that it replaces.
-    pub(crate) fn insert_line(&self, line: Arc<Line>) -> Option<Arc<Line>> {
-        self.lines.write().insert(line.link.incarnation_id.clone(), line)
+    pub(crate) fn insert_wan_link(&self, wan_link: Arc<WanLink>) -> Option<Arc<WanLink>> {
+        self.wan_links.write().insert(wan_link.link.incarnation_id.clone(), wan_link)
     }
 
     /// Removes a WAN link. Returns `false` if it has been replaced.
-    pub(crate) fn remove_line(&self, line: &Arc<Line>) -> bool {
-        let mut lines = self.lines.write();
-        lines.get(&line.link.incarnation_id).is_some_and(|it| Arc::ptr_eq(it, line))
-            && lines.remove(&line.link.incarnation_id).is_some()
+    pub(crate) fn remove_wan_link(&self, wan_link: &Arc<WanLink>) -> bool {
+        let mut wan_links = self.wan_links.write();
+        wan_links.get(&wan_link.link.incarnation_id).is_some_and(|it| Arc::ptr_eq(it, wan_link))
+            && wan_links.remove(&wan_link.link.incarnation_id).is_some()
     }
 
     /// Returns the counters of all WAN links that this node has held to a site.
-    pub(crate) fn counters_of(&self, site: &SiteName) -> Arc<LineCounters> {
+    pub(crate) fn counters_of(&self, site: &SiteName) -> Arc<WanLinkCounters> {
         self.counters.lock().entry(site.clone()).or_default().clone()
     }
 

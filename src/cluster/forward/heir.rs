@@ -257,10 +257,10 @@ impl Streams {
         {
             load(run);
         }
-        let line = Some(self.context.round_trip_to(to))
+        let wan_link = Some(self.context.round_trip_to(to))
             .filter(|it| *it >= SLOW_FROM || self.context.is_far(&to.name));
         let batch = self.inherited.lock().streams.get_mut(name).and_then(|stream| {
-            stream.line = line;
+            stream.wan_link = wan_link;
             stream.poll_send(to, now)
         })?;
         let last = batch.last().map(|(sequence, _)| *sequence);

@@ -53,7 +53,7 @@ pub struct InheritedStream {
     /// How often the destination was asked since its position last moved. Every fourth time doubles the pause.
     repeats: u32,
     /// The round trip, if the destination is in another site or the way to it is slow.
-    pub line: Option<Duration>,
+    pub wan_link: Option<Duration>,
     /// How often the batch size was doubled for a slow path, and how long the last batch took to be acknowledged.
     pace: (u32, Duration),
     /// Whether the last batch was empty, and only asked for the destination's position after a missing answer.
@@ -100,7 +100,7 @@ impl InheritedStream {
         let from = self.next(Some(to));
         let is_loading = !self.is_accepted(Some(to)) && self.log.loaded_from(from).next().is_none();
         let patience = ASK_AGAIN * (1 << (self.repeats / 4).min(3))
-            + self.line.map_or(Duration::ZERO, |round_trip| 2 * (round_trip + self.pace.1));
+            + self.wan_link.map_or(Duration::ZERO, |round_trip| 2 * (round_trip + self.pace.1));
         if self.log.is_empty()
             || is_loading
             || self.asked_at.is_some_and(|asked_at| now < asked_at + patience)
@@ -109,7 +109,7 @@ impl InheritedStream {
         }
         self.repeats = self.repeats.saturating_add(1);
         // A slow link must not carry a batch twice. So if an answer is missing, an empty batch asks what has arrived.
-        self.is_probing = self.asked_at.replace(now).is_some() && self.line.is_some();
+        self.is_probing = self.asked_at.replace(now).is_some() && self.wan_link.is_some();
         if self.is_probing {
             return Some(Vec::new());
         }
@@ -137,7 +137,7 @@ impl InheritedStream {
         }
         if (has_moved || was_probing)
             && !self.is_accepted(Some(from))
-            && let Some((asked_at, round_trip)) = self.asked_at.take().zip(self.line)
+            && let Some((asked_at, round_trip)) = self.asked_at.take().zip(self.wan_link)
         {
             let took = now.saturating_duration_since(asked_at);
             self.pace = match was_probing {

@@ -8,7 +8,7 @@ use std::time::{Duration, Instant};
 use rumormq_gossip::{IncarnationId, MemberState};
 
 use super::Handovers;
-use crate::cluster::context::BUSY_LINE;
+use crate::cluster::context::BUSY_WAN_LINK;
 use crate::cluster::fences::CHECK_EVERY;
 use crate::cluster::sets::SESSIONS;
 use crate::machine::clock;
@@ -27,7 +27,7 @@ pub(super) struct StepDeadline {
 impl StepDeadline {
     pub fn after(patience: Duration) -> StepDeadline {
         let at = clock::now() + patience;
-        StepDeadline { at, limit: at + BUSY_LINE, claim: None }
+        StepDeadline { at, limit: at + BUSY_WAN_LINK, claim: None }
     }
 
     /// Like [`StepDeadline::after`], for the answers to the claim with this sequence number. A claim travels by gossip,

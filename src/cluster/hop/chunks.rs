@@ -6,7 +6,7 @@ use std::io::{self, Write};
 use zstd::stream::raw::{CParameter, DParameter, Decoder, Operation};
 use zstd::stream::write::Encoder;
 
-use crate::cluster::link::MalformedLine;
+use crate::cluster::link::MalformedWanFrame;
 
 /// The zstd compression level.
 const LEVEL: i32 = 3;
@@ -75,18 +75,18 @@ impl ChunkReader {
     }
 
     /// Reads a bounded part of `input` into the streams. Returns whether another call may give more.
-    pub fn read(&mut self, input: &mut &[u8]) -> Result<bool, MalformedLine> {
+    pub fn read(&mut self, input: &mut &[u8]) -> Result<bool, MalformedWanFrame> {
         // zstd takes repeated calls without progress for an error.
         if input.is_empty() && !self.was_full {
             return Ok(false);
         }
         let before = self.plain.len();
         let used = match &mut self.decoder {
-            None => self.plain.write(input.get(..STEP).unwrap_or(input)).map_err(|_| MalformedLine)?,
+            None => self.plain.write(input.get(..STEP).unwrap_or(input)).map_err(|_| MalformedWanFrame)?,
             Some(decoder) => {
                 self.plain.resize(before + STEP, 0);
                 let out = self.plain.get_mut(before..).unwrap_or_default();
-                let status = decoder.run_on_buffers(input, out).map_err(|_| MalformedLine)?;
+                let status = decoder.run_on_buffers(input, out).map_err(|_| MalformedWanFrame)?;
                 self.plain.truncate(before + status.bytes_written);
                 status.bytes_read
             }
@@ -99,9 +99,9 @@ impl ChunkReader {
             let (head, after) = match postcard::take_from_bytes::<usize>(rest) {
                 Ok((head, after)) if head >> 2 <= CHUNK_MAX => (head, after),
                 Err(postcard::Error::DeserializeUnexpectedEnd) => break,
-                _ => return Err(MalformedLine),
+                _ => return Err(MalformedWanFrame),
             };
-            let stream = self.streams.get_mut(head & 3).ok_or(MalformedLine)?;
+            let stream = self.streams.get_mut(head & 3).ok_or(MalformedWanFrame)?;
             let Some((chunk, after)) = after.split_at_checked(head >> 2) else { break };
             stream.extend_from_slice(chunk);
             rest = after;

@@ -35,7 +35,7 @@ pub use streams::{PART_MAX, PartSize, Source, StreamReader, StreamWriter};
 /// Fuzzes the decoders with `data` as the bytes received from a peer.
 #[cfg(any(test, fuzzing))]
 pub(crate) fn fuzz(data: &[u8]) {
-    let ignore = |_: Decoded<'_>| Ok::<_, crate::cluster::link::MalformedLine>(());
+    let ignore = |_: Decoded<'_>| Ok::<_, crate::cluster::link::MalformedWanFrame>(());
     let _ = Decoder::default().read(&mut data.to_vec(), ignore);
     for is_compressed in [false, true] {
         let _ = StreamReader::new(is_compressed).map(|mut reader| reader.read(&mut &*data, ignore));

@@ -9,7 +9,7 @@ use bytes::Bytes;
 use rumormq_gossip::Message;
 use serde::{Deserialize, Serialize};
 
-use crate::cluster::link::MalformedLine;
+use crate::cluster::link::MalformedWanFrame;
 use crate::cluster::wire::frame::{self, Frame};
 use crate::cluster::wire::relay::RoutedHead;
 use crate::cluster::wire::{BytesByPurpose, Purpose, kind};
@@ -209,7 +209,7 @@ impl Encoder {
 
 impl Decoder {
     /// Removes the complete records from `stream`, and gives their content to `handle`.
-    pub fn read<E: From<MalformedLine>>(
+    pub fn read<E: From<MalformedWanFrame>>(
         &mut self,
         stream: &mut Vec<u8>,
         mut handle: impl FnMut(Decoded<'_>) -> Result<(), E>,
@@ -246,15 +246,15 @@ impl Decoder {
         &mut self,
         input: &[u8],
         frames: &mut Vec<u8>,
-    ) -> Result<Option<(Applied, usize)>, MalformedLine> {
+    ) -> Result<Option<(Applied, usize)>, MalformedWanFrame> {
         let (length, rest) = match postcard::take_from_bytes::<usize>(input) {
             Ok((length, rest)) if length <= RECORD_MAX => (length, rest),
             Err(postcard::Error::DeserializeUnexpectedEnd) => return Ok(None),
-            _ => return Err(MalformedLine),
+            _ => return Err(MalformedWanFrame),
         };
         let Some(record) = rest.get(..length) else { return Ok(None) };
-        let record = postcard::from_bytes(record).map_err(|_| MalformedLine)?;
-        Ok(Some((self.apply(record, frames).ok_or(MalformedLine)?, input.len() - rest.len() + length)))
+        let record = postcard::from_bytes(record).map_err(|_| MalformedWanFrame)?;
+        Ok(Some((self.apply(record, frames).ok_or(MalformedWanFrame)?, input.len() - rest.len() + length)))
     }
 
     fn apply(&mut self, record: Record<'_>, frames: &mut Vec<u8>) -> Option<Applied> {

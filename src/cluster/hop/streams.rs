@@ -10,7 +10,7 @@ use rumormq_gossip::Message;
 use super::chunks::{ChunkReader, ChunkWriter, Compression};
 use super::queue::{HopQueue, Queued};
 use super::records::{Control, Decoded, Decoder, Encoder};
-use crate::cluster::link::MalformedLine;
+use crate::cluster::link::MalformedWanFrame;
 use crate::cluster::wire::BytesByPurpose;
 
 /// The lowest and highest limit on the bytes that one write takes from a non-urgent stream. Small writes matter because
@@ -240,7 +240,7 @@ impl StreamReader {
 
     /// Reads a bounded part of `input`, and gives the complete records to `handle`. Returns whether another call may
     /// give more.
-    pub fn read<E: From<MalformedLine>>(
+    pub fn read<E: From<MalformedWanFrame>>(
         &mut self,
         input: &mut &[u8],
         mut handle: impl FnMut(Decoded<'_>) -> Result<(), E>,

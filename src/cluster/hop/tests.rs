@@ -7,7 +7,7 @@ use rumormq_gossip::{Incarnation, IncarnationId, NodeName};
 use super::chunks::{ChunkReader, ChunkWriter, Compression};
 use super::records::Encoder;
 use super::{Decoded, Decoder, HopQueue, PartSize, StreamReader, StreamWriter};
-use crate::cluster::link::MalformedLine;
+use crate::cluster::link::MalformedWanFrame;
 use crate::cluster::wire::relay::RoutedHead;
 use crate::cluster::wire::{frame, kind};
 
@@ -42,7 +42,7 @@ proptest! {
         let mut reader = ChunkReader::new(is_compressed).unwrap();
         sent.chunks(piece).flat_map(|piece| [piece].into_iter().chain([&[][..]; 20])).for_each(|mut piece| while reader.read(&mut piece).unwrap() {});
         let mut read = Vec::new();
-        Decoder::default().read::<MalformedLine>(&mut reader.streams[1], |decoded| {
+        Decoder::default().read::<MalformedWanFrame>(&mut reader.streams[1], |decoded| {
             let Decoded::Frames(way, mut rest) = decoded else { panic!("{decoded:?}") };
             while let Some((_, length)) = frame::Frame::parse(rest).unwrap() {
                 read.push((Arc::new(way.clone()), rest.split_off(..length).unwrap().to_vec()));
@@ -93,7 +93,7 @@ fn an_offer_and_then_gossip_overtake_a_long_message_and_forwards_keep_their_orde
         queue.lock().push(&way(1, 1), frames, now);
         let part = writer.poll_part(PartSize::FIRST, &queue, &mut (), now + Duration::from_secs(60)).unwrap();
         let note = |decoded: Decoded<'_>| {
-            let Decoded::Frames(_, frames) = decoded else { return Err(MalformedLine) };
+            let Decoded::Frames(_, frames) = decoded else { return Err(MalformedWanFrame) };
             read.extend_from_slice(frames);
             Ok(())
         };

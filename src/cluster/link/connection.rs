@@ -66,10 +66,10 @@ impl Carrier {
         }
     }
 
-    /// Prepares the connection for its traffic, after the handshake. `is_line` says that it leads to another site.
-    pub fn prepare(&self, is_line: bool) {
+    /// Prepares the connection for its traffic, after the handshake. `is_wan_link` says that it leads to another site.
+    pub fn prepare(&self, is_wan_link: bool) {
         match self {
-            Carrier::Tcp(socket) if is_line => drop(socket.use_bbr()),
+            Carrier::Tcp(socket) if is_wan_link => drop(socket.use_bbr()),
             Carrier::Tcp(_) => {}
             Carrier::Quic(connection) => connection.trust(),
         }

@@ -56,7 +56,7 @@ pub enum LinkError {
     MalformedFrame(u8),
     /// A record cannot be decoded.
     #[error(transparent)]
-    Line(#[from] MalformedLine),
+    WanLink(#[from] MalformedWanFrame),
     /// A forward cannot be decoded.
     #[error(transparent)]
     Forward(#[from] MalformedForward),
@@ -77,7 +77,7 @@ impl LinkError {
             LinkError::Late => Some("link_late"),
             LinkError::SameName(_) => Some("link_same_name"),
             LinkError::NotAdmitted(_) => Some("link_not_admitted"),
-            LinkError::Line(_)
+            LinkError::WanLink(_)
             | LinkError::Secure(_)
             | LinkError::Frame(_)
             | LinkError::UnknownFrame(_)
@@ -104,4 +104,4 @@ pub fn read_body<T: serde::de::DeserializeOwned>(frame: Frame<'_>) -> Result<T, 
 /// The error for bytes from a peer that cannot be decoded as records, the packed form of frames.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("the peer sent a malformed record")]
-pub struct MalformedLine;
+pub struct MalformedWanFrame;

@@ -29,7 +29,7 @@ mod secure;
 mod tls;
 
 pub use connection::{Carrier, Connection, Halves};
-pub use error::{LinkError, MalformedLine, read_body};
+pub use error::{LinkError, MalformedWanFrame, read_body};
 pub use gossip::{GossipDecoder, GossipEncoder};
 pub use handshake::{
     Accepts, Established, HandshakeError, LinkCredentials, exchange_preambles, open_into, read_hello,

@@ -132,7 +132,7 @@ impl Replicas {
             is_reachable: self.context.is_reachable(keeper),
             answers: self.context.answers(keeper),
             has_room: self.context.has_room(keeper),
-            line: self.context.is_far(&keeper.name).then(|| self.context.round_trip_to(keeper)),
+            wan_link: self.context.is_far(&keeper.name).then(|| self.context.round_trip_to(keeper)),
             round_trip: self.context.round_trip_to(keeper),
             link: self
                 .context

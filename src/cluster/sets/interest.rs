@@ -64,7 +64,7 @@ pub fn is_shown(set: SetId, seq: u64) -> bool {
 }
 
 /// Returns whether a set is replicated to other sites.
-pub fn crosses_lines(set: SetId) -> bool {
+pub fn crosses_wan_links(set: SetId) -> bool {
     set.0 <= SITES.0
 }
 

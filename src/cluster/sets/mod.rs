@@ -40,9 +40,9 @@ use tokio::sync::Notify;
 
 use crate::cluster::context::ClusterContext;
 use crate::cluster::forward::Streams;
-use crate::cluster::line::Line;
 use crate::cluster::transport::ClusterTransport;
 use crate::cluster::wakeups::Condition;
+use crate::cluster::wan_link::WanLink;
 use crate::machine::clock;
 pub use access::AccessWatermark;
 pub use claims::{Claim, ClaimValue, Claimed, Wanted};
@@ -50,7 +50,7 @@ pub use ended_starts::TAKEN;
 pub use health_watch::HealthWatch;
 use interest::LOCAL;
 pub use interest::{
-    ACCESS, LINKS, LOCAL_RETAINED, RETAINED, ROUTES, SESSIONS, SETS, SITES, crosses_lines, is_shown,
+    ACCESS, LINKS, LOCAL_RETAINED, RETAINED, ROUTES, SESSIONS, SETS, SITES, crosses_wan_links, is_shown,
 };
 pub use introductions::{Introduced, Introduction};
 use presence::EndedOrigins;
@@ -143,13 +143,13 @@ impl Sets {
     /// each message is sent only once, so the new link must carry it.
     pub(super) fn poll_line(
         &self,
-        line: &Arc<Line>,
+        wan_link: &Arc<WanLink>,
         is_urgent: bool,
         now: Instant,
     ) -> Option<rumormq_gossip::Message> {
         // WAN links are replaced under this lock, so the link cannot change between the check and the poll.
-        let (mut replication, to) = (self.replication.lock(), &line.link.incarnation_id);
-        self.context.sites.line_to(to).filter(|present| Arc::ptr_eq(present, line))?;
+        let (mut replication, to) = (self.replication.lock(), &wan_link.link.incarnation_id);
+        self.context.sites.wan_link_to(to).filter(|present| Arc::ptr_eq(present, wan_link))?;
         replication.node.poll_line(to, is_urgent, now)
     }
 

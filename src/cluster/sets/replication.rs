@@ -264,8 +264,8 @@ impl Replication {
                 context.activity.note();
             }
             let Some((to, message)) = self.node.poll_transmit() else { break };
-            if let Some(line) = context.has_sites().then(|| context.sites.line_to(&to)).flatten() {
-                line.send_gossip(message);
+            if let Some(wan_link) = context.has_sites().then(|| context.sites.wan_link_to(&to)).flatten() {
+                wan_link.send_gossip(message);
             } else if let Some(peer) = peers.find(&to.name) {
                 peer.send_on_link(&to, |out| {
                     let before = out.len();
@@ -284,8 +284,8 @@ impl Replication {
         if context.has_sites() {
             self.node
                 .lines_with_work(now)
-                .filter_map(|to| context.sites.line_to(to))
-                .for_each(|line| line.link.wake.notify_one());
+                .filter_map(|to| context.sites.wan_link_to(to))
+                .for_each(|wan_link| wan_link.link.wake.notify_one());
         }
         // Only now, with their routes out of the trie, may the indexes of the ended incarnations be released for reuse.
         for incarnation_id in &effects.gone {

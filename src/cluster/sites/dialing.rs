@@ -24,7 +24,7 @@ pub struct DialTarget<'a> {
     /// The addresses of the other site's nodes, the most promising first.
     pub addresses: &'a [String],
     /// Whether this site has a direct WAN link to the other site. `is_reached` also counts paths through third sites.
-    pub has_line: bool,
+    pub has_wan_link: bool,
     pub is_reached: bool,
     /// The number of nodes of this site that dial before this node.
     pub rank: u32,
@@ -40,7 +40,7 @@ pub struct SiteDialer {
     ended: Option<Instant>,
     due: Option<Instant>,
     is_running: bool,
-    has_had_line: bool,
+    has_had_wan_link: bool,
 }
 
 impl SiteDialer {
@@ -48,8 +48,8 @@ impl SiteDialer {
     /// ended.
     pub fn poll<'a>(&mut self, target: DialTarget<'a>, now: Instant) -> Option<&'a String> {
         self.due = None;
-        if target.has_line {
-            (self.wanted, self.has_had_line) = (None, true);
+        if target.has_wan_link {
+            (self.wanted, self.has_had_wan_link) = (None, true);
             return None;
         }
         let (since, attempts) = self.wanted.get_or_insert((now, 0));
@@ -57,7 +57,7 @@ impl SiteDialer {
         let rest = match target.is_reached {
             true if target.rank > 0 => return None,
             true if at > 0 || *attempts == 0 => RESTS.first,
-            true if self.has_had_line => AROUND_REST,
+            true if self.has_had_wan_link => AROUND_REST,
             true => NEVER_MET_REST,
             false => RESTS.pause(attempts.saturating_add(1)) * (1 + target.rank),
         };

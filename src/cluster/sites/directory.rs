@@ -20,7 +20,7 @@ pub struct NodeEntry {
     /// The keys and values that the node gossips within its site, except for its progress in the replicated sets.
     pub announced: BTreeMap<String, String>,
     /// The node's WAN links, by the node at the other end.
-    pub lines: BTreeMap<IncarnationId, LineEntry>,
+    pub wan_links: BTreeMap<IncarnationId, WanLinkEntry>,
     /// The states of the other members of the node's site. Only a node with a WAN link lists them.
     pub sees: BTreeMap<IncarnationId, Seen>,
 }
@@ -39,7 +39,7 @@ pub struct Placement {
 
 /// A WAN link, as one of its ends reports it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct LineEntry {
+pub struct WanLinkEntry {
     /// The identifier of the WAN link. It is the same at both ends, and higher for a later link.
     pub id: u64,
     /// The round trip, including the time for which frames are batched before a write.
@@ -60,7 +60,7 @@ pub enum Seen {
 enum Key {
     Placement,
     Announced(String),
-    Line(IncarnationId),
+    WanLink(IncarnationId),
     Sees(IncarnationId),
 }
 
@@ -74,13 +74,13 @@ impl Seen {
 impl NodeEntry {
     /// Creates the entry of a node that holds no WAN link.
     pub fn new(placement: Placement) -> NodeEntry {
-        NodeEntry { placement, announced: BTreeMap::new(), lines: BTreeMap::new(), sees: BTreeMap::new() }
+        NodeEntry { placement, announced: BTreeMap::new(), wan_links: BTreeMap::new(), sees: BTreeMap::new() }
     }
 
     /// Decodes the elements that one node has written to the replicated set of sites, and skips those of later
     /// releases. Returns `None` without a valid site and address.
     pub fn read<'a>(elements: impl Iterator<Item = (&'a [u8], &'a [u8])>) -> Option<NodeEntry> {
-        let (mut placement, mut announced, mut lines, mut sees) =
+        let (mut placement, mut announced, mut wan_links, mut sees) =
             <(Option<Placement>, BTreeMap<_, _>, BTreeMap<_, _>, BTreeMap<_, _>)>::default();
         for (key, value) in elements {
             match postcard::from_bytes(key) {
@@ -88,8 +88,8 @@ impl NodeEntry {
                 Ok(Key::Announced(key)) => {
                     announced.extend(postcard::from_bytes(value).ok().map(|it| (key, it)))
                 }
-                Ok(Key::Line(end)) => {
-                    lines.extend(postcard::from_bytes::<LineEntry>(value).ok().map(|it| (end, it)))
+                Ok(Key::WanLink(end)) => {
+                    wan_links.extend(postcard::from_bytes::<WanLinkEntry>(value).ok().map(|it| (end, it)))
                 }
                 Ok(Key::Sees(member)) => {
                     sees.extend(postcard::from_bytes::<Seen>(value).ok().map(|it| (member, it)))
@@ -98,15 +98,16 @@ impl NodeEntry {
             }
         }
         let placement = placement.filter(|it| SiteGreeting::is_name(&it.site))?;
-        Some(NodeEntry { placement, announced, lines, sees })
+        Some(NodeEntry { placement, announced, wan_links, sees })
     }
 
     /// Encodes this entry as keys and values for the replicated set of sites.
     pub fn elements(&self) -> BTreeMap<Vec<u8>, Vec<u8>> {
         let announced = self.announced.iter().map(|(key, value)| element(Key::Announced(key.clone()), value));
-        let lines = self.lines.iter().map(|(end, line)| element(Key::Line(end.clone()), line));
+        let wan_links =
+            self.wan_links.iter().map(|(end, wan_link)| element(Key::WanLink(end.clone()), wan_link));
         let sees = self.sees.iter().map(|(member, seen)| element(Key::Sees(member.clone()), seen));
-        announced.chain(lines).chain(sees).chain([element(Key::Placement, &self.placement)]).collect_map()
+        announced.chain(wan_links).chain(sees).chain([element(Key::Placement, &self.placement)]).collect_map()
     }
 }
 

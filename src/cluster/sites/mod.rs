@@ -25,5 +25,5 @@ pub(super) mod topology;
 pub use config::{DEFAULT_SITE, MEMBERS_MAX, SiteConfig, SiteGreeting, SiteName, WaitFor};
 pub use convoy::Convoy;
 pub use dialing::{DialTarget, SiteDialer};
-pub use directory::{Directory, LineEntry, NodeEntry, Placement, Seen};
+pub use directory::{Directory, NodeEntry, Placement, Seen, WanLinkEntry};
 pub use topology::{FarMember, Route};

@@ -3,7 +3,7 @@ use std::time::{Duration, Instant};
 use rumormq_gossip::{Incarnation, IncarnationId, NodeName};
 
 use super::dialing::{DialTarget, SiteDialer};
-use super::directory::{Directory, LineEntry, NodeEntry, Placement, Seen};
+use super::directory::{Directory, NodeEntry, Placement, Seen, WanLinkEntry};
 use super::topology::far_members;
 
 fn node(site: usize, number: usize) -> IncarnationId {
@@ -25,8 +25,8 @@ fn chain(sites: usize, size: usize) -> Directory {
         });
         if number == 0 {
             let others = [site.wrapping_sub(1), site + 1].into_iter().filter(|other| *other < sites);
-            entry.lines = others
-                .map(|other| (node(other, 0), LineEntry { id: (site + other) as u64, round_trip_ms: 100 }))
+            entry.wan_links = others
+                .map(|other| (node(other, 0), WanLinkEntry { id: (site + other) as u64, round_trip_ms: 100 }))
                 .collect();
             entry.sees = (1..size).map(|number| (node(site, number), Seen::Live)).collect();
         }
@@ -44,7 +44,7 @@ fn a_thousand_nodes_in_four_sites_are_reached_until_a_line_in_between_ends() {
         (far.len(), routes.len(), routes.iter().map(|route| route.round_trip.as_millis()).max())
     };
     assert_eq!(reached(&directory), (750, 750, Some(300)));
-    directory.get_mut(&node(1, 0)).unwrap().lines.remove(&node(2, 0));
+    directory.get_mut(&node(1, 0)).unwrap().wan_links.remove(&node(2, 0));
     assert_eq!(reached(&directory), (750, 250, Some(100)));
 }
 
@@ -61,8 +61,13 @@ fn an_entry_is_read_as_it_was_written() {
 fn a_site_that_is_reached_through_a_third_is_dialled_once_at_each_address() {
     let (mut dialer, began, addresses) =
         (SiteDialer::default(), Instant::now(), ["a:1".to_owned(), "b:1".to_owned()]);
-    let target =
-        DialTarget { addresses: &addresses, has_line: false, is_reached: true, rank: 0, is_second: false };
+    let target = DialTarget {
+        addresses: &addresses,
+        has_wan_link: false,
+        is_reached: true,
+        rank: 0,
+        is_second: false,
+    };
     let attempt = |now| dialer.poll(target, now).inspect(|_| dialer.handle_ended(now));
     let dialled: Vec<_> =
         (0..3600).map(|secs| began + Duration::from_secs(secs)).filter_map(attempt).collect();

@@ -11,7 +11,7 @@ use std::time::Duration;
 use rumormq_gossip::{IncarnationId, NodeName};
 
 use super::config::SiteName;
-use super::directory::{Directory, LineEntry, NodeEntry, Seen};
+use super::directory::{Directory, NodeEntry, Seen, WanLinkEntry};
 use crate::thin::{ThinCollect, ThinSort};
 
 /// The path to a member of another site.
@@ -47,8 +47,8 @@ pub fn far_members<'a>(
         others.map(|(it, entry)| (it.clone(), unreached(&entry.placement.site))).collect_map();
     let mut reached_sites = BTreeSet::new();
     let mut next: VecDeque<_> =
-        lines_of(directory, near).into_iter().map(|line| (line, None::<Route>)).collect();
-    while let Some(((holder, end, line), before)) = next.pop_front() {
+        wan_links_of(directory, near).into_iter().map(|wan_link| (wan_link, None::<Route>)).collect();
+    while let Some(((holder, end, wan_link), before)) = next.pop_front() {
         let Some(entry) = directory.get(end) else { continue };
         if members.get(end).is_none_or(|member| member.route.is_some()) {
             continue;
@@ -56,8 +56,8 @@ pub fn far_members<'a>(
         let first =
             || Route { holder: holder.clone(), far_end: end.clone(), path: 0, round_trip: Duration::ZERO };
         let mut route = before.unwrap_or_else(first);
-        route.path = route.path.rotate_left(17) ^ line.id;
-        route.round_trip += Duration::from_millis(line.round_trip_ms.into());
+        route.path = route.path.rotate_left(17) ^ wan_link.id;
+        route.round_trip += Duration::from_millis(wan_link.round_trip_ms.into());
         reached_sites.insert(&entry.placement.site);
         let mut holders = Vec::new();
         for (incarnation_id, seen) in
@@ -74,7 +74,9 @@ pub fn far_members<'a>(
             }
         }
         next.extend(
-            lines_of(directory, holders.into_iter()).into_iter().map(|line| (line, Some(route.clone()))),
+            wan_links_of(directory, holders.into_iter())
+                .into_iter()
+                .map(|wan_link| (wan_link, Some(route.clone()))),
         );
     }
     // A member of a reachable site counts as dead if that site no longer lists it.
@@ -85,21 +87,25 @@ pub fn far_members<'a>(
 }
 
 /// Returns the WAN links of these nodes that both ends report, the latest first.
-pub fn lines_of<'a>(
+pub fn wan_links_of<'a>(
     directory: &'a Directory,
     holders: impl Iterator<Item = &'a IncarnationId>,
-) -> Vec<(&'a IncarnationId, &'a IncarnationId, LineEntry)> {
-    let mut lines = Vec::new();
+) -> Vec<(&'a IncarnationId, &'a IncarnationId, WanLinkEntry)> {
+    let mut wan_links = Vec::new();
     for (holder, entry) in holders.filter_map(|holder| directory.get_key_value(holder)) {
         // The identifiers are not compared: the two ends may briefly report different WAN links while one replaces
         // another.
-        let is_mutual = |end| directory.get(end).is_some_and(|it| it.lines.contains_key(holder));
-        lines.extend(
-            entry.lines.iter().filter(|(end, _)| is_mutual(*end)).map(|(end, line)| (holder, end, *line)),
+        let is_mutual = |end| directory.get(end).is_some_and(|it| it.wan_links.contains_key(holder));
+        wan_links.extend(
+            entry
+                .wan_links
+                .iter()
+                .filter(|(end, _)| is_mutual(*end))
+                .map(|(end, wan_link)| (holder, end, *wan_link)),
         );
     }
-    lines.thin_sort_by_key(|(.., line)| Reverse(line.id));
-    lines
+    wan_links.thin_sort_by_key(|(.., wan_link)| Reverse(wan_link.id));
+    wan_links
 }
 
 /// Returns whether the WAN link `id` to `end` is redundant: one of the nodes `near` has a newer WAN link to `end`, or
@@ -116,7 +122,7 @@ pub fn is_replaced<'a>(
         };
         other.name == end.name || sees(other, end) && sees(end, other)
     };
-    lines_of(directory, near).into_iter().any(|(_, other, line)| line.id > id && is_beside(other))
+    wan_links_of(directory, near).into_iter().any(|(_, other, wan_link)| wan_link.id > id && is_beside(other))
 }
 
 /// Returns the incarnations whose changes to the replicated sets reach `end` without its WAN link to `me`.
@@ -153,7 +159,7 @@ pub fn kept_apart<'a>(
     reached: impl Iterator<Item = &'a IncarnationId>,
 ) -> BTreeMap<SiteName, BTreeSet<NodeName>> {
     let mut holders: BTreeMap<&SiteName, BTreeMap<&IncarnationId, &NodeEntry>> = BTreeMap::new();
-    let ends = lines_of(directory, reached).into_iter().flat_map(|(holder, end, _)| [holder, end]);
+    let ends = wan_links_of(directory, reached).into_iter().flat_map(|(holder, end, _)| [holder, end]);
     for (holder, entry) in ends.filter_map(|end| directory.get_key_value(end)) {
         holders.entry(&entry.placement.site).or_default().insert(holder, entry);
     }

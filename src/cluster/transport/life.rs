@@ -169,9 +169,9 @@ impl ClusterTransport {
                 && self
                     .context
                     .sites
-                    .lines()
+                    .wan_links()
                     .iter()
-                    .all(|line| self.context.is_reachable(&line.link.incarnation_id))
+                    .all(|wan_link| self.context.is_reachable(&wan_link.link.incarnation_id))
         };
         let met_all = || {
             let vouched = |member: &MemberStatus| node.vouches_for(&member.replica, now);

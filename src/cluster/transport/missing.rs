@@ -63,8 +63,8 @@ impl ClusterTransport {
         match context.peers.site_of(name) {
             None => context.peers.find(name).is_none_or(|peer| !peer.is_reached()),
             Some(site) => {
-                context.sites.lines().iter().all(|line| line.site != site)
-                    && context.sites.statuses().iter().all(|it| it.name != site || it.line.is_none())
+                context.sites.wan_links().iter().all(|wan_link| wan_link.site != site)
+                    && context.sites.statuses().iter().all(|it| it.name != site || it.wan_link.is_none())
             }
         }
     }

@@ -107,7 +107,7 @@ pub struct KeeperWay {
     /// Whether the send queue to the keeper has room for another frame.
     pub has_room: bool,
     /// The round trip, if the keeper is in another site.
-    pub line: Option<Duration>,
+    pub wan_link: Option<Duration>,
     /// The round trip, with the time that lost packets take.
     pub round_trip: Duration,
     /// The number of the link, if the keeper is reached directly. A link loses frames only when it is replaced.
@@ -301,7 +301,7 @@ impl ReplicaWindow {
         // Allow much time for a keeper in another site: no client waits for it, and a slow WAN link must not carry data
         // twice.
         let transfer = Duration::from_millis(oldest.bytes.len() as u64 / 4);
-        let crossing = way.line.map(|round_trip| 10 * RETRY + 8 * round_trip + transfer);
+        let crossing = way.wan_link.map(|round_trip| 10 * RETRY + 8 * round_trip + transfer);
         let transfer = way.link.map_or(Duration::ZERO, |_| transfer.min(TRANSFER_MAX));
         // Wait longer on a low-bandwidth network, because a replacement keeper would need all of the state again.
         let thin = self.thin.map_or(Duration::ZERO, |_| THIN_SLACK);

@@ -8,7 +8,7 @@ const OPEN: KeeperWay = KeeperWay {
     is_reachable: true,
     answers: true,
     has_room: true,
-    line: None,
+    wan_link: None,
     round_trip: Duration::ZERO,
     link: None,
 };
@@ -145,12 +145,13 @@ fn lost_pieces_are_sent_again_and_a_silent_keeper_continues() {
 
 #[test]
 fn a_keeper_in_another_site_holds_no_client_up_and_gets_time_for_a_thin_line() {
-    let (mut stand, line) = (Stand::new(false), KeeperWay { line: Some(Duration::from_millis(150)), ..OPEN });
+    let (mut stand, wan_link) =
+        (Stand::new(false), KeeperWay { wan_link: Some(Duration::from_millis(150)), ..OPEN });
     stand.saver.handle_new_keeper(stand.now);
     stand.batch(40_000);
     stand.batch(1);
     assert_eq!((stand.pieces(), stand.progress()), (vec![0], [2, 2, 2]));
-    stand.wait(15_000, line);
+    stand.wait(15_000, wan_link);
     assert_eq!((stand.replica().state(), stand.pieces()), (KeeperState::Filling, vec![]));
     let now = stand.now;
     stand.replica().handle_ack(1, false, false, now);

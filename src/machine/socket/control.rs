@@ -40,7 +40,7 @@ impl SocketWriter {
 
 impl SocketControl {
     /// Prepares the connection for a long WAN link that loses packets: BBR does not take a loss for congestion.
-    pub fn tune_for_line(&self) {
+    pub fn tune_for_wan_link(&self) {
         self.keep_short(true);
         if let Err(error) = self.use_bbr() {
             static WARNED: Once = Once::new();

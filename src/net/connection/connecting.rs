@@ -154,7 +154,7 @@ impl<T: Transport> Connection<T> {
 
     fn open(&mut self, version: ProtocolVersion, connected: Connected, batch: &mut Batch) {
         if connected.edge.is_some() {
-            self.transport.tune_for_line();
+            self.transport.tune_for_wan_link();
         }
         // The edge sees from the first byte of CONNACK whether this has worked.
         if connected.is_compressed {

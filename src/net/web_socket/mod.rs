@@ -109,8 +109,8 @@ impl<S: Transport> WebSocket<S> {
 }
 
 impl<S: Transport> Transport for WebSocket<S> {
-    fn tune_for_line(&self) {
-        self.stream.tune_for_line();
+    fn tune_for_wan_link(&self) {
+        self.stream.tune_for_wan_link();
     }
 
     fn has_unread(&self) -> bool {

@@ -40,11 +40,11 @@ fn site(status: &SiteStatus) -> SiteView {
         name: status.name.to_string(),
         members: status.members.iter().map(ToString::to_string).collect(),
         live: status.live,
-        line: status.line.as_ref().map(|line| LineView {
-            holder: line.holder.to_string(),
-            far_end: line.far_end.to_string(),
-            through: line.through.as_deref().map(str::to_owned),
-            round_trip_ms: line.round_trip.as_millis() as u64,
+        line: status.wan_link.as_ref().map(|wan_link| LineView {
+            holder: wan_link.holder.to_string(),
+            far_end: wan_link.far_end.to_string(),
+            through: wan_link.through.as_deref().map(str::to_owned),
+            round_trip_ms: wan_link.round_trip.as_millis() as u64,
         }),
         backlog_messages: status.backlog.messages as u64,
         backlog_bytes: status.backlog.bytes as u64,

@@ -6,20 +6,20 @@ use rumormq_gossip::MemberState;
 
 use super::page::Page;
 use crate::cluster::context::SiteStatus;
-use crate::cluster::line::LineCounters;
+use crate::cluster::wan_link::WanLinkCounters;
 use crate::cluster::{Cluster, ClusterStatus};
 
 type Gauge = fn(&SiteStatus) -> f64;
-type Counter = fn(&LineCounters) -> &AtomicU64;
+type Counter = fn(&WanLinkCounters) -> &AtomicU64;
 
 const GAUGES: [(&str, &str, Gauge); 6] = [
     ("site_up", "1 if the other site is reachable, otherwise 0.", |it| {
-        f64::from(u8::from(it.line.is_some()))
+        f64::from(u8::from(it.wan_link.is_some()))
     }),
     (
         "site_round_trip_seconds",
         "Round trip to the site, or 0 if it is unreachable. It includes the time for batching frames.",
-        |it| it.line.as_ref().map_or(0.0, |line| line.round_trip.as_secs_f64()),
+        |it| it.wan_link.as_ref().map_or(0.0, |wan_link| wan_link.round_trip.as_secs_f64()),
     ),
     ("site_backlog_messages", "Publishes of this node that wait for the site.", |it| {
         it.backlog.messages as f64

@@ -79,7 +79,7 @@ fn converge(world: &mut World) -> Duration {
 
 /// Returns the traffic of an outer site's line meanwhile.
 fn on_a_line(world: &mut World, work: impl FnOnce(&mut World)) -> Traffic {
-    let before = world.lines.traffic[1];
+    let before = world.wan_links.traffic[1];
     work(world);
-    world.lines.traffic[1].since(&before)
+    world.wan_links.traffic[1].since(&before)
 }

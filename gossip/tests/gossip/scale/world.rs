@@ -1,6 +1,6 @@
 //! The simulated cluster: real nodes, and a model of everything between them.
 
-mod lines;
+mod wan_links;
 
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BinaryHeap, HashMap};
@@ -35,7 +35,7 @@ const GOSSIP_EVERY: Duration = Duration::from_millis(200);
 enum Happening {
     Tick { host: usize },
     Deliver { from: usize, to: usize, link: u64, message: Box<Message> },
-    Cross { from: usize, to: usize, line: u64, message: Box<Message> },
+    Cross { from: usize, to: usize, wan_link: u64, message: Box<Message> },
     Ping { from: usize, to: usize, link: u64 },
     Compare { host: usize },
     DialRound { host: usize },
@@ -114,7 +114,7 @@ pub struct World {
     /// The number of delayed messages in a million.
     held_up: usize,
     pub tracked: Vec<Tracked>,
-    pub lines: lines::Lines,
+    pub wan_links: wan_links::WanLinks,
 }
 
 impl World {
@@ -132,7 +132,7 @@ impl World {
             config,
             held_up,
             tracked: Vec::new(),
-            lines: lines::Lines::new(sites),
+            wan_links: wan_links::WanLinks::new(sites),
         };
         for _ in 0..nodes {
             world.add_host();
@@ -374,7 +374,7 @@ impl World {
                 handled.expect("nobody breaks the protocol");
                 self.carry_out(to);
             }
-            Happening::Cross { from, to, line, message } => self.cross(from, to, line, *message),
+            Happening::Cross { from, to, wan_link, message } => self.cross(from, to, wan_link, *message),
             Happening::Ping { from, to, link } => self.ping(from, to, link),
             Happening::Compare { host } => self.compare(host),
             Happening::DialRound { host } => self.dial_round(host),
@@ -400,7 +400,7 @@ impl World {
             heads: Vec::new(),
         };
         self.hosts[host].node.handle_verdict(observation, false, now);
-        if self.lines.are_apart(host, about) {
+        if self.wan_links.are_apart(host, about) {
             self.hosts[host].node.set_far(&incarnation_id);
         }
     }
@@ -526,7 +526,7 @@ impl World {
     }
 
     fn send(&mut self, from: usize, to: usize, message: Message) {
-        if self.lines.are_apart(from, to) {
+        if self.wan_links.are_apart(from, to) {
             return self.send_across(from, to, message);
         }
         let bytes = self.hosts[from].traffic.count(&message);

@@ -10,7 +10,7 @@ use crate::scale::traffic::Traffic;
 /// The time for one direction of a line.
 const DELAY: Duration = Duration::from_millis(75);
 
-pub struct Lines {
+pub struct WanLinks {
     sites: usize,
     /// The number of the lines that are open now, if they are.
     open: Option<u64>,
@@ -18,9 +18,9 @@ pub struct Lines {
     pub traffic: Vec<Traffic>,
 }
 
-impl Lines {
-    pub fn new(sites: usize) -> Lines {
-        Lines { sites, open: None, traffic: vec![Traffic::default(); sites] }
+impl WanLinks {
+    pub fn new(sites: usize) -> WanLinks {
+        WanLinks { sites, open: None, traffic: vec![Traffic::default(); sites] }
     }
 
     pub fn are_apart(&self, one: usize, other: usize) -> bool {
@@ -37,8 +37,8 @@ impl World {
     /// Opens all lines, or closes them.
     pub fn set_lines(&mut self, is_open: bool) {
         self.number += 1;
-        self.lines.open = is_open.then_some(self.number);
-        for (host, end) in self.lines.ends() {
+        self.wan_links.open = is_open.then_some(self.number);
+        for (host, end) in self.wan_links.ends() {
             let (peer, now) = (self.hosts[end].node.me().clone(), self.instant(host));
             match is_open {
                 true => assert!(self.hosts[host].node.handle_line_up(peer, now)),
@@ -47,7 +47,7 @@ impl World {
         }
         for host in 0..self.hosts.len() {
             for about in 0..self.hosts.len() {
-                if self.lines.are_apart(host, about) {
+                if self.wan_links.are_apart(host, about) {
                     self.observe(host, about, is_open);
                 }
             }
@@ -56,8 +56,8 @@ impl World {
     }
 
     pub(super) fn tell_of_sites(&mut self, host: usize) {
-        if self.lines.sites > 1 {
-            let holder = self.hosts[host % self.lines.sites].node.me().name.clone();
+        if self.wan_links.sites > 1 {
+            let holder = self.hosts[host % self.wan_links.sites].node.me().name.clone();
             let node = &mut self.hosts[host].node;
             node.set_line_sets(LineSets { urgent: vec![ROUTES], bulk: Vec::new() });
             node.set_line_holders([holder].into());
@@ -75,15 +75,15 @@ impl World {
     }
 
     pub(super) fn send_across(&mut self, from: usize, to: usize, message: Message) {
-        assert!(self.lines.ends().contains(&(from, to)), "{from} has no line to {to}: {message:?}");
-        if let Some(line) = self.lines.open {
-            self.lines.traffic[from.max(to)].count(&message);
-            self.at(DELAY, Happening::Cross { from, to, line, message: Box::new(message) });
+        assert!(self.wan_links.ends().contains(&(from, to)), "{from} has no line to {to}: {message:?}");
+        if let Some(wan_link) = self.wan_links.open {
+            self.wan_links.traffic[from.max(to)].count(&message);
+            self.at(DELAY, Happening::Cross { from, to, wan_link, message: Box::new(message) });
         }
     }
 
-    pub(super) fn cross(&mut self, from: usize, to: usize, line: u64, message: Message) {
-        if self.lines.open == Some(line) {
+    pub(super) fn cross(&mut self, from: usize, to: usize, wan_link: u64, message: Message) {
+        if self.wan_links.open == Some(wan_link) {
             let (peer, now) = (self.hosts[from].node.me().clone(), self.instant(to));
             self.hosts[to].node.handle_line_message(&peer, message, now).expect("nobody breaks the protocol");
             self.carry_out(to);

@@ -15,7 +15,7 @@ use rumormq_gossip::probe::{Conditions, Meter};
 use crate::cluster::hop::Control;
 use crate::cluster::membership::Link;
 use crate::cluster::mesh::Gauge;
-use crate::cluster::sites::{LineEntry, SiteName};
+use crate::cluster::sites::{SiteName, WanLinkEntry};
 use crate::cluster::wire::relay::RoutedHead;
 
 /// The time between two pings. On an idle WAN link, only the end that has dialled sends them.
@@ -27,7 +27,7 @@ const GATHER_MAX: Duration = Duration::from_millis(100);
 const THIN_RATE_MAX: u64 = 8 << 10;
 
 /// A WAN link that is up.
-pub struct Line {
+pub struct WanLink {
     /// The underlying link: the node at the other end, the wake-ups, and the peers that are reached through it.
     pub link: Arc<Link>,
     /// The site at its other end.
@@ -37,7 +37,7 @@ pub struct Line {
     /// The most bytes a second in each direction.
     pub rate: Option<u64>,
     /// The counters that all successive WAN links to the other site share.
-    pub counters: Arc<LineCounters>,
+    pub counters: Arc<WanLinkCounters>,
     /// Measures round trips and loss to the other site, and picks TCP or QUIC. No other lock is taken under this one.
     pub(super) gauge: Arc<Mutex<Gauge>>,
     /// The estimator of queueing in the network, and the bytes sent and received up to the last round-trip sample.
@@ -48,7 +48,7 @@ pub struct Line {
 
 /// The counters of all WAN links that a node has had to one site.
 #[derive(Debug, Default)]
-pub struct LineCounters {
+pub struct WanLinkCounters {
     /// The number of WAN links that have opened.
     pub opened: AtomicU64,
     /// The bytes that were written, without packet headers.
@@ -67,17 +67,17 @@ pub struct LineCounters {
     round_trip_micros: AtomicU64,
 }
 
-impl Line {
+impl WanLink {
     /// Creates a WAN link that has no measurements yet.
     pub fn new(
         link: Arc<Link>,
         site: SiteName,
         id: u64,
         rate: Option<u64>,
-        counters: Arc<LineCounters>,
+        counters: Arc<WanLinkCounters>,
         gauge: Arc<Mutex<Gauge>>,
-    ) -> Line {
-        Line { link, site, id, rate, counters, gauge, meter: Mutex::default(), told_ms: 0.into() }
+    ) -> WanLink {
+        WanLink { link, site, id, rate, counters, gauge, meter: Mutex::default(), told_ms: 0.into() }
     }
 
     /// Queues whole frames from node `head.from` to node `head.to`. Frames that find no room are dropped and counted.
@@ -100,7 +100,7 @@ impl Line {
     }
 
     /// Returns the id and the round trip of this WAN link, as published to other nodes.
-    pub fn entry(&self) -> LineEntry {
+    pub fn entry(&self) -> WanLinkEntry {
         let (told, round_trip) = (self.told_ms.load(Ordering::Relaxed), self.link.round_trip());
         let present = u32::try_from((round_trip + 2 * self.gather()).as_millis()).unwrap_or(u32::MAX).max(1);
         // Each published change crosses all WAN links, so after the first pings only a large change is published.
@@ -108,7 +108,7 @@ impl Line {
         let is_near = present.abs_diff(told) <= (told / if is_new { 10 } else { 2 }).max(5) && told > 0;
         let round_trip_ms = if is_near { told } else { present };
         self.told_ms.store(round_trip_ms, Ordering::Relaxed);
-        LineEntry { id: self.id, round_trip_ms }
+        WanLinkEntry { id: self.id, round_trip_ms }
     }
 
     /// Returns the smoothed round trip, with the time that pings wait in buffers.

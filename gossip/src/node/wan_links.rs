@@ -74,14 +74,14 @@ impl Line {
 impl Node {
     /// Says which sets cross WAN links. Call this before the first WAN link opens.
     pub fn set_line_sets(&mut self, sets: LineSets) {
-        self.line_sets = sets;
+        self.wan_link_sets = sets;
     }
 
     /// Handles a new WAN link to `peer`, which replaces any other to it. Returns `false` if there is no room for the
     /// peer.
     pub fn handle_line_up(&mut self, peer: IncarnationId, now: Instant) -> bool {
         self.handle_line_down(&peer, now);
-        let line = Line {
+        let wan_link = Line {
             has: Versions::new(self.sets.len(), &self.slots),
             has_greeted: false,
             is_greeted: false,
@@ -94,10 +94,10 @@ impl Node {
             told: Default::default(),
             has_departures: true,
         };
-        self.lines.insert(peer.clone(), line);
+        self.wan_links.insert(peer.clone(), wan_link);
         // A peer that has left or was forgotten keeps its WAN link: it must be told so.
         if !self.admit(&peer, now) && !self.departed.contains(&peer) {
-            self.lines.remove(&peer);
+            self.wan_links.remove(&peer);
             return false;
         }
         self.set_far(&peer);
@@ -107,7 +107,7 @@ impl Node {
     /// Handles the end of the WAN link to `peer`.
     pub fn handle_line_down(&mut self, peer: &IncarnationId, now: Instant) {
         self.stir(now);
-        if self.lines.remove(peer).is_some() {
+        if self.wan_links.remove(peer).is_some() {
             self.outbox.retain(|(to, _)| to != peer);
             self.repairs.values_mut().for_each(|repair| repair.forget_asked(peer, now));
         }
@@ -121,10 +121,10 @@ impl Node {
         now: Instant,
     ) {
         let sets: Vec<SetId> = self.crossing_sets().collect();
-        let Some(line) = self.lines.get_mut(peer) else { return };
-        let former = std::mem::replace(&mut line.unpushed, incarnation_ids);
-        for incarnation_id in former.difference(&line.unpushed.clone()) {
-            sets.iter().for_each(|set| line.offer((*set, incarnation_id.clone()), now));
+        let Some(wan_link) = self.wan_links.get_mut(peer) else { return };
+        let former = std::mem::replace(&mut wan_link.unpushed, incarnation_ids);
+        for incarnation_id in former.difference(&wan_link.unpushed.clone()) {
+            sets.iter().for_each(|set| wan_link.offer((*set, incarnation_id.clone()), now));
         }
     }
 
@@ -137,29 +137,31 @@ impl Node {
         now: Instant,
     ) -> Result<(), MessageError> {
         self.stir(now);
-        let Some(line) = self.lines.get_mut(from) else { return Err(MessageError::NotLinked(from.clone())) };
+        let Some(wan_link) = self.wan_links.get_mut(from) else {
+            return Err(MessageError::NotLinked(from.clone()));
+        };
         match message {
-            Message::Delta(delta) if self.line_sets.contains(delta.set) => {
+            Message::Delta(delta) if self.wan_link_sets.contains(delta.set) => {
                 let (set, incarnation_id, version) =
                     (delta.set, delta.replica.clone(), delta.interval.to.version);
                 self.admit(&incarnation_id, now);
-                self.note_line_has(from, set, &incarnation_id, version);
+                self.note_wan_link_has(from, set, &incarnation_id, version);
                 self.handle_delta(from, delta, now)
             }
             Message::Pull(pull) if pull.from.covered > pull.from.version => {
                 Err(MessageError::MalformedPull(from.clone()))
             }
             Message::Pull(pull) => {
-                if self.line_sets.contains(pull.set)
+                if self.wan_link_sets.contains(pull.set)
                     && (pull.replica == self.me || self.members.contains_key(&pull.replica))
                 {
-                    line.asked.insert((pull.set, pull.replica), (pull.from, pull.held));
+                    wan_link.asked.insert((pull.set, pull.replica), (pull.from, pull.held));
                 }
                 Ok(())
             }
             Message::Digest(digest) => {
                 self.check_digest(&digest)?;
-                self.merge_line_digest(from, &digest, now);
+                self.merge_wan_link_digest(from, &digest, now);
                 Ok(())
             }
             _ => Ok(()),
@@ -168,54 +170,59 @@ impl Node {
 
     /// Returns the other ends of the WAN links for which [`Node::poll_line`] may have a message.
     pub fn lines_with_work(&self, now: Instant) -> impl Iterator<Item = &IncarnationId> {
-        let has_work = move |line: &Line| {
-            let is_due = line.announce_at.is_some_and(|at| at <= now) || line.has_departures;
-            !line.has_greeted || line.is_greeted && (is_due || !line.asked.is_empty() || !line.due.is_empty())
+        let has_work = move |wan_link: &Line| {
+            let is_due = wan_link.announce_at.is_some_and(|at| at <= now) || wan_link.has_departures;
+            !wan_link.has_greeted
+                || wan_link.is_greeted && (is_due || !wan_link.asked.is_empty() || !wan_link.due.is_empty())
         };
-        self.lines.iter().filter(move |(_, line)| has_work(line)).map(|(peer, _)| peer)
+        self.wan_links.iter().filter(move |(_, wan_link)| has_work(wan_link)).map(|(peer, _)| peer)
     }
 
     /// Returns whether the other end of any WAN link has still to say what it has.
     pub fn awaits_line_greeting(&self) -> bool {
-        self.lines.values().any(|line| !line.is_greeted)
+        self.wan_links.values().any(|wan_link| !wan_link.is_greeted)
     }
 
     /// Returns the next urgent message for the WAN link to `peer`, or the next other one. Requests of this node come
     /// from [`Node::poll_transmit`].
     pub fn poll_line(&mut self, peer: &IncarnationId, is_urgent: bool, now: Instant) -> Option<Message> {
-        let line = self.lines.get_mut(peer)?;
-        if is_urgent && !std::mem::replace(&mut line.has_greeted, true) {
-            return Some(Message::Digest(Arc::new(self.line_digest(self.crossing_lanes()))));
+        let wan_link = self.wan_links.get_mut(peer)?;
+        if is_urgent && !std::mem::replace(&mut wan_link.has_greeted, true) {
+            return Some(Message::Digest(Arc::new(self.wan_link_digest(self.crossing_lanes()))));
         }
-        if !line.is_greeted {
+        if !wan_link.is_greeted {
             return None;
         }
-        let sets = if is_urgent { &self.line_sets.urgent } else { &self.line_sets.bulk };
-        let delta = sets.clone().into_iter().find_map(|set| self.next_line_delta(peer, set));
+        let sets = if is_urgent { &self.wan_link_sets.urgent } else { &self.wan_link_sets.bulk };
+        let delta = sets.clone().into_iter().find_map(|set| self.next_wan_link_delta(peer, set));
         // The news that an incarnation has left follows the routes of the nodes that have its sessions now.
-        delta.map(Message::Delta).or_else(|| is_urgent.then(|| self.next_line_digest(peer, now)).flatten())
+        delta
+            .map(Message::Delta)
+            .or_else(|| is_urgent.then(|| self.next_wan_link_digest(peer, now)).flatten())
     }
 
     /// Notes that a lane has changed here.
-    pub(super) fn offer_on_lines(
+    pub(super) fn offer_on_wan_links(
         &mut self,
         set: SetId,
         incarnation_id: &IncarnationId,
         from: &IncarnationId,
         now: Instant,
     ) {
-        if !self.lines.is_empty() && self.line_sets.contains(set) {
-            let others = self.lines.iter_mut().filter(|(peer, _)| *peer != from);
-            others.for_each(|(_, line)| line.offer((set, incarnation_id.clone()), now));
+        if !self.wan_links.is_empty() && self.wan_link_sets.contains(set) {
+            let others = self.wan_links.iter_mut().filter(|(peer, _)| *peer != from);
+            others.for_each(|(_, wan_link)| wan_link.offer((set, incarnation_id.clone()), now));
         }
     }
 
     /// Checks whether WAN links have to tell of incarnations that have left or must begin a new lane. Called
     /// periodically.
-    pub(super) fn review_lines(&mut self) {
-        if !self.lines.is_empty() {
+    pub(super) fn review_wan_links(&mut self) {
+        if !self.wan_links.is_empty() {
             let departures = self.departures();
-            self.lines.values_mut().for_each(|line| line.has_departures = line.told != departures);
+            self.wan_links
+                .values_mut()
+                .for_each(|wan_link| wan_link.has_departures = wan_link.told != departures);
         }
     }
 
@@ -224,7 +231,7 @@ impl Node {
     }
 
     fn crossing_sets(&self) -> impl Iterator<Item = SetId> {
-        self.set_ids().filter(|set| self.line_sets.contains(*set))
+        self.set_ids().filter(|set| self.wan_link_sets.contains(*set))
     }
 
     fn crossing_lanes(&self) -> BTreeSet<LaneId> {
@@ -234,22 +241,28 @@ impl Node {
             .collect()
     }
 
-    fn note_line_has(&mut self, peer: &IncarnationId, set: SetId, incarnation_id: &IncarnationId, seq: u64) {
-        if let Some((slot, line)) = self.slot(incarnation_id).zip(self.lines.get_mut(peer)) {
-            line.has.raise(set, slot, seq);
+    fn note_wan_link_has(
+        &mut self,
+        peer: &IncarnationId,
+        set: SetId,
+        incarnation_id: &IncarnationId,
+        seq: u64,
+    ) {
+        if let Some((slot, wan_link)) = self.slot(incarnation_id).zip(self.wan_links.get_mut(peer)) {
+            wan_link.has.raise(set, slot, seq);
         }
     }
 
-    fn merge_line_digest(&mut self, from: &IncarnationId, digest: &Digest, now: Instant) {
+    fn merge_wan_link_digest(&mut self, from: &IncarnationId, digest: &Digest, now: Instant) {
         digest.left.iter().for_each(|incarnation_id| self.handle_left(incarnation_id, now));
         digest.forgotten.iter().for_each(|incarnation_id| self.handle_revoked(incarnation_id));
         for (incarnation_id, heads) in &digest.applied {
             self.admit(incarnation_id, now);
             for (set, Head { seq, .. }) in heads.iter().copied() {
-                if !self.line_sets.contains(set) {
+                if !self.wan_link_sets.contains(set) {
                     continue;
                 }
-                self.note_line_has(from, set, incarnation_id, seq);
+                self.note_wan_link_has(from, set, incarnation_id, seq);
                 let applied = self.lane(set, incarnation_id).map_or(0, |lane| lane.head().seq);
                 if let Some(member) = self.members.get_mut(incarnation_id).filter(|_| seq > applied) {
                     member.heard(set, seq, applied, now);
@@ -257,51 +270,53 @@ impl Node {
                 }
             }
         }
-        if self.lines.get(from).is_some_and(|line| !line.is_greeted) {
+        if self.wan_links.get(from).is_some_and(|wan_link| !wan_link.is_greeted) {
             let lanes = self.crossing_lanes();
-            if let Some(line) = self.lines.get_mut(from) {
-                line.is_greeted = true;
-                lanes.into_iter().for_each(|lane| line.offer(lane, now));
+            if let Some(wan_link) = self.wan_links.get_mut(from) {
+                wan_link.is_greeted = true;
+                lanes.into_iter().for_each(|lane| wan_link.offer(lane, now));
             }
         }
     }
 
     /// Returns the next answer or push of a set.
-    fn next_line_delta(&mut self, peer: &IncarnationId, set: SetId) -> Option<Delta> {
+    fn next_wan_link_delta(&mut self, peer: &IncarnationId, set: SetId) -> Option<Delta> {
         loop {
-            let line = self.lines.get_mut(peer)?;
-            let asked = line.asked.keys().find(|lane| lane.0 == set);
-            let lane = asked.or_else(|| line.due.iter().find(|lane| lane.0 == set))?.clone();
-            let asked = line.asked.remove(&lane);
-            line.due.remove(&lane);
+            let wan_link = self.wan_links.get_mut(peer)?;
+            let asked = wan_link.asked.keys().find(|lane| lane.0 == set);
+            let lane = asked.or_else(|| wan_link.due.iter().find(|lane| lane.0 == set))?.clone();
+            let asked = wan_link.asked.remove(&lane);
+            wan_link.due.remove(&lane);
             let Some(slot) = self.slot(&lane.1) else { continue };
-            let (line, copy) = (self.lines.get_mut(peer)?, self.sets.get(usize::from(set.0))?.lane(&lane.1));
-            let has = line.has.get(set, slot);
+            let (wan_link, copy) =
+                (self.wan_links.get_mut(peer)?, self.sets.get(usize::from(set.0))?.lane(&lane.1));
+            let has = wan_link.has.get(set, slot);
             let Some(copy) = copy.filter(|copy| asked.is_some() || copy.head().seq > has) else { continue };
             let (from, held) = asked.unwrap_or((Frontier::complete(has), has));
             let Some(interval) = copy.interval(from, held, DELTA_BYTES) else { continue };
             if interval.to.is_complete() {
-                line.has.raise(set, slot, interval.to.version);
-                line.suspended.remove(&lane);
-                line.unannounced.remove(&lane);
-                line.due.extend((copy.head().seq > interval.to.version).then(|| lane.clone()));
+                wan_link.has.raise(set, slot, interval.to.version);
+                wan_link.suspended.remove(&lane);
+                wan_link.unannounced.remove(&lane);
+                wan_link.due.extend((copy.head().seq > interval.to.version).then(|| lane.clone()));
             } else {
-                line.suspended.insert(lane.clone());
+                wan_link.suspended.insert(lane.clone());
             }
             self.counters.delta_sent += 1;
             return Some(Delta { set, replica: lane.1, interval });
         }
     }
 
-    fn next_line_digest(&mut self, peer: &IncarnationId, now: Instant) -> Option<Message> {
-        let line = self.lines.get_mut(peer)?;
-        let lanes = line.announce_at.take_if(|at| *at <= now).map(|_| std::mem::take(&mut line.unannounced));
-        let has_departures = std::mem::take(&mut line.has_departures);
-        let mut digest = self.line_digest(lanes.unwrap_or_default());
+    fn next_wan_link_digest(&mut self, peer: &IncarnationId, now: Instant) -> Option<Message> {
+        let wan_link = self.wan_links.get_mut(peer)?;
+        let lanes =
+            wan_link.announce_at.take_if(|at| *at <= now).map(|_| std::mem::take(&mut wan_link.unannounced));
+        let has_departures = std::mem::take(&mut wan_link.has_departures);
+        let mut digest = self.wan_link_digest(lanes.unwrap_or_default());
         if has_departures {
             let departures = self.departures();
             let (left, forgotten) =
-                std::mem::replace(&mut self.lines.get_mut(peer)?.told, departures.clone());
+                std::mem::replace(&mut self.wan_links.get_mut(peer)?.told, departures.clone());
             digest.left =
                 departures.0.into_iter().filter(|incarnation_id| !left.contains(incarnation_id)).collect();
             digest.forgotten = departures
@@ -314,7 +329,7 @@ impl Node {
     }
 
     /// Returns a digest with the sequence numbers of these lanes. Hashes would not compress, and deltas have them.
-    fn line_digest(&self, lanes: BTreeSet<LaneId>) -> Digest {
+    fn wan_link_digest(&self, lanes: BTreeSet<LaneId>) -> Digest {
         let mut applied: BTreeMap<IncarnationId, Vec<(SetId, Head)>> = BTreeMap::new();
         for (set, incarnation_id) in lanes {
             if let Some(seq @ 1..) = self.lane(set, &incarnation_id).map(|lane| lane.head().seq) {

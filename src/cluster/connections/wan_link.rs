@@ -13,11 +13,11 @@ use super::dial_host::change_transport;
 use super::link_watch::TransportChanges;
 use super::site_status::MEASURE_EVERY;
 use crate::cluster::hop::Control;
-use crate::cluster::line::{Line, PING_EVERY};
 use crate::cluster::link::{Hello, LinkError};
 use crate::cluster::membership::Link;
 use crate::cluster::mesh::{LinkProof, Reading, Transport};
 use crate::cluster::sites::MEMBERS_MAX;
+use crate::cluster::wan_link::{PING_EVERY, WanLink};
 use crate::cluster::wire::origin_of;
 use crate::cluster::{Cluster, wakeups};
 use crate::machine::{clock, spawn};
@@ -29,14 +29,14 @@ const SILENT_ROUND_TRIPS: u32 = 8;
 const STEADY_PACKETS: u64 = 4;
 
 /// Pings a WAN link and chooses its transport. Returns when the link has been silent for too long.
-pub async fn watch(cluster: &Arc<Cluster>, line: &Arc<Line>, dialled: bool) -> LinkError {
+pub async fn watch(cluster: &Arc<Cluster>, wan_link: &Arc<WanLink>, dialled: bool) -> LinkError {
     if !dialled {
-        line.ping();
+        wan_link.ping();
     }
     let mut changes = TransportChanges::default();
-    let (link, mut next_ping, mut packets) = (&line.link, clock::now(), (0, 0));
+    let (link, mut next_ping, mut packets) = (&wan_link.link, clock::now(), (0, 0));
     loop {
-        let (now, round_trip) = (clock::now(), line.round_trip());
+        let (now, round_trip) = (clock::now(), wan_link.round_trip());
         let silent_at = link.heard() + 2 * PING_EVERY + SILENT_ROUND_TRIPS * round_trip;
         // A late wake-up means that this process was suspended. Bytes may wait in its socket, so the link is not
         // silent.
@@ -49,23 +49,23 @@ pub async fn watch(cluster: &Arc<Cluster>, line: &Arc<Line>, dialled: bool) -> L
             next_ping = now + PING_EVERY;
             // The accepting end pings only while messages stall, to tell a blocked WAN link from a slow node.
             if dialled || link.carried.peers().iter().any(|it| it.stall(PING_EVERY / 2, now).is_some()) {
-                line.ping();
+                wan_link.ping();
             }
         }
         let (sent, lost) = packets;
         packets = link.packets.read().unwrap_or(packets);
-        line.counters.packets.fetch_add(packets.0.saturating_sub(sent), Ordering::Relaxed);
-        line.counters.lost_packets.fetch_add(packets.1.saturating_sub(lost), Ordering::Relaxed);
+        wan_link.counters.packets.fetch_add(packets.0.saturating_sub(sent), Ordering::Relaxed);
+        wan_link.counters.lost_packets.fetch_add(packets.1.saturating_sub(lost), Ordering::Relaxed);
         // Ping more often under load, to notice congestion before the network's queue is seconds long.
         let has_messages = || link.carried.peers().iter().any(|it| it.backlog(now).messages > 0);
         if packets.0 >= sent + STEADY_PACKETS && has_messages() {
-            line.ping();
+            wan_link.ping();
         }
-        match changes.poll(link, best_transport(line, packets, now), now) {
+        match changes.poll(link, best_transport(wan_link, packets, now), now) {
             Some(to) if dialled => {
-                drop(spawn(change_transport(cluster.clone(), line, to, changes.may_yield())))
+                drop(spawn(change_transport(cluster.clone(), wan_link, to, changes.may_yield())))
             }
-            Some(Transport::Quic) => line.send_control(Control::WantQuic),
+            Some(Transport::Quic) => wan_link.send_control(Control::WantQuic),
             _ => {}
         }
         let due = next_ping.min(silent_at).min(wakeups::next(now, MEASURE_EVERY));
@@ -75,8 +75,8 @@ pub async fn watch(cluster: &Arc<Cluster>, line: &Arc<Line>, dialled: bool) -> L
 
 /// Waits briefly for a replacement of a WAN link that the other end has closed. That end has the new link first, and
 /// without any link its whole site would count as dead here.
-pub async fn await_successor(cluster: &Cluster, line: &Line) {
-    let (link, best) = (&line.link, line.gauge.lock().best_transport());
+pub async fn await_successor(cluster: &Cluster, wan_link: &WanLink) {
+    let (link, best) = (&wan_link.link, wan_link.gauge.lock().best_transport());
     if link.forced.unwrap_or(best) != link.transport || !cluster.transport.handshakes().is_empty() {
         let patience = (2 * SILENT_ROUND_TRIPS * link.round_trip()).clamp(wakeups::ROUND, 2 * PING_EVERY);
         let _ = tokio::time::timeout(patience, link.closed.notified()).await;
@@ -84,12 +84,12 @@ pub async fn await_successor(cluster: &Cluster, line: &Line) {
 }
 
 /// Returns the transport that suits a WAN link. `packets` has the numbers of its sent and its lost packets.
-fn best_transport(line: &Line, packets: (u64, u64), now: Instant) -> Transport {
-    let (link, delay) = (&line.link, line.round_trip());
+fn best_transport(wan_link: &WanLink, packets: (u64, u64), now: Instant) -> Transport {
+    let (link, delay) = (&wan_link.link, wan_link.round_trip());
     let network = Conditions { delay, measured: delay, ..Conditions::default() };
     link.pings.lock().network = network;
-    let is_busy = link.is_busy(None, line.conditions().is_thin, now);
-    let mut gauge = line.gauge.lock();
+    let is_busy = link.is_busy(None, wan_link.conditions().is_thin, now);
+    let mut gauge = wan_link.gauge.lock();
     if link.is_quiet() {
         let reading = Reading {
             id: link.id,
@@ -116,14 +116,14 @@ impl Cluster {
         own: &Hello,
         hello: &Hello,
         link: &Arc<Link>,
-    ) -> Result<Arc<Line>, LinkError> {
+    ) -> Result<Arc<WanLink>, LinkError> {
         let (now, sites, me, theirs) =
             (clock::now(), &self.context.sites, &own.incarnation_id, &hello.incarnation_id);
         let ends = origin_of(me) ^ origin_of(theirs) ^ own.time_ms.min(hello.time_ms);
         let id = own.time_ms.max(hello.time_ms) << 16 | ends & 0xffff;
         let rate = [own.site.line_rate, hello.site.line_rate].into_iter().filter(|rate| *rate > 0).min();
         let site = &hello.site.name;
-        let line = Arc::new(Line::new(
+        let wan_link = Arc::new(WanLink::new(
             link.clone(),
             site.clone(),
             id,
@@ -133,7 +133,7 @@ impl Cluster {
         ));
         self.sets.with_replication(now, |replication| {
             // If both ends have dialled at once, both keep the WAN link with the higher id.
-            let is_older = sites.line_to(theirs).is_some_and(|present| present.id > line.id);
+            let is_older = sites.wan_link_to(theirs).is_some_and(|present| present.id > wan_link.id);
             let is_ending = self.replicas.is_stopping() && self.context.peers.links().next().is_some();
             if self.transport.has_ended() || is_ending || replication.node.me() != me || is_older {
                 return Err(LinkError::Superseded);
@@ -143,53 +143,53 @@ impl Cluster {
             if !is_admitted {
                 return Err(LinkError::NotAdmitted(theirs.clone()));
             }
-            sites.insert_line(line.clone()).inspect(|former| former.link.closed.notify_one());
+            sites.insert_wan_link(wan_link.clone()).inspect(|former| former.link.closed.notify_one());
             if replication.node.replicas().all(|other| other.name != theirs.name || other <= theirs) {
-                self.context.peers.note_site(&theirs.name, Some(&line.site));
+                self.context.peers.note_site(&theirs.name, Some(&wan_link.site));
             }
             Ok(())
         })?;
         link.wake.notify_one();
-        tracing::info!(site = %line.site, peer = %theirs, transport = link.transport.name(), "WAN link is up");
+        tracing::info!(site = %wan_link.site, peer = %theirs, transport = link.transport.name(), "WAN link is up");
         // Use the handshake, which takes at least one round trip, as the estimate until the first ping is answered.
-        line.gauge.lock().round_trips = Default::default();
-        line.note_round_trip(link.handshake, now);
-        line.counters.opened.fetch_add(1, Ordering::Relaxed);
+        wan_link.gauge.lock().round_trips = Default::default();
+        wan_link.note_round_trip(link.handshake, now);
+        wan_link.counters.opened.fetch_add(1, Ordering::Relaxed);
         self.handle_met(hello, link, now);
-        Ok(line)
+        Ok(wan_link)
     }
 
-    pub(super) fn handle_line_down(&self, line: &Arc<Line>) {
+    pub(super) fn handle_line_down(&self, wan_link: &Arc<WanLink>) {
         let now = clock::now();
         self.sets.with_replication(now, |replication| {
-            if self.context.sites.remove_line(line) {
-                replication.node.handle_line_down(&line.link.incarnation_id, now);
-                tracing::info!(site = %line.site, peer = %line.link.incarnation_id, "WAN link is down");
+            if self.context.sites.remove_wan_link(wan_link) {
+                replication.node.handle_line_down(&wan_link.link.incarnation_id, now);
+                tracing::info!(site = %wan_link.site, peer = %wan_link.link.incarnation_id, "WAN link is down");
             }
         });
-        self.paths.handle_carrier_down(&line.link, now);
+        self.paths.handle_carrier_down(&wan_link.link, now);
     }
 
     pub(super) fn handle_control(
         &self,
-        line: &Line,
+        wan_link: &WanLink,
         control: Control,
         now: Instant,
     ) -> Result<(), LinkError> {
-        let micros = now.saturating_duration_since(line.link.started).as_micros() as u64;
+        let micros = now.saturating_duration_since(wan_link.link.started).as_micros() as u64;
         match control {
             Control::Ping(sent, round_trip) => {
-                line.note_round_trip(Duration::from_micros(round_trip), now);
-                line.send_control(Control::Pong(sent.wrapping_sub(micros)));
+                wan_link.note_round_trip(Duration::from_micros(round_trip), now);
+                wan_link.send_control(Control::Pong(sent.wrapping_sub(micros)));
             }
-            Control::Pong(sent) => line.note_round_trip(line.link.handle_pong(sent, now), now),
+            Control::Pong(sent) => wan_link.note_round_trip(wan_link.link.handle_pong(sent, now), now),
             Control::WantQuic => {
-                line.gauge.lock().handle_wish_for_quic(now);
-                line.link.wake_watch.notify_one();
+                wan_link.gauge.lock().handle_wish_for_quic(now);
+                wan_link.link.wake_watch.notify_one();
             }
             Control::Gossip(message) => {
                 self.sets.with_replication(now, |it| {
-                    it.node.handle_line_message(&line.link.incarnation_id, message, now)
+                    it.node.handle_line_message(&wan_link.link.incarnation_id, message, now)
                 })?;
             }
         }
