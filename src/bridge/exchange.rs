@@ -96,7 +96,7 @@ impl BridgeExchange {
     pub fn handle_local(
         &mut self,
         frame: &[u8],
-        lasting: &mut Lasting,
+        bridge_state: &mut Lasting,
         near: &impl Near,
         now: Instant,
     ) -> Result<(), RelayError> {
@@ -110,7 +110,7 @@ impl BridgeExchange {
             *retain = !self.relay.peer().is_hub && payload.is_empty() && near.value(*topic) == NONE;
         }
         match &packet {
-            Packet::PingResp => self.catch_up.handle_stored(&mut lasting.ledger, near),
+            Packet::PingResp => self.catch_up.handle_stored(&mut bridge_state.ledger, near),
             Packet::Publish(Publish { packet_id: Some(_), retain, topic, .. }) => {
                 if let Some(topic) = topic.filter(|_| *retain && self.backlog > 0) {
                     self.catch_up.handle_waited(topic, near);
@@ -135,7 +135,7 @@ impl BridgeExchange {
     pub fn handle_remote(
         &mut self,
         frame: &[u8],
-        lasting: &mut Lasting,
+        bridge_state: &mut Lasting,
         near: &impl Near,
         now: Instant,
     ) -> Result<(), RelayError> {
@@ -144,7 +144,7 @@ impl BridgeExchange {
             Packet::Publish(publish) => {
                 publish.retain =
                     publish.retain && publish.topic.is_some_and(|topic| self.own.1.rename(topic).is_some());
-                return self.handle_publish(publish, lasting, near, now);
+                return self.handle_publish(publish, bridge_state, near, now);
             }
             Packet::SubAck(_) => self.has_suback = true,
             Packet::PubRel(_) => (self.releasing, self.is_drained) = (self.releasing + 1, false),
@@ -157,7 +157,7 @@ impl BridgeExchange {
                     AckVerdict::Kept { .. } => {
                         // The gate counts the message as answered. Its event is dropped, because the message will be
                         // sent again.
-                        self.gate.handle_remote(&packet, &mut lasting.suspects, now);
+                        self.gate.handle_remote(&packet, &mut bridge_state.suspects, now);
                         self.gate.events.clear();
                         return Ok(());
                     }
@@ -165,8 +165,8 @@ impl BridgeExchange {
             }
             _ => {}
         }
-        self.gate.handle_remote(&packet, &mut lasting.suspects, now);
-        self.handle_events(lasting, now);
+        self.gate.handle_remote(&packet, &mut bridge_state.suspects, now);
+        self.handle_events(bridge_state, now);
         self.relay.handle_remote(&packet, now)
     }
 
@@ -180,31 +180,31 @@ impl BridgeExchange {
     pub fn handle_break(
         &mut self,
         cause: Cause,
-        lasting: &mut Lasting,
+        bridge_state: &mut Lasting,
         near: &impl Near,
         now: Instant,
     ) -> bool {
-        self.catch_up.handle_break(&mut lasting.ledger, near);
-        lasting.suspects.handle_break(self.gate.at_break(now), cause, now)
+        self.catch_up.handle_break(&mut bridge_state.ledger, near);
+        bridge_state.suspects.handle_break(self.gate.at_break(now), cause, now)
     }
 
     /// Does the work that is due. Returns when to call it again if no input comes.
-    pub fn poll(&mut self, lasting: &mut Lasting, near: &impl Near, now: Instant) -> Option<Instant> {
+    pub fn poll(&mut self, bridge_state: &mut Lasting, near: &impl Near, now: Instant) -> Option<Instant> {
         // Acknowledgements go out first. The PINGREQ that tests whether the other broker has a backlog must follow
         // them.
-        self.forward(&mut lasting.ledger, now);
-        let has_more = self.catch_up.is_busy() && self.poll_catch_up(lasting, near, now);
+        self.forward(&mut bridge_state.ledger, now);
+        let has_more = self.catch_up.is_busy() && self.poll_catch_up(bridge_state, near, now);
         let held_until = self.relay.poll_held(now);
         if held_until.is_none() && !self.inward.is_behind() && self.catch_up.poll_ping() {
             self.relay.ping_local();
         }
-        lasting.subscriptions.poll(now);
-        self.gate.handle_output(&std::mem::take(&mut lasting.subscriptions.to_remote), |_| ());
-        let paused_until = self.forward(&mut lasting.ledger, now);
-        self.gate.poll(&mut lasting.suspects, now);
+        bridge_state.subscriptions.poll(now);
+        self.gate.handle_output(&std::mem::take(&mut bridge_state.subscriptions.to_remote), |_| ());
+        let paused_until = self.forward(&mut bridge_state.ledger, now);
+        self.gate.poll(&mut bridge_state.suspects, now);
         // A message that the gate postpones or drops makes room in the send window, so another poll is due at once.
         let has_more = has_more || !self.gate.events.is_empty();
-        self.handle_events(lasting, now);
+        self.handle_events(bridge_state, now);
         let tick = (self.gate.is_busy() || self.catch_up.is_busy()).then_some(now + TICK);
         [has_more.then_some(now), held_until, paused_until, tick].into_iter().flatten().min()
     }
@@ -228,8 +228,8 @@ impl BridgeExchange {
         paused_until
     }
 
-    fn poll_catch_up(&mut self, lasting: &mut Lasting, near: &impl Near, now: Instant) -> bool {
-        let Lasting { subscriptions, ledger, .. } = lasting;
+    fn poll_catch_up(&mut self, bridge_state: &mut Lasting, near: &impl Near, now: Instant) -> bool {
+        let Lasting { subscriptions, ledger, .. } = bridge_state;
         let is_quiet = subscriptions.is_answered() && self.catch_up.is_quiet(now);
         if is_quiet && !self.has_asked {
             self.gate.ping();
@@ -262,7 +262,7 @@ impl BridgeExchange {
     fn handle_publish(
         &mut self,
         publish: &Publish<'_>,
-        lasting: &mut Lasting,
+        bridge_state: &mut Lasting,
         near: &impl Near,
         now: Instant,
     ) -> Result<(), RelayError> {
@@ -284,7 +284,8 @@ impl BridgeExchange {
             source,
         });
         let before = self.relay.counts;
-        match message.is_some_and(|message| self.catch_up.is_repetition(&lasting.ledger, message, near)) {
+        match message.is_some_and(|message| self.catch_up.is_repetition(&bridge_state.ledger, message, near))
+        {
             true => self.relay.skip_unchanged(publish),
             false => self.relay.handle_remote(&Packet::Publish(publish.clone()), now)?,
         }
@@ -292,7 +293,7 @@ impl BridgeExchange {
         if let Some(topic) =
             publish.topic.filter(|_| after.unmatched > before.unmatched && !self.relay.peer().is_hub)
         {
-            lasting.subscriptions.handle_unmatched(topic);
+            bridge_state.subscriptions.handle_unmatched(topic);
         }
         if let Some(message) = message {
             let fate = match after.loops + after.unchanged > before.loops + before.unchanged {
@@ -302,16 +303,16 @@ impl BridgeExchange {
                 }
                 false => Fate::Passed,
             };
-            self.catch_up.handle_incoming(&mut lasting.ledger, message, fate, near, now);
+            self.catch_up.handle_incoming(&mut bridge_state.ledger, message, fate, near, now);
         }
         Ok(())
     }
 
-    fn handle_events(&mut self, lasting: &mut Lasting, now: Instant) {
+    fn handle_events(&mut self, bridge_state: &mut Lasting, now: Instant) {
         for (subject, outcome) in std::mem::take(&mut self.gate.events) {
             match subject.qos {
-                Some(qos) => self.handle_message_outcome(&subject, qos, outcome, &mut lasting.ledger),
-                None => self.handle_request_outcome(&subject, outcome, &mut lasting.subscriptions, now),
+                Some(qos) => self.handle_message_outcome(&subject, qos, outcome, &mut bridge_state.ledger),
+                None => self.handle_request_outcome(&subject, outcome, &mut bridge_state.subscriptions, now),
             }
         }
     }

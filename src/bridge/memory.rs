@@ -87,19 +87,19 @@ impl Memory {
     }
 
     /// Begins to write changes if it is time. Returns when to call it again.
-    pub fn poll(&mut self, lasting: &mut Lasting, now: Instant) -> Option<Instant> {
+    pub fn poll(&mut self, bridge_state: &mut Lasting, now: Instant) -> Option<Instant> {
         if now >= self.next_write && self.writing.as_ref().is_none_or(BlockingTask::is_finished) {
-            self.write(lasting, now);
+            self.write(bridge_state, now);
         }
-        let has_changed =
-            lasting.ledger.has_changed || lasting.subscriptions.known.len() != self.head.filters.len();
+        let has_changed = bridge_state.ledger.has_changed
+            || bridge_state.subscriptions.known.len() != self.head.filters.len();
         has_changed.then(|| self.next_write.max(now + INTERVAL.0 / 10))
     }
 
     /// Writes changes, and waits until they are on disk.
-    pub async fn flush(&mut self, lasting: &mut Lasting) {
+    pub async fn flush(&mut self, bridge_state: &mut Lasting) {
         self.finish().await;
-        self.write(lasting, clock::now());
+        self.write(bridge_state, clock::now());
         self.finish().await;
     }
 
@@ -110,10 +110,10 @@ impl Memory {
         }
     }
 
-    fn write(&mut self, lasting: &mut Lasting, now: Instant) {
-        let (entries, known) = (&lasting.ledger.entries, &lasting.subscriptions.known);
+    fn write(&mut self, bridge_state: &mut Lasting, now: Instant) {
+        let (entries, known) = (&bridge_state.ledger.entries, &bridge_state.subscriptions.known);
         self.next_write = now + INTERVAL.0;
-        if !std::mem::take(&mut lasting.ledger.has_changed) && *known == self.head.filters {
+        if !std::mem::take(&mut bridge_state.ledger.has_changed) && *known == self.head.filters {
             return;
         }
         self.next_write += INTERVAL.1 * u32::try_from(entries.len()).unwrap_or(u32::MAX);

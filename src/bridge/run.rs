@@ -71,7 +71,7 @@ struct BridgeLane {
     was_overloaded: bool,
     /// Whether to reconnect soon, to go on looking for a packet that makes the other broker disconnect.
     retries_soon: bool,
-    lasting: Lasting,
+    bridge_state: Lasting,
     memory: Option<Memory>,
     watchdog: Watchdog,
     /// Whether the last attempt has reached the hub.
@@ -183,7 +183,7 @@ impl BridgeLane {
             is_new: true,
             was_overloaded: false,
             retries_soon: false,
-            lasting: Lasting {
+            bridge_state: Lasting {
                 subscriptions: Subscriptions::new(Vec::new(), Default::default()),
                 ledger: Ledger::default(),
                 suspects: Suspects::default(),
@@ -233,12 +233,13 @@ impl BridgeLane {
         }
         // A node that has lost the session may have lost its retained messages, too. The saved digests are then
         // discarded, or the bridge would delete those messages at the other broker.
-        self.lasting.ledger = Ledger::with(if was_present { saved.retained } else { Default::default() });
-        self.lasting.ledger.has_changed = !was_present;
+        self.bridge_state.ledger =
+            Ledger::with(if was_present { saved.retained } else { Default::default() });
+        self.bridge_state.ledger.has_changed = !was_present;
         // Without a state file, it is unknown whether the urgent or the ordinary session had a filter before. So each
         // session unsubscribes from the filters of the other.
         saved.filters.extend(other.inward.iter().map(|(filter, _)| filter.clone()));
-        self.lasting.subscriptions = Subscriptions::new(own.inward.clone(), saved.filters);
+        self.bridge_state.subscriptions = Subscriptions::new(own.inward.clone(), saved.filters);
         self.flush().await;
     }
 
@@ -256,7 +257,7 @@ impl BridgeLane {
 
     async fn flush(&mut self) {
         if let Some(memory) = &mut self.memory {
-            memory.flush(&mut self.lasting).await;
+            memory.flush(&mut self.bridge_state).await;
         }
     }
 
@@ -280,7 +281,7 @@ impl BridgeLane {
         uplink: Option<&mut Uplink>,
         states: &watch::Sender<LaneStates>,
     ) -> Result<(), RunError> {
-        self.lasting.subscriptions.keeps_former = !states.borrow().may_unsubscribe(self.topics.lane);
+        self.bridge_state.subscriptions.keeps_former = !states.borrow().may_unsubscribe(self.topics.lane);
         self.is_new = false;
         let (mut local, _) = self.local.connect(accepted.receive_maximum).await?;
         if !accepted.session_present {
@@ -310,9 +311,9 @@ impl BridgeLane {
         local.output.extend_from_slice(&exchange.take_for_local(ended));
         local::close(local).await;
         if exchange.relay.peer().is_hub {
-            self.lasting.ledger = Ledger::default();
+            self.bridge_state.ledger = Ledger::default();
         } else {
-            self.retries_soon = exchange.handle_break(cause, &mut self.lasting, &self.local, ended);
+            self.retries_soon = exchange.handle_break(cause, &mut self.bridge_state, &self.local, ended);
         }
         self.clean_up().await;
         result
@@ -330,7 +331,7 @@ impl BridgeLane {
             NonZeroU32::new(getrandom::u32().unwrap_or_default() >> 4).filter(|_| has_identifiers);
         let retain_handling = if retain { RetainHandling::Send } else { RetainHandling::SendIfNew };
         let options = Options { version: peer.version, maximum_qos, retain_handling, identifier };
-        self.lasting.subscriptions.handle_connected(options, session_present);
+        self.bridge_state.subscriptions.handle_connected(options, session_present);
 
         let (outward, inward) =
             (BridgedTopics::outward(&self.mappings), BridgedTopics::inward(&self.mappings));
@@ -344,7 +345,8 @@ impl BridgeLane {
         };
         let own = (outward.of_lane(&self.topics), inward.of_lane(&self.topics));
         let ways = (if_retained(&own.0, retain && peer.retain), if_retained(&own.1, retain));
-        let catch_up = CatchUp::new(&mut self.lasting.ledger, ways, topics, session_present, clock::now());
+        let catch_up =
+            CatchUp::new(&mut self.bridge_state.ledger, ways, topics, session_present, clock::now());
 
         let mut to_remote = SendWindow::new(peer.window, random(), clock::now());
         if self.was_overloaded {
@@ -400,14 +402,14 @@ impl BridgeLane {
         loop {
             self.keep_in_step(states)?;
             while let Some(frame) = local.next_frame().map_err(LocalError::Lost)? {
-                exchange.handle_local(&frame, &mut self.lasting, &self.local, clock::now())?;
+                exchange.handle_local(&frame, &mut self.bridge_state, &self.local, clock::now())?;
             }
             if batcher.is_some() {
                 exchange.gate.room = Batcher::room(remote.output.len());
             }
-            let due = exchange.poll(&mut self.lasting, &self.local, clock::now());
+            let due = exchange.poll(&mut self.bridge_state, &self.local, clock::now());
             let write_due =
-                self.memory.as_mut().and_then(|memory| memory.poll(&mut self.lasting, clock::now()));
+                self.memory.as_mut().and_then(|memory| memory.poll(&mut self.bridge_state, clock::now()));
             let held_until = batcher.as_mut().and_then(|batcher| batcher.hold(&exchange.gate, clock::now()));
             let unanswered = exchange.gate.oldest_unanswered().filter(|_| batcher.is_some());
             let deadline = self.watchdog.poll(unanswered, clock::now());
@@ -445,10 +447,10 @@ impl BridgeLane {
                     if std::mem::replace(&mut was_unused, is_unused) && is_unused {
                         return Ok(());
                     }
-                    if batcher.is_some() && !self.lasting.subscriptions.keeps_former {
+                    if batcher.is_some() && !self.bridge_state.subscriptions.keeps_former {
                         // Retried, because a hub refuses to unsubscribe while other nodes replay messages for the
                         // session.
-                        self.lasting.subscriptions.unsubscribe_former();
+                        self.bridge_state.subscriptions.unsubscribe_former();
                     }
                     exchange.gate.ping();
                     self.watchdog.handle_tick();
@@ -470,7 +472,7 @@ impl BridgeLane {
     /// Coordinates the bridge's urgent and ordinary connections (lanes). Publishes whether this lane has subscribed,
     /// and ends its former subscriptions once the other lane has. Fails if the other lane has ended.
     fn keep_in_step(&mut self, states: &watch::Sender<LaneStates>) -> Result<(), RunError> {
-        let (lane, subscriptions) = (self.topics.lane, &mut self.lasting.subscriptions);
+        let (lane, subscriptions) = (self.topics.lane, &mut self.bridge_state.subscriptions);
         states.send_if_modified(|states| states.note_granted(lane, subscriptions.are_granted()));
         let states = *states.borrow();
         if states.may_unsubscribe(lane) && std::mem::take(&mut subscriptions.keeps_former) {
@@ -484,7 +486,7 @@ impl BridgeLane {
     fn is_unused(&self, exchange: &BridgeExchange) -> bool {
         self.topics.lane == Lane::Urgent
             && self.topics.urgent.is_empty()
-            && self.lasting.subscriptions.known.is_empty()
+            && self.bridge_state.subscriptions.known.is_empty()
             && exchange.gate.is_ping_answered()
             && exchange.inward.bytes() == 0
             && self.local.is_unused()
@@ -507,7 +509,7 @@ impl BridgeLane {
                 Ok(None) => return Ok(()),
                 Ok(Some(frame)) => {
                     let handled =
-                        exchange.handle_remote(&frame, &mut self.lasting, &self.local, clock::now());
+                        exchange.handle_remote(&frame, &mut self.bridge_state, &self.local, clock::now());
                     if handled.is_err()
                         && codec::is_publish(&frame)
                         && exchange.relay.skip_unreadable(&frame, frame.len())

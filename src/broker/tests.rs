@@ -509,9 +509,9 @@ fn a_session_that_returns_still_notes_what_it_has_had() {
 #[test]
 fn a_late_receipt_leaves_the_newer_messages_of_a_group_to_other_members() {
     let broker = broker();
-    let lasting = || PropertySet { session_expiry_interval_secs: Some(100), ..PropertySet::EMPTY };
+    let persistent = || PropertySet { session_expiry_interval_secs: Some(100), ..PropertySet::EMPTY };
     let absent_member = |id| {
-        let mut member = connect_as(&broker, id, false, lasting());
+        let mut member = connect_as(&broker, id, false, persistent());
         handle(&broker, &mut member, subscribe_to("$share/g/t"));
         let ending = Ending { publish_will: false, expiry_secs: None, cause: "test" };
         broker.connector.disconnect(&member.client, member.epoch, ending, &mut batch());
@@ -596,8 +596,8 @@ fn output_waits_for_the_disk() {
             false => broker.storage.give_up_waiting(saving.waiting),
         }
     };
-    let lasting = PropertySet { session_expiry_interval_secs: Some(100), ..PropertySet::EMPTY };
-    let mut keeper = connect_as(&broker, "keeper", false, lasting);
+    let persistent = PropertySet { session_expiry_interval_secs: Some(100), ..PropertySet::EMPTY };
+    let mut keeper = connect_as(&broker, "keeper", false, persistent);
     let mut publisher = connect_as(&broker, "publisher", true, PropertySet::EMPTY);
     handle(&broker, &mut publisher, publish(QoS::AtLeastOnce));
     assert_eq!(written(&publisher.client), ["CONNACK", "PUBACK"], "it concerns no session on disk");

@@ -71,7 +71,7 @@ impl Cluster {
 
     /// Sets the cluster's time on this node from the known clock readings of the members.
     pub fn decide_time(&self) {
-        let others = self.sets.other_members().union(&self.transport.lasting_members()).count();
+        let others = self.sets.other_members().union(&self.transport.persistent_members()).count();
         self.context.clock.decide(1 + others.max((!self.transport.is_cluster_of_one()).into()));
     }
 

@@ -122,7 +122,7 @@ impl BridgeLane {
             return Err(RunError::OtherGrant);
         }
         let mut urgent = connack.properties.user_properties.iter().filter(|(name, _)| *name == EDGE_URGENT);
-        let known = &mut self.lasting.subscriptions.known;
+        let known = &mut self.bridge_state.subscriptions.known;
         known.clear();
         match lane {
             Lane::Urgent => known.extend(urgent.filter(|it| !it.1.is_empty()).map(|it| it.1.to_owned())),

@@ -294,12 +294,12 @@ impl Connector {
         state.send_connack(connack, &self.storage.gate);
         let is_subscribed = !state.record.subscriptions.is_empty();
         let begins_to_last = is_subscribed && was_transient && !state.record.expiry.is_zero();
-        let lasting: Vec<_> =
+        let persistent: Vec<_> =
             state.record.subscriptions.keys().take_while(|_| begins_to_last).cloned().collect();
         drop(state);
         cluster
             .filter(|_| begins_to_last)
-            .inspect(|cluster| cluster.sets.let_interest_last(&lasting, batch.now));
+            .inspect(|cluster| cluster.sets.let_interest_last(&persistent, batch.now));
         let will = will.filter(|_| !self.context.is_will_void(client.id(), former_claim));
         if is_subscribed {
             let shared = self.shares.note_presence(client, batch.now);

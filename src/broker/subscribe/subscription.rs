@@ -117,8 +117,8 @@ impl Subscriptions {
         let awaited = if is_complete { &subscribed.granted[..] } else { &[] };
         let cluster = self.context.cluster().filter(|_| !subscribed.granted.is_empty());
         let sequence = cluster.map(|cluster| {
-            let lasts = !client.lock().record.expiry.is_zero();
-            cluster.sets.add_interest(&subscribed.new, awaited, lasts, now)
+            let is_persistent = !client.lock().record.expiry.is_zero();
+            cluster.sets.add_interest(&subscribed.new, awaited, is_persistent, now)
         });
         drop(changing);
         self.routing.remove_some_leftovers(subscribed.new.len(), now);

@@ -10,8 +10,8 @@ fn stand() -> (Arc<Broker>, ClientConnection, ClientConnection) {
     let broker = broker();
     broker.storage.note_unsaved();
     broker.storage.note_disk(true);
-    let lasting = PropertySet { session_expiry_interval_secs: Some(100), ..PropertySet::EMPTY };
-    let mut subscriber = connect_as(&broker, "subscriber", false, lasting);
+    let persistent = PropertySet { session_expiry_interval_secs: Some(100), ..PropertySet::EMPTY };
+    let mut subscriber = connect_as(&broker, "subscriber", false, persistent);
     let publisher = connect_as(&broker, "publisher", true, PropertySet::EMPTY);
     handle(&broker, &mut subscriber, subscribe());
     release(&broker, collect(&broker).0);

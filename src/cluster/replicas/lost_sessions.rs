@@ -42,7 +42,7 @@ pub(super) fn announce_skipped(
     for start in sets.starts_of(&peer.name).iter().filter(|start| found.skips(start, disk)) {
         let is_unclaimed =
             |client: &str| sets.session_owner(client).is_some_and(|claim| claim.owner == *start);
-        let claims = sets.lasting_sessions_of(start);
+        let claims = sets.persistent_sessions_of(start);
         claims
             .iter()
             .filter(|(client, _)| is_unclaimed(client))
@@ -72,7 +72,8 @@ pub(super) fn tell_origins(context: &ClusterContext, sets: &Sets, streams: &Stre
 /// Reports as lost the messages kept here for the node `of`, whose sessions are lost. Does so only if no incarnation of
 /// `of` is known, or one other than `teller` has had a persistent session.
 pub(super) fn announce_kept(sets: &Sets, streams: &Streams, of: &NodeName, teller: &IncarnationId) {
-    let had_session = |start: &IncarnationId| start != teller && !sets.lasting_sessions_of(start).is_empty();
+    let had_session =
+        |start: &IncarnationId| start != teller && !sets.persistent_sessions_of(start).is_empty();
     if sets.unheard_members().contains(of) || sets.starts_of(of).iter().any(had_session) {
         streams.announce_kept_for(of);
     }
@@ -109,7 +110,7 @@ pub(super) fn announce_replaced(context: &ClusterContext, claims: &[(String, Sta
 }
 
 fn claims_of(sets: &Sets, starts: &[IncarnationId]) -> BTreeMap<String, Stamp> {
-    starts.iter().flat_map(|start| sets.lasting_sessions_of(start)).collect_map()
+    starts.iter().flat_map(|start| sets.persistent_sessions_of(start)).collect_map()
 }
 
 fn announce_one(context: &ClusterContext, client: &str) {

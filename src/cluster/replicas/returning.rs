@@ -143,7 +143,7 @@ impl Replicas {
             self.context.report_end(start, evidence, DiskEnd::Missing);
             is_any_lost |= evidence.possible_loss(DiskEnd::Missing).is_some();
         }
-        if is_any_lost && lost.iter().any(|it| !self.sets.lasting_sessions_of(it).is_empty()) {
+        if is_any_lost && lost.iter().any(|it| !self.sets.persistent_sessions_of(it).is_empty()) {
             self.streams.announce_kept_for(&settled.name);
         }
     }

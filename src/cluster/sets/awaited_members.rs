@@ -68,7 +68,7 @@ impl Replication {
                 continue;
             }
             let is_silent = self.awaited.silent.contains(&incarnation_id);
-            let has_sessions = is_silent || self.has_lasting_sessions(&incarnation_id.name);
+            let has_sessions = is_silent || self.has_persistent_sessions(&incarnation_id.name);
             match has_sessions {
                 true => self.awaited.names.insert(incarnation_id.name.clone()),
                 false => self.awaited.names.remove(&incarnation_id.name),
@@ -96,16 +96,16 @@ impl Replication {
     }
 
     /// Returns whether a node is down or unreachable, owns a persistent session, and has a route for such a session.
-    fn has_lasting_sessions(&self, name: &NodeName) -> bool {
+    fn has_persistent_sessions(&self, name: &NodeName) -> bool {
         let starts = || self.node.replicas().filter(|incarnation_id| incarnation_id.name == *name);
-        let lasts = |claim: Claim| claim.owner.name == *name && !claim.value.is_transient;
+        let is_persistent = |claim: Claim| claim.owner.name == *name && !claim.value.is_transient;
         name != &self.node.me().name
             && !starts().any(|it| self.node.member_state(it).is_some_and(MemberState::is_live))
             && starts().flat_map(|it| self.routes_of(it)).any(|route| !is_transient(route))
             && starts()
                 .flat_map(|it| self.node.elements_of(SESSIONS, it))
                 .filter_map(|claim| self.node.winner(SESSIONS, claim.key()))
-                .any(|winner| lasts(Claim::of(&winner)))
+                .any(|winner| is_persistent(Claim::of(&winner)))
     }
 
     fn transient_routes(&self, incarnation_id: &IncarnationId) -> Vec<TopicFilter> {
@@ -156,14 +156,14 @@ impl Sets {
     pub(in crate::cluster) fn review_awaited_members(&self, now: Instant) {
         let (unheard, is_any_missing) = (self.unheard_members(), !self.missing_members().is_empty());
         let is_in_time = now < self.started + self.context.config.forward.age;
-        let lasting = self.transport.lasting_members();
+        let persistent = self.transport.persistent_members();
         let awaited = self.with_replication(now, |replication| {
             let node = &replication.node;
             let is_last =
                 |it: &IncarnationId| node.replicas().all(|other| other.name != it.name || other <= it);
             let is_any_down = node
                 .members_in(|state| !state.is_live())
-                .any(|it| !node.has_left(it) && lasting.contains(&it.name) && is_last(it));
+                .any(|it| !node.has_left(it) && persistent.contains(&it.name) && is_last(it));
             replication.forget_overdue(&self.context, now);
             let node = &replication.node;
             let absent = node.members_in(|state| matches!(state, MemberState::Dead | MemberState::Stopped));
@@ -195,7 +195,7 @@ impl Sets {
         for name in self
             .transport
             .recent_members(now)
-            .union(&self.transport.lasting_members())
+            .union(&self.transport.persistent_members())
             .filter(|name| self.has_left(name))
         {
             self.transport.forget_member(name);

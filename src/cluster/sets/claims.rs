@@ -311,17 +311,17 @@ impl Sets {
     }
 
     /// Returns the clients whose persistent sessions live nodes own. It takes the lock once for each client.
-    pub fn lasting_sessions_of_live_nodes(&self) -> Vec<String> {
+    pub fn persistent_sessions_of_live_nodes(&self) -> Vec<String> {
         let live = self.live_names();
         let incarnation_ids: BTreeSet<_> = self.node().replicas().cloned().collect_set();
         // A session that moves during this scan is not missed: its previous claim is pruned only later.
         let claims = incarnation_ids
             .into_iter()
             .chain([self.context.me()])
-            .flat_map(|it| self.lasting_sessions_of(&it));
+            .flat_map(|it| self.persistent_sessions_of(&it));
         let clients: BTreeSet<String> = claims.map(|(id, _)| id).collect_set();
-        let lasts = |claim: Claim| live.contains(&claim.owner.name) && !claim.value.is_transient;
-        clients.into_iter().filter(|id| self.session_owner(id).is_some_and(lasts)).collect()
+        let is_persistent = |claim: Claim| live.contains(&claim.owner.name) && !claim.value.is_transient;
+        clients.into_iter().filter(|id| self.session_owner(id).is_some_and(is_persistent)).collect()
     }
 
     /// Returns roughly how many sessions an incarnation owns. It reads all claims of that incarnation.
@@ -335,15 +335,15 @@ impl Sets {
 
     /// Returns the persistent sessions that an incarnation has claimed, with the stamps. Other nodes may have newer
     /// claims.
-    pub(in crate::cluster) fn lasting_sessions_of(
+    pub(in crate::cluster) fn persistent_sessions_of(
         &self,
         incarnation_id: &IncarnationId,
     ) -> Vec<(String, Stamp)> {
         let node = self.node();
         let claims = node.elements_of(SESSIONS, incarnation_id).filter_map(Entry::read);
-        let lasting =
+        let persistent =
             claims.filter(|it| it.value().is_some_and(|value| !ClaimValue::read(value).is_transient));
-        lasting.map(|claim| (String::from_utf8_lossy(claim.key()).into_owned(), claim.stamp())).collect()
+        persistent.map(|claim| (String::from_utf8_lossy(claim.key()).into_owned(), claim.stamp())).collect()
     }
 
     /// Returns whether a session on this node has no owner and has to be claimed again. That is needed with sites,

@@ -67,7 +67,7 @@ impl Sets {
     /// Returns the members that are not in the replicated sets: they have been unreachable for `forget_after`, or since
     /// this node started.
     pub fn missing_members(&self) -> Vec<NodeName> {
-        let mut names = self.transport.lasting_members();
+        let mut names = self.transport.persistent_members();
         self.node().replicas().for_each(|start| _ = names.remove(&start.name));
         names.retain(|name| name != self.context.name_of_node() && !self.has_left(name));
         names.extend(self.unheard_members());

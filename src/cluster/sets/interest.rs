@@ -90,7 +90,7 @@ struct Subscribers {
     hash: u64,
     filter: TopicFilter,
     count: u32,
-    lasts: bool,
+    is_persistent: bool,
 }
 
 impl Interest {
@@ -103,17 +103,17 @@ impl Interest {
         if self.local_topics.iter().any(|local| local.covers(filter)) { LOCAL_ROUTES } else { ROUTES }
     }
 
-    /// Adds a local subscriber. `lasts` says whether its session outlives its connection.
-    pub fn add(&mut self, node: &mut Node, filter: &TopicFilter, lasts: bool, now: Instant) {
+    /// Adds a local subscriber. `is_persistent` says whether its session outlives its connection.
+    pub fn add(&mut self, node: &mut Node, filter: &TopicFilter, is_persistent: bool, now: Instant) {
         let hash = self.hasher.hash_one(filter);
         let is_changed =
             match self.subscribers.entry(hash, |other| other.filter == *filter, |other| other.hash) {
                 Entry::Occupied(mut entry) => {
                     entry.get_mut().count += 1;
-                    lasts && !std::mem::replace(&mut entry.get_mut().lasts, true)
+                    is_persistent && !std::mem::replace(&mut entry.get_mut().is_persistent, true)
                 }
                 Entry::Vacant(entry) => {
-                    entry.insert(Subscribers { hash, filter: filter.clone(), count: 1, lasts });
+                    entry.insert(Subscribers { hash, filter: filter.clone(), count: 1, is_persistent });
                     true
                 }
             };
@@ -121,7 +121,7 @@ impl Interest {
             node.insert(
                 self.set_of(filter),
                 filter.as_str().as_bytes(),
-                if lasts { ONE_MEMBER } else { TRANSIENT },
+                if is_persistent { ONE_MEMBER } else { TRANSIENT },
                 now,
             );
         }

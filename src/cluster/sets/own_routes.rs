@@ -8,19 +8,21 @@ use super::replication::WhenSettled;
 use crate::topic::SubscriptionFilter;
 
 impl Sets {
-    /// Adds a local subscriber to the routes of the filters in `new`. `lasts` says whether its session is persistent.
+    /// Adds a local subscriber to the routes of the filters in `new`. `is_persistent` says whether its session is persistent.
     /// Returns the sequence number with which [`Sets::when_routed`] waits for the routes of all filters in `granted`.
     pub fn add_interest(
         &self,
         new: &[SubscriptionFilter],
         granted: &[SubscriptionFilter],
-        lasts: bool,
+        is_persistent: bool,
         now: Instant,
     ) -> u64 {
         self.with_replication(now, |replication| {
             for filter in new {
                 match filter.share {
-                    None => replication.interest.add(&mut replication.node, &filter.filter, lasts, now),
+                    None => {
+                        replication.interest.add(&mut replication.node, &filter.filter, is_persistent, now)
+                    }
                     Some(_) => {
                         self.context.peers.newcomers.note_groups([filter]);
                         replication.refresh_group(filter, &*self.context.host, now);

@@ -248,7 +248,7 @@ impl Sets {
         let incarnation_ids = self.starts_of(name);
         let is_member = !incarnation_ids.is_empty()
             || self.transport.recent_members(clock::now()).contains(name)
-            || self.transport.lasting_members().contains(name);
+            || self.transport.persistent_members().contains(name);
         let is_me = name == self.context.name_of_node();
         (is_me || is_member).then(|| {
             is_me || incarnation_ids.iter().any(|incarnation_id| self.context.answers(incarnation_id))

@@ -45,7 +45,7 @@ impl ClusterTransport {
     }
 
     /// Returns the members with a data directory. They stay members however long they are missing.
-    pub(crate) fn lasting_members(&self) -> BTreeSet<NodeName> {
+    pub(crate) fn persistent_members(&self) -> BTreeSet<NodeName> {
         let known = self.known_peers.lock();
         let names = known.addresses().map(|(name, _)| name);
         names.filter(|name| known.hints(name).is_some_and(|it| !it.is_diskless)).cloned().collect_set()

@@ -138,7 +138,7 @@ impl Inspection for Inspector {
     }
 
     fn lasting_clients(&self) -> Vec<String> {
-        let mut clients = self.node.cluster.sets.lasting_sessions_of_live_nodes();
+        let mut clients = self.node.cluster.sets.persistent_sessions_of_live_nodes();
         clients.retain(|id| !id.starts_with(crate::broker::BRIDGE_CLIENTS));
         clients
     }
