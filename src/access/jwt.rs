@@ -206,7 +206,7 @@ impl JwtCheck {
     /// Returns the reason for refusing a client. It is not to blame while the node cannot get the key of its token.
     fn denial(&self, fault: TokenFault, header: &Header) -> Denial {
         match self.issuer_of_missing_key(fault, header) {
-            Some(remote) if remote.are_away() => Denial::NoKeys,
+            Some(remote) if remote.are_unavailable() => Denial::NoKeys,
             _ => Denial::Token(fault),
         }
     }

@@ -106,7 +106,7 @@ pub struct Comparison {
 #[derive(Debug, Default)]
 struct Watch {
     /// Since when the node does not answer.
-    away_since: Option<Instant>,
+    unreachable_since: Option<Instant>,
     /// Since when the replicated node does not answer, without the time in which this node assumed itself to be
     /// isolated.
     lost_since: Option<Instant>,
@@ -227,7 +227,7 @@ impl Keeper {
 impl Watch {
     fn note_presence(&mut self, seen: &Sighting, now: Instant) {
         let is_lost = !seen.answers && (seen.duty == Duty::Answers || self.is_wanted);
-        self.away_since = (!seen.answers).then(|| self.away_since.unwrap_or(now));
+        self.unreachable_since = (!seen.answers).then(|| self.unreachable_since.unwrap_or(now));
         self.lost_since = is_lost.then(|| self.lost_since.unwrap_or(now));
         if seen.answers {
             (self.has_streams, self.next_will) = (false, Duration::ZERO);
@@ -264,7 +264,7 @@ impl Watch {
         let is_back = seen.present.as_ref().is_some_and(|present| *present != replica.head.of);
         let is_undecided = is_back && self.outdates.is_none() && !self.is_wanted;
         let lost_for = passed(self.lost_since.filter(|_| !is_undecided), now);
-        if replica.is_untaken() && passed(self.away_since, now) >= STREAMS_AFTER && !self.has_streams {
+        if replica.is_untaken() && passed(self.unreachable_since, now) >= STREAMS_AFTER && !self.has_streams {
             self.has_streams = true;
             steps.push(KeeperStep::InheritStreams);
         }
@@ -278,7 +278,8 @@ impl Watch {
 
     fn is_done(&self, replica: &KeptCopy, seen: &Sighting, forget_after: Duration, now: Instant) -> bool {
         // A node that the operator has forgotten may only be behind a partition, and must learn of published wills.
-        let is_gone = seen.has_left && !replica.has_published || passed(self.away_since, now) >= forget_after;
+        let is_gone =
+            seen.has_left && !replica.has_published || passed(self.unreachable_since, now) >= forget_after;
         !replica.is_untaken() && !replica.has_wills && (is_gone || !replica.has_news())
     }
 }

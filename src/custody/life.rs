@@ -416,7 +416,7 @@ fn round_of(answers: &Answers<ReturnAnswer>, outlook: &Outlook, awaits_keeper: b
         needs: answers.needs(),
         told: idle.map(|(from, it)| (from.name.clone(), it.holdings.needs.clone())).collect(),
         members: outlook.members.clone(),
-        away: outlook.origins.1.clone(),
+        unreachable: outlook.origins.1.clone(),
         awaits_keeper,
         has_stranded: outlook.has_stranded,
     }

@@ -40,7 +40,7 @@ pub struct Reader {
 pub enum Sources {
     /// No node that has the origin's messages is reachable.
     #[default]
-    Away,
+    Unreachable,
     /// The origin itself is reachable, and has all its messages.
     Origin(IncarnationId),
     /// These reachable nodes have each taken over some of the origin's messages. The flag says that no other node has
@@ -112,7 +112,7 @@ impl Sources {
         match self {
             Sources::Origin(origin) => std::slice::from_ref(origin),
             Sources::Heirs(heirs, _) => heirs,
-            Sources::Away | Sources::Gone => &[],
+            Sources::Unreachable | Sources::Gone => &[],
         }
     }
 }
@@ -218,7 +218,7 @@ impl Reader {
         now: Instant,
     ) -> Option<Action> {
         match self.sources {
-            Sources::Away => return None,
+            Sources::Unreachable => return None,
             Sources::Gone => return self.sessions.take(Member::ALL, Action::ENDS_MAX).map(Action::GiveUp),
             _ => {}
         }
@@ -260,7 +260,7 @@ impl Reader {
     /// Returns the name of the state, for logs.
     pub fn state(&self) -> &'static str {
         match (&self.state, &self.sources) {
-            (_, Sources::Away) => "away",
+            (_, Sources::Unreachable) => "away",
             (_, Sources::Gone) => "gone",
             (State::Idle, _) => "idle",
             (State::Due(..), _) => "due",
@@ -362,7 +362,7 @@ mod tests {
 
     #[test]
     fn sessions_wait_for_an_origin_that_is_away_but_not_for_one_that_is_gone() {
-        let (mut reader, now) = (reader(Sources::Away, &["a"]), Instant::now());
+        let (mut reader, now) = (reader(Sources::Unreachable, &["a"]), Instant::now());
         assert_eq!(reader.poll(0, true, NEAR, now + Duration::from_secs(1 << 30)), None);
         reader.handle_sources(Sources::Gone);
         assert_eq!(reader.poll(0, true, NEAR, now), Some(Action::GiveUp(vec!["a".into()])));

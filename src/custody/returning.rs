@@ -78,7 +78,7 @@ pub struct Round {
     /// The members, also those that are unreachable.
     pub members: BTreeSet<NodeName>,
     /// The origins that cannot be reached.
-    pub away: BTreeSet<u64>,
+    pub unreachable: BTreeSet<u64>,
     /// Whether an unreachable member [may have a replica](Return::may_have_replica) of an earlier incarnation.
     pub awaits_keeper: bool,
     /// Whether a session here belongs to a node that does not answer. It may be one from the disk.
@@ -164,7 +164,7 @@ impl Return {
     pub fn handle_round(&mut self, round: Round, now: Instant) -> Vec<ReturnStep> {
         // A session that moves, or whose node restarts, is in no answer. So an origin stays needed while it is
         // unreachable.
-        self.needs.retain(|origin| round.away.contains(origin));
+        self.needs.retain(|origin| round.unreachable.contains(origin));
         // A silent member's last needs still count: the member may become unreachable just when the origin returns.
         self.told.extend(round.told);
         self.told.retain(|member, _| round.members.contains(member));
@@ -250,9 +250,9 @@ mod tests {
         rounds.handle_answers([(keeper.clone(), true)].into(), Some([keeper.clone()].into()));
         assert_eq!(rounds.handle_round(Round { is_quiet: false, ..quiet() }, now + WEEK), []);
         assert!(rounds.may_have_replica(&keeper, false));
-        let away = || Round { awaits_keeper: true, ..quiet() };
-        rounds.handle_round(away(), now + WEEK);
-        assert_eq!(rounds.handle_round(away(), now + 2 * WEEK), [Resume, Admit]);
+        let unreachable = || Round { awaits_keeper: true, ..quiet() };
+        rounds.handle_round(unreachable(), now + WEEK);
+        assert_eq!(rounds.handle_round(unreachable(), now + 2 * WEEK), [Resume, Admit]);
         rounds.handle_answers([(keeper.clone(), false)].into(), None);
         assert!(!rounds.may_have_replica(&keeper, true));
     }
@@ -268,7 +268,7 @@ mod tests {
         };
         for last in [telling([].into()), quiet()] {
             let mut rounds = Return::new(now);
-            rounds.handle_round(Round { away: [7].into(), ..telling([7].into()) }, now);
+            rounds.handle_round(Round { unreachable: [7].into(), ..telling([7].into()) }, now);
             assert_eq!(rounds.handle_round(silent.clone(), now + WEEK).last(), Some(&released(&[7])));
             assert_eq!(rounds.handle_round(last, now + WEEK).last(), Some(&released(&[])));
         }
@@ -278,8 +278,8 @@ mod tests {
     fn a_need_outlasts_its_answer_while_the_origin_is_away() {
         let now = Instant::now();
         let mut rounds = Return::new(now);
-        rounds.handle_round(Round { needs: [7].into(), away: [7].into(), ..quiet() }, now);
-        let steps = rounds.handle_round(Round { away: [7].into(), ..quiet() }, now);
+        rounds.handle_round(Round { needs: [7].into(), unreachable: [7].into(), ..quiet() }, now);
+        let steps = rounds.handle_round(Round { unreachable: [7].into(), ..quiet() }, now);
         assert_eq!(steps.last(), Some(&released(&[7])));
         assert_eq!(rounds.handle_round(quiet(), now).last(), Some(&released(&[])));
     }

@@ -150,7 +150,7 @@ impl DrainDriver {
         for client in self.broker.sessions.residents() {
             match self.broker.intake.whereabouts(&client) {
                 Whereabouts::Here => remaining.connected.push(client),
-                Whereabouts::Away => remaining.away.push_back((now, client)),
+                Whereabouts::Offline => remaining.away.push_back((now, client)),
                 Whereabouts::Moved | Whereabouts::Over => {}
             }
         }
@@ -190,7 +190,7 @@ impl DrainDriver {
             match self.broker.intake.whereabouts(&client) {
                 // The client is still disconnecting.
                 Whereabouts::Here => remaining.away.push_back((now + RETURN, client)),
-                Whereabouts::Away => {
+                Whereabouts::Offline => {
                     self.broker.intake.offer_session(&client, drain_targets);
                     remaining.offered.push((now, client));
                 }
@@ -208,11 +208,11 @@ impl DrainDriver {
                 false
             }
             Whereabouts::Over => false,
-            Whereabouts::Here | Whereabouts::Away if now - *since >= patience => {
+            Whereabouts::Here | Whereabouts::Offline if now - *since >= patience => {
                 away.push_back((now, client.clone()));
                 false
             }
-            Whereabouts::Here | Whereabouts::Away => true,
+            Whereabouts::Here | Whereabouts::Offline => true,
         });
     }
 }

@@ -55,7 +55,7 @@ fn may_offer(broker: &Broker, cluster: &Cluster) -> bool {
 }
 
 fn is_away(broker: &Broker, client: &Client) -> bool {
-    broker.intake.whereabouts(client) == Whereabouts::Away
+    broker.intake.whereabouts(client) == Whereabouts::Offline
 }
 
 /// Offers the other nodes of the site their shares, in passes, until one moves no session.

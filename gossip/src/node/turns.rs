@@ -75,7 +75,7 @@ impl Node {
     pub(super) fn drop_in_turns(&mut self, incarnation_id: &IncarnationId, ending: Ending, now: Instant) {
         let begun = self.withdrawals.as_ref().and_then(|it| it.get(incarnation_id));
         let (due, ending) = begun.map_or((now, ending), |(due, earlier)| (*due, ending.max(*earlier)));
-        let has_more = (ending == Ending::Superseded || self.is_alone_away(incarnation_id))
+        let has_more = (ending == Ending::Superseded || self.is_alone_unreachable(incarnation_id))
             && (now < due || self.withdraw_some(incarnation_id, now));
         match self.withdrawals.as_mut().filter(|_| has_more) {
             Some(all) => {
@@ -87,7 +87,7 @@ impl Node {
 
     /// Returns whether an incarnation is not live, and all other nodes are. Another node that is down may have the
     /// elements that replace the incarnation's, so the application must learn at once that these go.
-    fn is_alone_away(&self, incarnation_id: &IncarnationId) -> bool {
+    fn is_alone_unreachable(&self, incarnation_id: &IncarnationId) -> bool {
         self.members.get(incarnation_id).is_some_and(|member| !member.is_live())
             && self
                 .members

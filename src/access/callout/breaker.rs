@@ -14,17 +14,17 @@ const AWAY: Duration = Duration::from_secs(5);
 #[derive(Debug, Default)]
 pub(super) struct Breaker {
     failures: u32,
-    away_until: Option<Instant>,
+    unavailable_until: Option<Instant>,
 }
 
 impl Breaker {
     /// Returns whether a client may ask the service now.
     pub fn may_ask(&mut self, now: Instant) -> bool {
-        match self.away_until {
+        match self.unavailable_until {
             None => true,
             Some(until) if now < until => false,
             Some(_) => {
-                self.away_until = Some(now + AWAY);
+                self.unavailable_until = Some(now + AWAY);
                 true
             }
         }
@@ -38,7 +38,7 @@ impl Breaker {
     /// Notes an answer, or the reason why there is no usable one. `setting` has the address of the service.
     pub fn handle_answer(&mut self, answer: Result<(), &str>, url: &ServiceUrl, setting: &str, now: Instant) {
         let Err(error) = answer else {
-            if self.away_until.is_some() {
+            if self.unavailable_until.is_some() {
                 tracing::info!(%url, "the service at {setting} is back");
             }
             *self = Breaker::default();
@@ -49,14 +49,14 @@ impl Breaker {
             tracing::warn!(%url, error, "the service at {setting} does not answer a question: check the service and {setting}");
         }
         if self.failures >= FAILURES_MAX {
-            if self.away_until.is_none() {
+            if self.unavailable_until.is_none() {
                 tracing::warn!(
                     %url,
                     error,
                     "the service at {setting} is unreachable, and clients that need it are refused: check the service and {setting}"
                 );
             }
-            self.away_until = Some(now + AWAY);
+            self.unavailable_until = Some(now + AWAY);
         }
     }
 }

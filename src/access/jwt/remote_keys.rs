@@ -45,7 +45,7 @@ impl RemoteKeys {
     }
 
     /// Returns whether the issuer may have keys that the node could not get, or has not got yet.
-    pub(super) fn are_away(&self) -> bool {
+    pub(super) fn are_unavailable(&self) -> bool {
         self.state.borrow().fetch != Fetch::Done
     }
 

@@ -122,11 +122,11 @@ impl AuthzCallout {
             unknown.map(|(action, topic)| (topic.into(), action)).collect();
         let (service, actor) = (self.service.clone(), self.actor.clone());
         self.answers = Some(Box::pin(async move {
-            let (mut answers, mut is_away) = (Vec::with_capacity(unknown.len()), false);
+            let (mut answers, mut is_unreachable) = (Vec::with_capacity(unknown.len()), false);
             for (topic, action) in unknown {
                 // After one failure, skip the packet's other filters, so that they do not each wait for a timeout.
-                let answer = if is_away { None } else { service.ask(&actor, action, &topic).await };
-                is_away |= answer.is_none();
+                let answer = if is_unreachable { None } else { service.ask(&actor, action, &topic).await };
+                is_unreachable |= answer.is_none();
                 answers.push((topic, action, answer));
             }
             answers

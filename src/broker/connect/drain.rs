@@ -28,7 +28,7 @@ pub enum Whereabouts {
     /// The client is connected.
     Here,
     /// The client is not connected, and its session is on this node.
-    Away,
+    Offline,
     /// The session has moved to another node.
     Moved,
     /// The session has ended.
@@ -95,12 +95,12 @@ impl Intake {
 
     /// Returns whether the client is connected or offline, or its session has moved or ended.
     pub fn whereabouts(&self, client: &Client) -> Whereabouts {
-        let Ok(state) = client.lock_as_it_is() else { return Whereabouts::Away };
+        let Ok(state) = client.lock_as_it_is() else { return Whereabouts::Offline };
         match (state.record.ended, state.record.shipped, &state.attachment) {
             (true, true, _) => Whereabouts::Moved,
             (true, false, _) => Whereabouts::Over,
             (false, _, Some(_)) => Whereabouts::Here,
-            (false, _, None) => Whereabouts::Away,
+            (false, _, None) => Whereabouts::Offline,
         }
     }
 

@@ -290,7 +290,7 @@ fn sources(
         *node == me || readers.context.has_way_to(node) && readers.context.is_understood(node)
     };
     let Some(incarnation_id) = incarnation_id else {
-        return if presence.is_gone(origin) { Sources::Gone } else { Sources::Away };
+        return if presence.is_gone(origin) { Sources::Gone } else { Sources::Unreachable };
     };
     if is_there(incarnation_id) {
         return Sources::Origin(incarnation_id.clone());
@@ -305,7 +305,7 @@ fn sources(
     };
     let heirs: BTreeSet<_> = announced.iter().cloned().chain(next).filter(is_there).collect_set();
     match heirs.is_empty() {
-        true => Sources::Away,
+        true => Sources::Unreachable,
         false => Sources::Heirs(
             heirs.into_iter().collect(),
             presence.ended.contains(&origin) && announced.iter().all(is_there),

@@ -40,8 +40,8 @@ impl Replicas {
         let replicas = self.context.host.replicas();
         self.end_published_wills(now);
         self.announce_declined(&replicas);
-        let is_any_away = replicas.iter().any(|replica| !self.context.answers(&replica.head.of));
-        let is_minority = (is_any_away || !self.context.reaches_all()) && self.is_minority(now);
+        let is_any_down = replicas.iter().any(|replica| !self.context.answers(&replica.head.of));
+        let is_minority = (is_any_down || !self.context.reaches_all()) && self.is_minority(now);
         let mut mates = self
             .context
             .peers
@@ -121,10 +121,10 @@ impl Replicas {
     /// unreachable.
     pub(super) fn answers_for(&self, replica: &KeptCopy) -> bool {
         let me = self.context.me();
-        let is_away = |node: &IncarnationId| {
+        let is_unreachable = |node: &IncarnationId| {
             *node != me && !(self.context.answers(node) && self.context.is_reachable(node))
         };
-        !replica.head.is_arriving && replica.head.of != me && replica.nodes.iter().skip(1).all(is_away)
+        !replica.head.is_arriving && replica.head.of != me && replica.nodes.iter().skip(1).all(is_unreachable)
     }
 
     /// Compares a replica with the state that its node has found on disk after restarting as `start`, and acts on the

@@ -258,10 +258,10 @@ impl Replicas {
         absent.retain(|name| !sets.has_left(name) && reachable.iter().all(|it| it.name != *name));
         let gets_replicas = |name: &NodeName| context.site().copies_across || !context.is_far(name);
         let is_stranded = |id: &str| sets.owner_elsewhere(id).is_some_and(|it| !context.answers(&it.owner));
-        let away = incarnation_ids.iter().filter(|it| **it != me && !reachable.contains(it));
+        let unreachable = incarnation_ids.iter().filter(|it| **it != me && !reachable.contains(it));
         Outlook {
             reached: reachable.len(),
-            origins: (self.origins_in(answers), away.map(origin_of).collect()),
+            origins: (self.origins_in(answers), unreachable.map(origin_of).collect()),
             members: incarnation_ids.into_iter().map(|it| it.name).collect(),
             absent: absent.iter().map(|name| (name.clone(), gets_replicas(name))).collect(),
             has_moves: self.handovers.has_moves(),

@@ -33,9 +33,9 @@ pub use dispatcher::{Dispatcher, RESPONSE_MAX};
 pub use request::{Format, Request, RequestClass, Unanswered, decode_response, encode_request};
 
 /// A request fails when its destination has been unreachable for this long.
-const AWAY_MAX: Duration = Duration::from_secs(5);
+const UNREACHABLE_MAX: Duration = Duration::from_secs(5);
 /// The assumed bytes per second of the slowest WAN link. A request with a sink's rows is resent after its transfer time
-/// at this rate plus [`AWAY_MAX`].
+/// at this rate plus [`UNREACHABLE_MAX`].
 const SLOWEST_RATE: u64 = 1000;
 /// How many requests of a class are remembered, so that a repeat is not carried out again, and for how long.
 const REMEMBERED: (usize, Duration) = (1024, Duration::from_secs(600));
@@ -107,7 +107,7 @@ impl Outgoing {
     /// for other requests, which do not wait that long.
     fn crossing(&self) -> Option<Duration> {
         (self.class == RequestClass::Rows)
-            .then(|| AWAY_MAX + Duration::from_secs(self.body.len() as u64 / SLOWEST_RATE))
+            .then(|| UNREACHABLE_MAX + Duration::from_secs(self.body.len() as u64 / SLOWEST_RATE))
     }
 }
 
@@ -209,7 +209,7 @@ impl Requests {
             (self.context.changes.subscribe(), None, None, None);
         loop {
             let (now, way) = (clock::now(), peer.way());
-            give_up_at = (!peer.is_reachable_as(&to)).then(|| give_up_at.unwrap_or(now + AWAY_MAX));
+            give_up_at = (!peer.is_reachable_as(&to)).then(|| give_up_at.unwrap_or(now + UNREACHABLE_MAX));
             if give_up_at.is_some_and(|at| at <= now) {
                 return Err(Unanswered::NoWay);
             }

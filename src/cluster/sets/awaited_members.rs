@@ -33,7 +33,7 @@ pub(super) struct AwaitedMembers {
     /// The members of the sites that cannot be reached. They may all be alive, so all their routes count.
     silent: BTreeSet<IncarnationId>,
     /// Whether a member that may return is down or unreachable. `returned` is when the last such member came back.
-    is_any_away: bool,
+    is_any_down: bool,
     returned: Option<Instant>,
     /// Whether any member has been down or unreachable for `forget_after` since this node started.
     has_had_overdue: bool,
@@ -148,7 +148,7 @@ impl Sets {
     pub(in crate::cluster) fn has_missed_for_long(&self, now: Instant) -> bool {
         let awaited = &self.replication.lock().awaited;
         awaited.has_had_overdue
-            && (awaited.is_any_away || awaited.returned.is_some_and(|at| now < at + CAUGHT_UP_WITHIN))
+            && (awaited.is_any_down || awaited.returned.is_some_and(|at| now < at + CAUGHT_UP_WITHIN))
     }
 
     /// Forgets the members that have long been unreachable, unless messages must wait for their sessions. Keeps
@@ -174,12 +174,12 @@ impl Sets {
             let known =
                 replication.awaited.incarnation_ids.keys().map(|incarnation_id| incarnation_id.name.clone());
             let awaited: Vec<NodeName> = known.chain(unheard.into_iter().filter(|_| is_in_time)).collect();
-            let is_any_away = is_any_missing || is_any_down || !awaited.is_empty();
-            let was_any_away = std::mem::replace(&mut replication.awaited.is_any_away, is_any_away);
-            if is_any_away {
+            let is_any_down = is_any_missing || is_any_down || !awaited.is_empty();
+            let was_any_down = std::mem::replace(&mut replication.awaited.is_any_down, is_any_down);
+            if is_any_down {
                 // Hold the tombstones far ahead, because the process may be suspended for long before the next call.
                 replication.node.hold_tombstones(now + self.context.config.forward.age.max(CAUGHT_UP_WITHIN));
-            } else if was_any_away {
+            } else if was_any_down {
                 replication.awaited.returned = Some(now);
                 replication.node.hold_tombstones(now + CAUGHT_UP_WITHIN);
             }

@@ -120,14 +120,15 @@ impl Sets {
         self.node().is_full_mesh()
     }
 
-    /// Calls `visit` with every route of the live nodes, including this one, or with `away`, of the nodes that are down
+    /// Calls `visit` with every route of the live nodes, including this one, or with `unreachable`, of the nodes that are down
     /// or unreachable. The order is not defined. For a shared subscription, its number of members is passed, too.
     /// Replication waits for `visit`, so it should filter before it copies.
-    pub fn for_each_route(&self, away: bool, mut visit: impl FnMut(&str, &NodeName, Option<u32>)) {
+    pub fn for_each_route(&self, unreachable: bool, mut visit: impl FnMut(&str, &NodeName, Option<u32>)) {
         let node = self.node();
-        for (incarnation_id, element) in node.elements(ROUTES, away).chain(node.elements(LOCAL_ROUTES, away))
+        for (incarnation_id, element) in
+            node.elements(ROUTES, unreachable).chain(node.elements(LOCAL_ROUTES, unreachable))
         {
-            if away && node.is_visible(incarnation_id) {
+            if unreachable && node.is_visible(incarnation_id) {
                 continue;
             }
             if let Ok(filter) = std::str::from_utf8(element.key()) {

@@ -232,7 +232,7 @@ impl Sets {
         let (peers, unknown) = (&self.context.peers, self.unknown.lock().nodes.clone());
         let expects_routes = peers.newcomers.has_any()
             || unknown.keys().any(|name| peers.find(name).is_some_and(|peer| peer.is_reached()));
-        let is_any_away = !unknown.is_empty()
+        let is_any_down = !unknown.is_empty()
             || !self.context.reaches_all()
             || self
                 .node()
@@ -242,7 +242,7 @@ impl Sets {
         let knows_all = self.started.checked_add(self.context.forget_after());
         earliest([
             expects_routes.then(|| next_round(now)),
-            is_any_away.then(|| next_slow_round(now)),
+            is_any_down.then(|| next_slow_round(now)),
             knows_all.filter(|_| !self.transport.has_announced(KNOWS_ALL)),
         ])
     }

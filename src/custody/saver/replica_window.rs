@@ -67,7 +67,7 @@ pub struct ReplicaWindow {
     thin: Option<(u64, bool)>,
     /// Whether the connection to the keeper was slow when the keeper was last reached.
     pub is_slow: bool,
-    is_away: bool,
+    is_unreachable: bool,
 }
 
 /// How complete this node's replica on its keeper is, and whether clients' acknowledgements wait for the keeper.
@@ -175,7 +175,7 @@ impl ReplicaWindow {
             lacks_blocks: false,
             thin: None,
             is_slow: false,
-            is_away: false,
+            is_unreachable: false,
         }
     }
 
@@ -212,7 +212,7 @@ impl ReplicaWindow {
 
     /// Returns whether so much waits for a silent keeper that the replica has to begin anew.
     pub fn is_overflown(&self) -> bool {
-        let most = if self.is_slow && self.is_away { SLOW_UNSENT_MAX } else { UNSENT_MAX };
+        let most = if self.is_slow && self.is_unreachable { SLOW_UNSENT_MAX } else { UNSENT_MAX };
         self.state == KeeperState::Silent && self.unsent.as_ref().is_some_and(|it| it.1.len() > most)
     }
 
@@ -293,7 +293,7 @@ impl ReplicaWindow {
     /// Checks the timeouts: marks the keeper as silent, or schedules a retransmission. Call this periodically while the
     /// keeper [owes an answer](ReplicaWindow::is_busy).
     pub fn handle_way(&mut self, way: KeeperWay, now: Instant) {
-        self.is_away = !way.is_reachable;
+        self.is_unreachable = !way.is_reachable;
         let Some(oldest) = self.parts.front() else { return };
         if way.answers && !way.has_room && self.has_piece() {
             self.heard_at = now;
