@@ -42,7 +42,7 @@ pub const TARGETS: &[FuzzTarget] = &[
     ("invitation", crate::node::fuzz_invitation),
     ("line", crate::cluster::fuzz_wan_link),
     ("link", link),
-    ("link_graph", crate::cluster::mesh::fuzz),
+    ("link_graph", crate::cluster::link_state::fuzz),
     ("mdns", crate::cluster::addresses::fuzz),
     #[cfg(feature = "cli")]
     ("mosquitto", crate::cli::import::fuzz_mosquitto),

@@ -9,7 +9,7 @@ use rumormq_gossip::seal::ClusterKeys;
 
 use super::addresses::Addressing;
 use super::link::{Addresses, LinkTls, SPOKEN};
-use super::mesh::TransportChoice;
+use super::link_state::TransportChoice;
 use super::sites::SiteConfig;
 use super::stream::ForwardLimits;
 use super::wire::{DISKLESS, PROTOCOL, STATUS, ZONE};

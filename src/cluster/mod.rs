@@ -31,7 +31,7 @@
 //! | `hop` | | queues and packs the frames of many nodes for one link or WAN link |
 //! | `link` | | opens a connection between two nodes |
 //! | `quic` | | has connections that survive loss, on the socket of the membership gossip |
-//! | `mesh` | | judges links, and computes the paths through them |
+//! | `link_state` | | judges links, and computes the paths through them |
 //! | `wire` | | has the frames and messages |
 //! | `sites` | | works out the paths to other sites |
 //! | `addresses` | | knows where nodes may be reached, while their addresses change |
@@ -53,8 +53,8 @@ pub mod hop;
 pub mod host;
 mod lifecycle;
 pub mod link;
+pub mod link_state;
 pub mod membership;
-pub mod mesh;
 pub mod observe;
 mod paths;
 mod pins;

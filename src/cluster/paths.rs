@@ -11,8 +11,8 @@ use rumormq_gossip::probe::{Conditions, Way, WayKind};
 use rumormq_gossip::{IncarnationId, MemberState, Node};
 
 use super::context::ClusterContext;
+use super::link_state::{Delay, Graph, LinkEntry, Links, Path, Reading, UNMEASURED, is_slow};
 use super::membership::{Link, Peer, Route};
-use super::mesh::{Delay, Graph, LinkEntry, Links, Path, Reading, UNMEASURED, is_slow};
 use super::sets::{LINKS, Replication, Sets};
 use super::transport::ClusterTransport;
 use super::wire::origin_of;

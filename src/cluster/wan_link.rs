@@ -13,8 +13,8 @@ use rumormq_gossip::Message;
 use rumormq_gossip::probe::{Conditions, Meter};
 
 use crate::cluster::hop::Control;
+use crate::cluster::link_state::Gauge;
 use crate::cluster::membership::Link;
-use crate::cluster::mesh::Gauge;
 use crate::cluster::sites::{SiteName, WanLinkEntry};
 use crate::cluster::wire::relay::RoutedHead;
 

@@ -78,7 +78,7 @@ pub use crate::broker::{
     RewriteRule, ServerReference,
 };
 use crate::cluster::link::LinkTlsFiles;
-pub use crate::cluster::mesh::TransportChoice;
+pub use crate::cluster::link_state::TransportChoice;
 use crate::cluster::sites::DEFAULT_SITE;
 pub use crate::cluster::sites::WaitFor;
 pub use crate::edge::EdgeToken;

@@ -13,7 +13,7 @@ use tokio::time::timeout;
 use super::link;
 use crate::cluster::Cluster;
 use crate::cluster::link::{Accepts, Connection, Hello, LinkError};
-use crate::cluster::mesh::{FAST, Transport, UNMEASURED};
+use crate::cluster::link_state::{FAST, Transport, UNMEASURED};
 use crate::cluster::sites::SiteName;
 use crate::cluster::transport::{Dial, DialOutcome, DialPlan};
 use crate::cluster::wan_link::WanLink;

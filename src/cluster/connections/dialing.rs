@@ -7,7 +7,7 @@ use rumormq_gossip::NodeName;
 
 use super::dial_host::{dial_host, dial_missing, dial_node};
 use crate::cluster::addresses::MDNS_SEED;
-use crate::cluster::mesh::Transport;
+use crate::cluster::link_state::Transport;
 use crate::cluster::transport::{DialOutcome, DialPlan, MemberTarget, SEED, Target};
 use crate::cluster::{Cluster, wakeups};
 use crate::machine::{clock, spawn};

@@ -14,7 +14,7 @@ use super::observations::observe_members;
 use super::topology::follow_topology;
 use crate::cluster::Cluster;
 use crate::cluster::link::Connection;
-use crate::cluster::mesh::{RESOLUTION, TransportChoice, UNMEASURED};
+use crate::cluster::link_state::{RESOLUTION, TransportChoice, UNMEASURED};
 use crate::cluster::quic::QuicEndpoint;
 use crate::machine::socket::{DatagramSocket, SocketListener};
 use crate::machine::spawn;

@@ -17,8 +17,8 @@ use crate::cluster::Cluster;
 use crate::cluster::link::{
     Accepts, Connection, Established, LinkError, Preamble, exchange_preambles, shake_hands_with,
 };
+use crate::cluster::link_state::Transport;
 use crate::cluster::membership::{Link, Peer};
-use crate::cluster::mesh::Transport;
 use crate::cluster::wan_link::WanLink;
 use crate::machine::{clock, spawn_in};
 

@@ -10,8 +10,8 @@ use rumormq_gossip::{Head, IncarnationId, MemberState, NodeName, Observation, St
 use super::dial_host::dial_site;
 use super::site_status::{Drains, MEASURE_EVERY};
 use crate::cluster::link::Addresses;
+use crate::cluster::link_state::Delay;
 use crate::cluster::membership::Route;
-use crate::cluster::mesh::Delay;
 use crate::cluster::sets::{Replication, SETS, SITES, crosses_wan_links};
 use crate::cluster::sites::{
     Convoy, DialTarget, Directory, FarMember, MEMBERS_MAX, NodeEntry, Placement, Seen, SiteDialer, SiteName,

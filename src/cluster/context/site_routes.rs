@@ -10,7 +10,7 @@ use rumormq_gossip::{IncarnationId, NodeName};
 
 use super::ClusterContext;
 use crate::backlog::BacklogSize;
-use crate::cluster::mesh::Gauge;
+use crate::cluster::link_state::Gauge;
 use crate::cluster::sites::{Route, SiteName};
 use crate::cluster::wan_link::{WanLink, WanLinkCounters};
 

@@ -5,7 +5,7 @@
 use std::collections::VecDeque;
 use std::time::{Duration, Instant};
 
-use crate::cluster::mesh::LinkProof;
+use crate::cluster::link_state::LinkProof;
 
 /// The lowest and highest limit on the unconfirmed bytes of long frames. A link starts with the lowest.
 const WINDOW: (usize, usize) = (8 << 10, 8 << 20);

@@ -3,7 +3,7 @@
 use tokio::io::{Join, join};
 
 use super::tls::{ReadHalf, WriteHalf};
-use crate::cluster::mesh::Transport;
+use crate::cluster::link_state::Transport;
 use crate::cluster::quic::{QuicConnection, QuicStream};
 use crate::machine::socket::{PacketCount, SocketControl, SocketStream};
 

@@ -12,7 +12,7 @@ use rumormq_gossip::IncarnationId;
 use serde::{Deserialize, Serialize};
 
 use crate::cluster::addresses::ADDRESSES_MAX;
-use crate::cluster::mesh::TransportChoice;
+use crate::cluster::link_state::TransportChoice;
 use crate::cluster::sites::SiteGreeting;
 use crate::cluster::time::{ClockReading, ClockState};
 

@@ -26,7 +26,7 @@ use smallvec::SmallVec;
 use crate::backlog::{BacklogSize, LossReason, Run};
 use crate::cluster::activity::Activity;
 use crate::cluster::host::{Receipt, confirm_all};
-use crate::cluster::mesh::Gauge;
+use crate::cluster::link_state::Gauge;
 use crate::cluster::observe::ForwardCounters;
 use crate::cluster::sites::WaitFor;
 use crate::cluster::stream::{

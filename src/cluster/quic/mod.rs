@@ -33,7 +33,7 @@ use rumormq_gossip::chitchat::Datagrams;
 use tokio::sync::oneshot;
 use tokio::time::timeout;
 
-use crate::cluster::mesh::UNMEASURED;
+use crate::cluster::link_state::UNMEASURED;
 use crate::cluster::wakeups::wait_while;
 use crate::machine::socket::{DatagramSocket, PacketCount};
 use crate::machine::{clock, spawn};

@@ -9,7 +9,7 @@ use quinn::{Connection, SendStream};
 use tokio::io::AsyncWrite;
 
 use super::settings::WINDOW;
-use crate::cluster::mesh::FAST;
+use crate::cluster::link_state::FAST;
 
 /// The bytes that the send buffer holds beyond its multiple of the congestion window. A slow path gets an eighth.
 const SPARE: u64 = 32 << 10;

@@ -19,7 +19,7 @@ use tokio_rustls::rustls::{self, DigitallySignedStruct, SignatureScheme};
 
 use super::congestion::Patient;
 use super::port::MARK;
-use crate::cluster::mesh::FAST;
+use crate::cluster::link_state::FAST;
 use crate::machine::clock;
 use crate::pki::tls_cryptography;
 

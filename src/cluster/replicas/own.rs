@@ -8,7 +8,7 @@ use tokio::sync::watch;
 use super::Replicas;
 use crate::cluster::handover::{DrainTarget, preferred_node};
 use crate::cluster::link::QUIET_PROTOCOL;
-use crate::cluster::mesh::Delay;
+use crate::cluster::link_state::Delay;
 use crate::cluster::wire::custody::{CustodyMessage, Piece, ReplicaMessage};
 use crate::cluster::wire::{FORMER_KEEPER, KEEPER, REPLICATED, WILLS_KEEPER};
 use crate::custody::saver::{KeeperWay, ReplicaPiece};

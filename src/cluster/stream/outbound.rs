@@ -15,7 +15,7 @@ use super::send_window::SendWindow;
 use super::sieve::Sieve;
 use crate::backlog::{BacklogSize, Entry, Item, Publishes, interleave};
 use crate::cluster::host::Receipt;
-use crate::cluster::mesh::Delay;
+use crate::cluster::link_state::Delay;
 use crate::cluster::wire::forward::{Publication, Shares, StreamPosition};
 use crate::message::{LeaseId, Message};
 

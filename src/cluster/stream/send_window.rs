@@ -8,7 +8,7 @@
 
 use std::time::{Duration, Instant};
 
-use crate::cluster::mesh::Delay;
+use crate::cluster::link_state::Delay;
 
 /// The bytes that may be in flight on a new link.
 const START: usize = 64 << 10;

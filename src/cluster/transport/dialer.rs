@@ -13,8 +13,8 @@ use rumormq_gossip::probe::Health;
 use rumormq_gossip::{IncarnationId, MemberState, Node, NodeName};
 
 use super::ClusterTransport;
+use crate::cluster::link_state::{RESOLUTION, Transport, TransportChoice};
 use crate::cluster::membership::Link;
-use crate::cluster::mesh::{RESOLUTION, Transport, TransportChoice};
 use crate::machine::clock;
 pub use attempts::TargetStatus;
 use attempts::{Attempts, Urgency};

@@ -46,7 +46,7 @@ impl Inspector {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::cluster::mesh::PathStatus;
+    use crate::cluster::link_state::PathStatus;
 
     #[test]
     fn only_a_path_that_stays_missing_is_reported() {

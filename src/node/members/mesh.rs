@@ -6,7 +6,7 @@ use std::time::{Duration, Instant};
 use rumormq_gossip::{MemberState, NodeName};
 
 use crate::admin::view::{BottleneckView, LinkView, PathView};
-use crate::cluster::mesh::PathStatus;
+use crate::cluster::link_state::PathStatus;
 use crate::cluster::wire::Purpose;
 use crate::cluster::{Cluster, ClusterStatus};
 use crate::thin::{ThinCollect, ThinSort};

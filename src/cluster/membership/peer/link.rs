@@ -12,7 +12,7 @@ use tokio::sync::Notify;
 use super::Peer;
 use crate::cluster::hop::HopQueue;
 use crate::cluster::link::{Pings, QUIET_PROTOCOL};
-use crate::cluster::mesh::{LinkProof, Transport};
+use crate::cluster::link_state::{LinkProof, Transport};
 use crate::cluster::observe::{Congestion, SentBytes};
 use crate::cluster::wire::relay::RoutedHead;
 use crate::machine::socket::PacketCount;

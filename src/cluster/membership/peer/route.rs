@@ -14,7 +14,7 @@ use rumormq_gossip::{IncarnationId, NodeName};
 use super::link::Link;
 use super::{Peer, PeerState};
 use crate::cluster::host::confirm_all;
-use crate::cluster::mesh::{Delay, PathStatus};
+use crate::cluster::link_state::{Delay, PathStatus};
 use crate::cluster::sites::Convoy;
 use crate::cluster::wire::forward::append_small;
 use crate::cluster::wire::frame::Frame;

@@ -9,7 +9,7 @@ use tokio::task::JoinSet;
 use tokio::time::{Instant, sleep, sleep_until};
 
 use crate::cluster::link::Connection;
-use crate::cluster::mesh::{Transport, TransportChoice, UNMEASURED};
+use crate::cluster::link_state::{Transport, TransportChoice, UNMEASURED};
 use crate::cluster::transport::ClusterTransport;
 use crate::machine::socket::{self, SocketStream};
 use crate::machine::spawn_in;
