@@ -14,9 +14,9 @@ use crate::access::actions::Actions;
 use crate::access::origin::ClientOrigin;
 use crate::access::password::file::PasswordFile;
 use crate::access::pattern::Subject;
-use crate::cluster::link::Hello;
+use crate::cluster::link::LinkHello;
 use crate::cluster::wire::forward::{self, ForwardAck, ForwardSkip};
-use crate::cluster::wire::frame::Frame;
+use crate::cluster::wire::frame::LinkFrame;
 use crate::cluster::wire::handover::HandoverMessage;
 use crate::cluster::wire::relay;
 use crate::cluster::wire::{Rebalance, ShareReport};
@@ -80,9 +80,9 @@ fn link(mut data: &[u8]) {
     let name = rumormq_gossip::NodeName::parse("a@h").expect("a name");
     let sender = rumormq_gossip::IncarnationId { name, incarnation: rumormq_gossip::Incarnation(1) };
     let mut letters = crate::cluster::wire::LettersIn::default();
-    while let Ok(Some((frame, length))) = Frame::parse(data) {
+    while let Ok(Some((frame, length))) = LinkFrame::parse(data) {
         let body = frame.body;
-        let _ = Hello::decode(body);
+        let _ = LinkHello::decode(body);
         let _ = forward::read(body, Instant::now(), |_, _, _| ());
         let _ = ForwardAck::read(body);
         relay::read(body).inspect(|(head, _)| _ = letters.admit(&sender, *head));

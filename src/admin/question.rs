@@ -16,12 +16,14 @@ use super::view::{
 };
 use super::{Answers, Kick, NodeView};
 use crate::cluster::AccessWatermark;
-use crate::cluster::requests::{Dispatcher, Format, Request, Unanswered, decode_response, encode_request};
+use crate::cluster::requests::{
+    Dispatcher, InterNodeRequest, RequestFormat, Unanswered, decode_response, encode_request,
+};
 use crate::machine::spawn_blocking;
 use crate::thin::ThinSort;
 
 /// A request that every node answers from its view.
-pub(super) trait Question: Request {
+pub(super) trait Question: InterNodeRequest {
     /// Returns the answer, or `None` if the node has no such function. It may take a while.
     fn answer(&self, view: &dyn NodeView) -> Option<Self::Response>;
 }
@@ -38,10 +40,10 @@ macro_rules! questions {
             )?
 
             $(#[$about])*
-            impl Request for $name {
+            impl InterNodeRequest for $name {
                 type Response = $response;
-                const FORMAT: Format = Format::Json(&$keys);
-                const RESPONSE_FORMAT: Format = Format::Json(&[$key]);
+                const FORMAT: RequestFormat = RequestFormat::Json(&$keys);
+                const RESPONSE_FORMAT: RequestFormat = RequestFormat::Json(&[$key]);
                 $(
                     fn shrink(&mut self) -> bool {
                         self.$($size).+ /= 2;

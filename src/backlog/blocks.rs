@@ -9,7 +9,7 @@ use parking_lot::Mutex;
 use tokio::sync::Notify;
 
 use super::block_ref::{Block, BlockRef, Released};
-use super::{Budget, Losses, Usage};
+use super::{BacklogBudget, Losses, Usage};
 use crate::message::BLOCK_NAME_BITS;
 use crate::store::{Changes, StateFile};
 
@@ -27,8 +27,8 @@ pub struct UnusedBlock {
 /// while the table's lock is held.
 #[derive(Debug, Default)]
 pub struct Blocks {
-    table: Mutex<Table>,
-    budget: OnceLock<Budget>,
+    table: Mutex<BlockTable>,
+    budget: OnceLock<BacklogBudget>,
     /// The budget for the disk, if the volume has got more room since the start.
     raised_disk: AtomicUsize,
     /// The limits of histories and queues that were just replaced.
@@ -51,8 +51,8 @@ pub struct Blocks {
 }
 
 #[derive(Debug, Default)]
-struct Table {
-    slots: BTreeMap<u64, Slot>,
+struct BlockTable {
+    slots: BTreeMap<u64, BlockSlot>,
     last_name: u64,
     unsaved: Vec<u64>,
     removed: Vec<u64>,
@@ -72,9 +72,9 @@ struct Table {
 }
 
 #[derive(Debug)]
-struct Slot {
+struct BlockSlot {
     block: Arc<Block>,
-    place: Place,
+    place: BlockLocation,
     bytes: Option<Bytes>,
     /// Whether the block's bytes stay in memory until they are sent to the keeper, with the first messages that use
     /// them.
@@ -84,7 +84,7 @@ struct Slot {
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Place {
+pub(super) enum BlockLocation {
     Missing,
     /// No node has the block.
     Lost,
@@ -97,39 +97,39 @@ pub(super) enum Place {
     Unreadable,
 }
 
-impl Place {
+impl BlockLocation {
     pub(super) fn is_on_disk(self) -> bool {
-        matches!(self, Place::Disk | Place::Unreadable)
+        matches!(self, BlockLocation::Disk | BlockLocation::Unreadable)
     }
 }
 
-impl Slot {
+impl BlockSlot {
     fn is_used(&self) -> bool {
         self.block.references() > 0
     }
 
     fn is_here(&self) -> bool {
-        !matches!(self.place, Place::Missing | Place::Lost)
+        !matches!(self.place, BlockLocation::Missing | BlockLocation::Lost)
     }
 
     /// Returns whether the block has to be fetched from another node.
     fn is_sought(&self) -> bool {
-        matches!(self.place, Place::Missing | Place::Unreadable)
+        matches!(self.place, BlockLocation::Missing | BlockLocation::Unreadable)
     }
 
     /// Returns the bytes that the block adds to the table's sums `total`, `in_memory` and `unwritten`.
     fn sizes(&self) -> [usize; 3] {
-        let counts = [self.is_here(), self.bytes.is_some(), self.place == Place::Unwritten];
+        let counts = [self.is_here(), self.bytes.is_some(), self.place == BlockLocation::Unwritten];
         counts.map(|counts| if counts { self.block.size() } else { 0 })
     }
 }
 
-impl Table {
+impl BlockTable {
     /// Applies `change` to a block's entry, and updates the table's byte counts.
-    fn change<T>(&mut self, name: u64, change: impl FnOnce(&mut Slot) -> T) -> Option<T> {
+    fn change<T>(&mut self, name: u64, change: impl FnOnce(&mut BlockSlot) -> T) -> Option<T> {
         let slot = self.slots.get_mut(&name)?;
         let (before, result) = (slot.sizes(), change(slot));
-        if slot.place == Place::Disk && !slot.awaits_keeper {
+        if slot.place == BlockLocation::Disk && !slot.awaits_keeper {
             slot.bytes = None;
         }
         let sums = [&mut self.total, &mut self.in_memory, &mut self.unwritten];
@@ -141,9 +141,9 @@ impl Table {
 
     /// Returns a reference to a block. An unknown block is entered as missing.
     fn refer(&mut self, name: u64, size: usize) -> BlockRef {
-        let new = || Slot {
+        let new = || BlockSlot {
             block: Block::new(name, size, self.released.clone()),
-            place: Place::Missing,
+            place: BlockLocation::Missing,
             bytes: None,
             awaits_keeper: false,
             is_shared: true,
@@ -153,8 +153,9 @@ impl Table {
     }
 
     fn fill(&mut self, name: u64, bytes: Bytes, has_disk: bool) {
-        let place = if has_disk { Place::Unwritten } else { Place::Memory };
-        let fits = |slot: &Slot| (slot.is_sought() || !slot.is_here()) && slot.block.size() == bytes.len();
+        let place = if has_disk { BlockLocation::Unwritten } else { BlockLocation::Memory };
+        let fits =
+            |slot: &BlockSlot| (slot.is_sought() || !slot.is_here()) && slot.block.size() == bytes.len();
         if self.slots.get(&name).is_some_and(fits) {
             self.change(name, |slot| (slot.place, slot.bytes) = (place, Some(bytes)));
             self.unsaved.extend(has_disk.then_some(name));
@@ -170,15 +171,18 @@ impl Blocks {
     // The node.
 
     /// Sets the budgets. Until then there are none.
-    pub fn set_budget(&self, budget: Budget) {
+    pub fn set_budget(&self, budget: BacklogBudget) {
         let _ = self.budget.set(budget);
     }
 
     /// Returns the budgets.
     #[inline]
-    pub fn budget(&self) -> Budget {
+    pub fn budget(&self) -> BacklogBudget {
         let budget = self.budget.get().copied().unwrap_or_default();
-        Budget { disk: budget.disk.map(|disk| disk.max(self.raised_disk.load(Ordering::Relaxed))), ..budget }
+        BacklogBudget {
+            disk: budget.disk.map(|disk| disk.max(self.raised_disk.load(Ordering::Relaxed))),
+            ..budget
+        }
     }
 
     /// Raises the disk budget to `bytes`, if the current budget is below seven eighths of that.
@@ -194,7 +198,7 @@ impl Blocks {
         let mut table = self.table.lock();
         for (name, size) in state.blocks() {
             table.refer(name, size);
-            table.change(name, |slot| slot.place = Place::Disk);
+            table.change(name, |slot| slot.place = BlockLocation::Disk);
         }
     }
 
@@ -290,12 +294,12 @@ impl Blocks {
     }
 
     /// Returns where a block is, and its bytes if they are in memory.
-    pub(super) fn place(&self, name: u64) -> (Place, Option<Bytes>) {
+    pub(super) fn place(&self, name: u64) -> (BlockLocation, Option<Bytes>) {
         self.table
             .lock()
             .slots
             .get(&name)
-            .map_or((Place::Lost, None), |slot| (slot.place, slot.bytes.clone()))
+            .map_or((BlockLocation::Lost, None), |slot| (slot.place, slot.bytes.clone()))
     }
 
     // The disk and the keeper.
@@ -322,7 +326,8 @@ impl Blocks {
         let mut table = self.table.lock();
         for name in names {
             table.change(name, |slot| {
-                slot.place = if slot.place == Place::Unwritten { Place::Disk } else { slot.place }
+                slot.place =
+                    if slot.place == BlockLocation::Unwritten { BlockLocation::Disk } else { slot.place }
             });
         }
     }
@@ -330,7 +335,8 @@ impl Blocks {
     /// Returns the bytes of a new block, to be sent to the keeper with the first messages that use it. Later calls
     /// return `None`.
     pub fn take_for_keeper(&self, block: &BlockRef) -> Option<Bytes> {
-        let take = |slot: &mut Slot| slot.bytes.clone().filter(|_| std::mem::take(&mut slot.awaits_keeper));
+        let take =
+            |slot: &mut BlockSlot| slot.bytes.clone().filter(|_| std::mem::take(&mut slot.awaits_keeper));
         self.table.lock().change(block.name(), take)?
     }
 
@@ -347,11 +353,12 @@ impl Blocks {
 
     /// Notes the result of reading a block from disk. Returns whether the block's state has changed. A block that is
     /// damaged or unreadable is fetched from another node.
-    pub(super) fn handle_read(&self, name: u64, found: Place) -> bool {
-        let note =
-            |slot: &mut Slot| slot.place.is_on_disk() && std::mem::replace(&mut slot.place, found) != found;
+    pub(super) fn handle_read(&self, name: u64, found: BlockLocation) -> bool {
+        let note = |slot: &mut BlockSlot| {
+            slot.place.is_on_disk() && std::mem::replace(&mut slot.place, found) != found
+        };
         let is_news = self.table.lock().change(name, note) == Some(true);
-        if is_news && found != Place::Disk {
+        if is_news && found != BlockLocation::Disk {
             self.hurry(name);
         }
         is_news
@@ -387,8 +394,8 @@ impl Blocks {
         let mut table = self.table.lock();
         table.lost.insert(name);
         table.change(name, |slot| match slot.place {
-            Place::Missing => slot.place = Place::Lost,
-            Place::Unreadable => slot.place = Place::Disk,
+            BlockLocation::Missing => slot.place = BlockLocation::Lost,
+            BlockLocation::Unreadable => slot.place = BlockLocation::Disk,
             _ => {}
         });
         self.settled.notify_waiters();
@@ -396,8 +403,8 @@ impl Blocks {
 
     /// Returns the sorted names of the blocks that backlogs here refer to, but that no node has.
     pub fn lost(&self) -> Vec<u64> {
-        let Table { lost, slots, .. } = &mut *self.table.lock();
-        lost.retain(|name| slots.get(name).is_some_and(|slot| slot.place == Place::Lost));
+        let BlockTable { lost, slots, .. } = &mut *self.table.lock();
+        lost.retain(|name| slots.get(name).is_some_and(|slot| slot.place == BlockLocation::Lost));
         lost.iter().copied().collect()
     }
 
@@ -413,7 +420,8 @@ impl Blocks {
 
     /// Returns whether a backlog here refers to this block, and the block still has to be fetched or written to disk.
     pub fn is_unsafe(&self, name: u64) -> bool {
-        let is_unsafe = |slot: &Slot| slot.is_used() && (slot.is_sought() || slot.place == Place::Unwritten);
+        let is_unsafe =
+            |slot: &BlockSlot| slot.is_used() && (slot.is_sought() || slot.place == BlockLocation::Unwritten);
         self.table.lock().slots.get(&name).is_some_and(is_unsafe)
     }
 
@@ -443,7 +451,7 @@ impl Blocks {
         let unused = || table.unused_names.iter().map(|name| (name, &table.slots[name]));
         table.unused =
             unused().fold((0, 0), |sum, (_, slot)| (sum.0 + slot.sizes()[0], sum.1 + slot.sizes()[1]));
-        let describe = |(name, slot): (&u64, &Slot)| UnusedBlock {
+        let describe = |(name, slot): (&u64, &BlockSlot)| UnusedBlock {
             name: *name,
             is_shared: slot.is_shared,
             is_lent: slot.is_lent,
@@ -456,11 +464,11 @@ impl Blocks {
         let mut table = self.table.lock();
         for name in names {
             if let Some([total, in_memory, _]) =
-                table.slots.get(&name).filter(|it| !it.is_used()).map(Slot::sizes)
+                table.slots.get(&name).filter(|it| !it.is_used()).map(BlockSlot::sizes)
             {
                 table.unused =
                     (table.unused.0.saturating_sub(total), table.unused.1.saturating_sub(in_memory));
-                table.change(name, |slot| (slot.place, slot.bytes) = (Place::Lost, None));
+                table.change(name, |slot| (slot.place, slot.bytes) = (BlockLocation::Lost, None));
                 table.slots.remove(&name);
                 table.removed.extend(self.has_disk().then_some(name));
             }

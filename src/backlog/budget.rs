@@ -1,6 +1,6 @@
 //! The memory and the disk that all backlogs of a node may take.
 
-use super::{Backlog, Entry};
+use super::{Backlog, BacklogEntry};
 use crate::machine::clock::Clocks;
 pub use crate::unit::UNLIMITED;
 /// The size in bytes of a run: a group of backlog messages that leaves memory together. A small budget lowers it.
@@ -18,7 +18,7 @@ const UNDER_WAY: usize = 256 << 20;
 
 /// The memory and disk space that all backlogs of a node may take, in bytes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Budget {
+pub struct BacklogBudget {
     /// The limit for backlog messages in memory, held individually or in blocks.
     pub memory: usize,
     /// The limit for blocks of message bodies in the data directory. `None` if the node has no data directory.
@@ -60,7 +60,7 @@ pub struct BacklogSize {
     pub oldest: std::time::Duration,
 }
 
-impl<T: Entry> Backlog<T> {
+impl<T: BacklogEntry> Backlog<T> {
     pub fn size(&self, clocks: Clocks) -> BacklogSize {
         let of_run = || Some(clocks.to_past_instant(self.runs().next()?.times().oldest_ms));
         let since = self.loaded_from(0).next().and_then(|oldest| oldest.describe().2).or_else(of_run);
@@ -73,13 +73,13 @@ impl<T: Entry> Backlog<T> {
     }
 }
 
-impl Default for Budget {
-    fn default() -> Budget {
-        Budget { memory: usize::MAX, disk: None, overflow: Overflow::default() }
+impl Default for BacklogBudget {
+    fn default() -> BacklogBudget {
+        BacklogBudget { memory: usize::MAX, disk: None, overflow: Overflow::default() }
     }
 }
 
-impl Budget {
+impl BacklogBudget {
     /// Returns the size in bytes of a run: a group of backlog messages that leaves memory together.
     pub fn run_bytes(&self) -> usize {
         (self.memory.min(self.disk.unwrap_or(usize::MAX)) / 256).clamp(512, RUN_BYTES)
@@ -95,7 +95,7 @@ impl Budget {
         (self.memory / 4).min(LOOSE_MAX)
     }
 
-    /// Returns the share of [`Budget::loose_max`] for the in-memory messages of offline sessions that are kept in
+    /// Returns the share of [`BacklogBudget::loose_max`] for the in-memory messages of offline sessions that are kept in
     /// compact form.
     pub fn sleeping_max(&self) -> usize {
         self.loose_max() / 16

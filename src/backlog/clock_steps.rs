@@ -19,10 +19,10 @@ pub struct ClockSteps(Vec<(u64, u64)>);
 
 /// Detects jumps of a node's wall clock. No other lock is taken while its lock is held.
 #[derive(Debug, Default)]
-pub struct ClockWatch(Mutex<Watched>);
+pub struct ClockWatch(Mutex<ClockWatchState>);
 
 #[derive(Debug, Default)]
-struct Watched {
+struct ClockWatchState {
     steps: ClockSteps,
     last: Option<Clocks>,
     is_unsaved: bool,
@@ -73,7 +73,7 @@ impl ClockWatch {
     /// Checks for a new jump of the wall clock, and returns all jumps so far. Read the time to be corrected before this
     /// call.
     pub fn steps(&self) -> ClockSteps {
-        let Watched { steps, last, is_unsaved } = &mut *self.0.lock();
+        let ClockWatchState { steps, last, is_unsaved } = &mut *self.0.lock();
         let clocks = Clocks::read();
         let expected = last.replace(clocks).map_or(clocks.wall_ms, |last| last.to_wall_ms(clocks.now));
         if expected.abs_diff(clocks.wall_ms) >= STEP_MIN_MS {

@@ -7,12 +7,12 @@ use std::sync::Arc;
 use std::sync::atomic::Ordering;
 use std::time::Instant;
 
-use super::{BlockRef, Blocks, How, Run, Stub};
+use super::{BlockRef, Blocks, EncodedDelivery, MessageStub, Run};
 use crate::machine::clock::Clocks;
 use crate::message::{Message, PublishId};
 
 /// A message as one kind of backlog has it in memory.
-pub trait Entry: Sized {
+pub trait BacklogEntry: Sized {
     /// An empty backlog with room for more entries than this releases its memory.
     const IDLE_CAPACITY: usize;
 
@@ -30,20 +30,20 @@ pub trait Entry: Sized {
 
     /// Returns the entry's metadata: the identifier of the publish, the encoded delivery options, and when it was
     /// queued.
-    fn describe(&self) -> (Option<PublishId>, How, Option<Instant>);
+    fn describe(&self) -> (Option<PublishId>, EncodedDelivery, Option<Instant>);
 
     /// Rebuilds an entry from its metadata (`stub`) and the message read from a block. Returns `None` if the stub is
     /// malformed.
-    fn load(stub: &Stub, message: Message, clocks: Clocks) -> Option<Self>;
+    fn load(stub: &MessageStub, message: Message, clocks: Clocks) -> Option<Self>;
 }
 
 /// A message of a backlog, in memory or not.
 #[derive(Debug)]
-pub enum Item<T> {
+pub enum BacklogItem<T> {
     /// A message that is held in memory.
     Loose(T),
     /// The metadata of a message whose body is in a block.
-    Stub(Stub),
+    Stub(MessageStub),
 }
 
 /// A queue of numbered messages. Some are in memory, and the rest are in runs: groups whose bodies are in blocks. A run
@@ -54,7 +54,7 @@ pub struct Backlog<T> {
     pub(super) loose_bytes: usize,
     /// The bytes that were appended since entries were last moved into blocks.
     pub(super) fresh_bytes: usize,
-    slots: VecDeque<Slot>,
+    slots: VecDeque<RunSlot>,
     /// The count and the bytes of the messages that are only in blocks, and not loaded into memory.
     unloaded: (usize, usize),
     /// Messages with lower numbers were already removed, even if a loaded run (a stored group of messages) still lists
@@ -62,11 +62,11 @@ pub struct Backlog<T> {
     floor: u64,
     revision: u64,
     was_refunded: bool,
-    pub(super) charge: Option<Charge>,
+    pub(super) charge: Option<BacklogCharge>,
 }
 
 #[derive(Debug)]
-struct Slot {
+struct RunSlot {
     run: Run,
     state: SlotState,
 }
@@ -80,11 +80,11 @@ enum SlotState {
 
 /// The bytes of one backlog's in-memory entries that count against the node's budget. Dropping it releases them.
 #[derive(Debug)]
-pub(super) struct Charge(Arc<Blocks>, usize);
+pub(super) struct BacklogCharge(Arc<Blocks>, usize);
 
-impl Charge {
-    pub fn new(blocks: &Arc<Blocks>) -> Charge {
-        Charge(blocks.clone(), 0)
+impl BacklogCharge {
+    pub fn new(blocks: &Arc<Blocks>) -> BacklogCharge {
+        BacklogCharge(blocks.clone(), 0)
     }
 
     pub fn bytes(&self) -> usize {
@@ -101,7 +101,7 @@ impl Charge {
     }
 }
 
-impl Drop for Charge {
+impl Drop for BacklogCharge {
     fn drop(&mut self) {
         self.0.loose.fetch_sub(self.1, Ordering::Relaxed);
     }
@@ -130,7 +130,7 @@ impl<T> Backlog<T> {
     }
 }
 
-impl<T: Entry> Backlog<T> {
+impl<T: BacklogEntry> Backlog<T> {
     // Queries.
 
     /// Returns the number of messages.
@@ -207,7 +207,7 @@ impl<T: Entry> Backlog<T> {
     pub fn size_before(&self, number: u64) -> (usize, usize) {
         let loose = self.loose.range(..self.index_of(number)).map(|entry| (1, entry.size()));
         let runs = self.slots.iter().take_while(|slot| slot.run.first() < number);
-        let runs = runs.filter(|slot| slot.state != SlotState::Loaded).map(|Slot { run, .. }| {
+        let runs = runs.filter(|slot| slot.state != SlotState::Loaded).map(|RunSlot { run, .. }| {
             let count = if run.last() < number {
                 run.count()
             } else {
@@ -285,14 +285,14 @@ impl<T: Entry> Backlog<T> {
     }
 
     /// Adds messages whose bodies are already in blocks. Their numbers must rise, and must not overlap an existing run.
-    pub fn push_stubs(&mut self, stubs: impl IntoIterator<Item = Stub>) {
+    pub fn push_stubs(&mut self, stubs: impl IntoIterator<Item = MessageStub>) {
         Run::of(stubs).into_iter().for_each(|run| self.insert_run(run));
     }
 
     /// Adds a run (stored group of messages). Its range of numbers must not overlap that of another run.
     pub fn insert_run(&mut self, run: Run) {
         let at = self.slots.partition_point(|slot| slot.run.first() < run.first());
-        self.insert_slot(at, Slot { run, state: SlotState::Unloaded });
+        self.insert_slot(at, RunSlot { run, state: SlotState::Unloaded });
     }
 
     /// Adds those messages of a run (stored group of messages) that the backlog lacks. Messages whose numbers fall
@@ -375,7 +375,7 @@ impl<T: Entry> Backlog<T> {
     pub fn retain_stubs(
         &mut self,
         mut is_concerned: impl FnMut(&Run) -> bool,
-        mut stays: impl FnMut(&mut Stub) -> bool,
+        mut stays: impl FnMut(&mut MessageStub) -> bool,
     ) -> usize {
         let (before, mut at) = (self.len(), 0);
         while let Some(slot) = self.slots.get(at) {
@@ -385,7 +385,7 @@ impl<T: Entry> Backlog<T> {
     }
 
     /// Removes the messages with at least this number, and returns them in order.
-    pub fn split_off(&mut self, number: u64) -> impl Iterator<Item = Item<T>> + use<T> {
+    pub fn split_off(&mut self, number: u64) -> impl Iterator<Item = BacklogItem<T>> + use<T> {
         let mut runs = Vec::new();
         while self.slots.back().is_some_and(|slot| slot.run.first() >= number.max(self.floor)) {
             runs.extend(self.remove_slot(self.slots.len() - 1).map(|slot| slot.run));
@@ -407,8 +407,8 @@ impl<T: Entry> Backlog<T> {
 
     /// Rebuilds the run (stored group of messages) at this index with only the messages that `stays` accepts. Returns
     /// how many runs replace it.
-    fn sift(&mut self, at: usize, stays: &mut impl FnMut(&mut Stub) -> bool) -> usize {
-        let Slot { run, state } = &self.slots[at];
+    fn sift(&mut self, at: usize, stays: &mut impl FnMut(&mut MessageStub) -> bool) -> usize {
+        let RunSlot { run, state } = &self.slots[at];
         let (is_loaded, was_doubtful) = (*state == SlotState::Loaded, run.is_doubtful());
         let (mut stubs, mut gone, floor) = (run.stubs(), Vec::new(), if is_loaded { self.floor } else { 0 });
         stubs.retain_mut(|stub| {
@@ -425,7 +425,7 @@ impl<T: Entry> Backlog<T> {
         }
         let (runs, state) = (Run::of(stubs), if is_loaded { SlotState::Loaded } else { SlotState::Unloaded });
         let count = runs.len();
-        (at..).zip(runs).for_each(|(at, run)| self.insert_slot(at, Slot { run, state }));
+        (at..).zip(runs).for_each(|(at, run)| self.insert_slot(at, RunSlot { run, state }));
         count
     }
 
@@ -449,7 +449,7 @@ impl<T: Entry> Backlog<T> {
         }
     }
 
-    fn insert_slot(&mut self, at: usize, slot: Slot) {
+    fn insert_slot(&mut self, at: usize, slot: RunSlot) {
         if slot.state != SlotState::Loaded {
             self.unloaded = (self.unloaded.0 + slot.run.count(), self.unloaded.1 + slot.run.bytes());
         }
@@ -457,7 +457,7 @@ impl<T: Entry> Backlog<T> {
         self.revision += 1;
     }
 
-    fn remove_slot(&mut self, at: usize) -> Option<Slot> {
+    fn remove_slot(&mut self, at: usize) -> Option<RunSlot> {
         let slot = self.slots.remove(at)?;
         if slot.state != SlotState::Loaded {
             self.unloaded = (self.unloaded.0 - slot.run.count(), self.unloaded.1 - slot.run.bytes());
@@ -477,7 +477,7 @@ impl<T: Entry> Backlog<T> {
     fn wanted(&self, from: u64, window: usize) -> Option<usize> {
         let first = self.slots.partition_point(|slot| slot.run.last() < from);
         let at = (first..self.slots.len()).find(|at| self.slots[*at].state != SlotState::Loaded)?;
-        let Slot { run, state } = &self.slots[at];
+        let RunSlot { run, state } = &self.slots[at];
         let before = self.index_of(run.first()).saturating_sub(self.index_of(from));
         (*state == SlotState::Unloaded && before * (self.loose_bytes / self.loose.len().max(1)) < window)
             .then_some(at)
@@ -533,9 +533,9 @@ impl<T: Entry> Backlog<T> {
 
     /// Frees the memory of the loaded runs (stored groups of messages) that `goes` selects. They can be loaded again.
     pub fn unload(&mut self, goes: impl Fn(&Run) -> bool) {
-        let is_meant = |slot: &Slot| slot.state == SlotState::Loaded && goes(&slot.run);
+        let is_meant = |slot: &RunSlot| slot.state == SlotState::Loaded && goes(&slot.run);
         while let Some(at) = self.slots.iter().position(is_meant) {
-            let Slot { run, state } = &mut self.slots[at];
+            let RunSlot { run, state } = &mut self.slots[at];
             let (numbers, floor) = (run.first()..=run.last(), self.floor);
             *state = SlotState::Unloaded;
             self.unloaded = (self.unloaded.0 + run.count(), self.unloaded.1 + run.bytes());
@@ -550,7 +550,7 @@ impl<T: Entry> Backlog<T> {
     #[inline]
     pub fn charge(&mut self, blocks: &Arc<Blocks>) {
         self.was_refunded = false;
-        self.charge.get_or_insert_with(|| Charge::new(blocks)).set(self.loose_bytes);
+        self.charge.get_or_insert_with(|| BacklogCharge::new(blocks)).set(self.loose_bytes);
     }
 
     /// Returns whether none of the messages in blocks is loaded into memory, or requested for loading.
@@ -582,28 +582,32 @@ impl<T: Entry> Backlog<T> {
     }
 }
 
-impl Stub {
+impl MessageStub {
     /// Collects this stub (metadata of a stored message) and the stubs that directly follow it in `items`, at most
     /// 1024.
-    pub fn with_following<T>(self, items: &mut Peekable<impl Iterator<Item = Item<T>>>) -> Vec<Stub> {
-        let following = std::iter::from_fn(|| match items.next_if(|item| matches!(item, Item::Stub(_)))? {
-            Item::Stub(stub) => Some(stub),
-            Item::Loose(_) => None,
-        });
+    pub fn with_following<T>(
+        self,
+        items: &mut Peekable<impl Iterator<Item = BacklogItem<T>>>,
+    ) -> Vec<MessageStub> {
+        let following =
+            std::iter::from_fn(|| match items.next_if(|item| matches!(item, BacklogItem::Stub(_)))? {
+                BacklogItem::Stub(stub) => Some(stub),
+                BacklogItem::Loose(_) => None,
+            });
         [self].into_iter().chain(following).take(1024).collect()
     }
 }
 
 /// Merges in-memory entries with the stored messages of `runs`, in the order of their numbers.
-pub fn interleave<T: Entry, I: Iterator<Item = T>>(
+pub fn interleave<T: BacklogEntry, I: Iterator<Item = T>>(
     loose: I,
     runs: Vec<Run>,
-) -> impl Iterator<Item = Item<T>> + use<T, I> {
+) -> impl Iterator<Item = BacklogItem<T>> + use<T, I> {
     let (mut loose, mut stubs) = (loose.peekable(), runs.into_iter().flat_map(|run| run.stubs()).peekable());
     std::iter::from_fn(move || {
         match loose.next_if(|entry| stubs.peek().is_none_or(|it| entry.number() < it.number)) {
-            Some(entry) => Some(Item::Loose(entry)),
-            None => stubs.next().map(Item::Stub),
+            Some(entry) => Some(BacklogItem::Loose(entry)),
+            None => stubs.next().map(BacklogItem::Stub),
         }
     })
 }

@@ -48,7 +48,7 @@ pub enum EndReason {
 
 /// The receiver for which messages were kept.
 #[derive(Clone, Copy, Debug)]
-pub enum Receiver<'a> {
+pub enum BacklogReceiver<'a> {
     /// The session with this client identifier.
     Client(&'a str),
     /// A shared subscription, or the backlog of a sink.
@@ -69,7 +69,12 @@ impl Blocks {
     /// Notes that this node has removed messages that it kept for a receiver. A loss is counted and reported. For other
     /// exits, `publishes` is called only if the log level is trace. The caller may hold any lock.
     #[inline(always)]
-    pub fn note_exit(&self, exit: Exit, receiver: Receiver<'_>, publishes: impl FnOnce() -> Publishes) {
+    pub fn note_exit(
+        &self,
+        exit: Exit,
+        receiver: BacklogReceiver<'_>,
+        publishes: impl FnOnce() -> Publishes,
+    ) {
         if matches!(exit, Exit::Loss(_) | Exit::PossibleLoss(_))
             || tracing::enabled!(target: TARGET, Level::TRACE)
         {
@@ -79,7 +84,7 @@ impl Blocks {
     }
 
     #[cold]
-    fn report_exit(&self, exit: Exit, receiver: Receiver<'_>, publishes: &Publishes) {
+    fn report_exit(&self, exit: Exit, receiver: BacklogReceiver<'_>, publishes: &Publishes) {
         let (kind, messages) = (receiver.kind(), publishes.count());
         let (exit, reason) = match exit {
             _ if messages == 0 => return,
@@ -122,29 +127,31 @@ impl EndReason {
     }
 }
 
-impl Receiver<'_> {
+impl BacklogReceiver<'_> {
     fn kind(self) -> &'static str {
         match self {
-            Receiver::Client(_) => "client",
-            Receiver::Group(share) if share.share.is_some() => "group",
-            Receiver::Group(_) => "sink",
-            Receiver::History(_) => "history",
-            Receiver::Announced(_) => "backlog",
-            Receiver::Node(_) => "node",
-            Receiver::Bridge(_) => "bridge",
-            Receiver::Unknown => "unknown",
+            BacklogReceiver::Client(_) => "client",
+            BacklogReceiver::Group(share) if share.share.is_some() => "group",
+            BacklogReceiver::Group(_) => "sink",
+            BacklogReceiver::History(_) => "history",
+            BacklogReceiver::Announced(_) => "backlog",
+            BacklogReceiver::Node(_) => "node",
+            BacklogReceiver::Bridge(_) => "bridge",
+            BacklogReceiver::Unknown => "unknown",
         }
     }
 }
 
-impl fmt::Display for Receiver<'_> {
+impl fmt::Display for BacklogReceiver<'_> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Receiver::Client(name) | Receiver::Node(name) | Receiver::Announced(name) => f.write_str(name),
-            Receiver::Group(share) => share.fmt(f),
-            Receiver::History(name) => write!(f, "history {name}"),
-            Receiver::Bridge(name) => write!(f, "bridge {name}"),
-            Receiver::Unknown => f.write_str("the data directory"),
+            BacklogReceiver::Client(name)
+            | BacklogReceiver::Node(name)
+            | BacklogReceiver::Announced(name) => f.write_str(name),
+            BacklogReceiver::Group(share) => share.fmt(f),
+            BacklogReceiver::History(name) => write!(f, "history {name}"),
+            BacklogReceiver::Bridge(name) => write!(f, "bridge {name}"),
+            BacklogReceiver::Unknown => f.write_str("the data directory"),
         }
     }
 }
@@ -159,10 +166,10 @@ mod tests {
         let of = |numbers: &[u64]| -> Publishes {
             numbers.iter().map(|&number| Some(PublishId { origin: 10, number })).collect()
         };
-        let (lost, client) = (Exit::Loss(LossReason::Budget), Receiver::Client("c"));
+        let (lost, client) = (Exit::Loss(LossReason::Budget), BacklogReceiver::Client("c"));
         blocks.note_exit(Exit::Receipt, client, || of(&[1]));
         blocks.note_exit(Exit::End(EndReason::Expired), client, || of(&[2]));
-        blocks.note_exit(lost, Receiver::Node("n"), Publishes::default);
+        blocks.note_exit(lost, BacklogReceiver::Node("n"), Publishes::default);
         assert_eq!((blocks.losses.take_new().len(), blocks.losses.unshared().unseen.messages), (0, 0));
         blocks.note_exit(lost, client, || of(&[3, 4]));
         blocks.note_exit(lost, client, || of(&[5, 9]));

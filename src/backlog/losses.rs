@@ -49,7 +49,7 @@ pub enum LossReason {
 
 /// The messages that one receiver has lost for one reason.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Loss {
+pub struct ReceiverLoss {
     pub reason: LossReason,
     /// Whether the messages are certainly lost, and not only [possibly](super::Exit::PossibleLoss).
     pub is_certain: bool,
@@ -126,10 +126,10 @@ pub fn default_at_end<'de, D: Deserializer<'de>, T: Deserialize<'de> + Default>(
 /// Collects a node's message losses, and the loss reports of the cluster. No other lock is taken while its lock is
 /// held.
 #[derive(Debug, Default)]
-pub struct Losses(Mutex<Ledger>);
+pub struct Losses(Mutex<LossLedger>);
 
 #[derive(Debug, Default)]
-struct Ledger {
+struct LossLedger {
     new: BTreeMap<((LossReason, bool), Option<String>), Publishes>,
     /// The losses that are not in the replicated set yet, and whether their sums have still to be stored.
     unshared: LossReport,
@@ -222,7 +222,8 @@ impl Losses {
         receiver: String,
         publishes: &Publishes,
     ) {
-        let (Ledger { new, unshared, is_unsaved, .. }, messages) = (&mut *self.0.lock(), publishes.count());
+        let (LossLedger { new, unshared, is_unsaved, .. }, messages) =
+            (&mut *self.0.lock(), publishes.count());
         let name = receiver[..receiver.floor_char_boundary(NAME_LEN_MAX)].to_owned();
         unshared.add(LossReport {
             unseen: UnseenLosses {
@@ -241,9 +242,13 @@ impl Losses {
     }
 
     /// Takes the losses that have not been reported yet.
-    pub fn take_new(&self) -> Vec<Loss> {
-        let loss =
-            |(((reason, is_certain), receiver), publishes)| Loss { reason, is_certain, receiver, publishes };
+    pub fn take_new(&self) -> Vec<ReceiverLoss> {
+        let loss = |(((reason, is_certain), receiver), publishes)| ReceiverLoss {
+            reason,
+            is_certain,
+            receiver,
+            publishes,
+        };
         std::mem::take(&mut self.0.lock().new).into_iter().map(loss).collect()
     }
 

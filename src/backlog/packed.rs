@@ -2,8 +2,8 @@
 
 use std::sync::Arc;
 
-use super::entries::Charge;
-use super::{Backlog, BlockRef, Blocks, Entry, Run};
+use super::entries::BacklogCharge;
+use super::{Backlog, BacklogEntry, BlockRef, Blocks, Run};
 use crate::machine::clock::Clocks;
 
 /// The most in-memory entries (and, below, runs) with which a backlog is packed into compact form. Each costs packing
@@ -21,10 +21,10 @@ pub struct PackedBacklog<T> {
     len: usize,
     bytes: usize,
     expires_ms: u64,
-    charge: Charge,
+    charge: BacklogCharge,
 }
 
-impl<T: Entry> Backlog<T> {
+impl<T: BacklogEntry> Backlog<T> {
     /// Returns whether the backlog can be put into compact form: it is short, and no stored message is loaded or
     /// requested.
     pub fn may_pack(&self) -> bool {
@@ -32,7 +32,7 @@ impl<T: Entry> Backlog<T> {
     }
 }
 
-impl<T: Entry> PackedBacklog<T> {
+impl<T: BacklogEntry> PackedBacklog<T> {
     /// Packs a backlog for which [`Backlog::may_pack`] holds.
     pub fn new(mut backlog: Backlog<T>, blocks: &Arc<Blocks>) -> PackedBacklog<T> {
         assert!(backlog.may_pack(), "a backlog in use is packed");
@@ -44,7 +44,7 @@ impl<T: Entry> PackedBacklog<T> {
             len: backlog.len() - backlog.loose.len(),
             bytes: backlog.bytes() - backlog.loose_bytes,
             expires_ms: backlog.runs().filter_map(|run| run.times().expired_ms).min().unwrap_or(u64::MAX),
-            charge: Charge::new(blocks),
+            charge: BacklogCharge::new(blocks),
         };
         backlog.loose.drain(..).for_each(|entry| packed.push(entry, 1));
         packed
@@ -134,7 +134,7 @@ impl<T: Entry> PackedBacklog<T> {
     }
 }
 
-fn first_unnumbered(loose: &[impl Entry]) -> usize {
+fn first_unnumbered(loose: &[impl BacklogEntry]) -> usize {
     loose.partition_point(|entry| entry.number() < u64::MAX)
 }
 

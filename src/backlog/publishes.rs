@@ -3,7 +3,7 @@
 use std::fmt;
 use std::ops::RangeInclusive;
 
-use super::{Backlog, Entry, PublishSet, Run};
+use super::{Backlog, BacklogEntry, PublishSet, Run};
 use crate::message::PublishId;
 
 /// A count of messages, with the publish identifiers of those that have one.
@@ -49,7 +49,7 @@ impl Publishes {
     }
 }
 
-impl<T: Entry> Backlog<T> {
+impl<T: BacklogEntry> Backlog<T> {
     /// Returns the count and publish identifiers of the messages with these numbers, without reading their bodies.
     pub fn publishes(&self, numbers: RangeInclusive<u64>) -> Publishes {
         self.publishes_if(numbers, |_| true)

@@ -1,7 +1,7 @@
 //! Finds the messages of a backlog that its receiver will never get, without reading a block.
 
-use super::blocks::Place;
-use super::{Backlog, BlockRef, Blocks, ClockSteps, Entry, Publishes, Run};
+use super::blocks::BlockLocation;
+use super::{Backlog, BacklogEntry, BlockRef, Blocks, ClockSteps, Publishes, Run};
 use crate::machine::clock::Clocks;
 
 impl Run {
@@ -11,7 +11,7 @@ impl Run {
     }
 }
 
-impl<T: Entry> Backlog<T> {
+impl<T: BacklogEntry> Backlog<T> {
     /// Returns the messages that have expired at this time. A stored group of messages counts only if all of it has
     /// expired.
     pub fn expired(&self, at: Clocks, steps: &ClockSteps) -> Publishes {
@@ -31,7 +31,7 @@ impl<T: Entry> Backlog<T> {
 
     /// Removes the messages whose blocks no node has, and returns them.
     pub fn remove_lost(&mut self, blocks: &Blocks) -> Publishes {
-        let is_lost = |block: &BlockRef| blocks.place(block.name()).0 == Place::Lost;
+        let is_lost = |block: &BlockRef| blocks.place(block.name()).0 == BlockLocation::Lost;
         let hit: Vec<u64> =
             self.unloaded_from(0).filter(|run| run.blocks().iter().any(is_lost)).map(Run::first).collect();
         let mut lost = Publishes::default();

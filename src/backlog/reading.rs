@@ -8,8 +8,8 @@ use bytes::Bytes;
 use tokio::sync::Semaphore;
 use tokio::time::timeout;
 
-use super::blocks::Place;
-use super::{Blocks, Entry, Publishes, Run, Stub};
+use super::blocks::BlockLocation;
+use super::{BacklogEntry, Blocks, MessageStub, Publishes, Run};
 use crate::machine::clock::Clocks;
 use crate::machine::spawn_blocking;
 use crate::message::PortableMessageRef;
@@ -45,7 +45,9 @@ impl Blocks {
     pub async fn load(self: &Arc<Self>, run: Run) -> LoadedRun {
         // Read all blocks under one permit. With a permit for each block, every waiting load would hold its first
         // blocks in memory.
-        if run.blocks().len() > 1 && run.blocks().iter().all(|it| self.place(it.name()).0 == Place::Disk) {
+        if run.blocks().len() > 1
+            && run.blocks().iter().all(|it| self.place(it.name()).0 == BlockLocation::Disk)
+        {
             let (blocks, run, _permit) = (self.clone(), run.clone(), self.reads.0.acquire().await);
             if let Ok(Some(loaded)) = spawn_blocking(move || blocks.load_now(&run)).await {
                 return loaded;
@@ -61,7 +63,9 @@ impl Blocks {
     /// Like [`Blocks::load`], but blocks the thread. Returns `None` if a block has still to be fetched.
     pub fn load_now(&self, run: &Run) -> Option<LoadedRun> {
         let read = |name| {
-            self.read_now(name).map(Some).or_else(|| (self.place(name).0 == Place::Lost).then_some(None))
+            self.read_now(name)
+                .map(Some)
+                .or_else(|| (self.place(name).0 == BlockLocation::Lost).then_some(None))
         };
         let blocks: Option<_> = run.blocks().iter().map(|block| read(block.name())).collect();
         Some(LoadedRun { run: run.clone(), blocks: blocks?, skipped_ms: self.clock.steps().skipped(run) })
@@ -70,15 +74,15 @@ impl Blocks {
     async fn read(self: &Arc<Self>, name: u64) -> Option<Bytes> {
         loop {
             match self.place(name).0 {
-                Place::Lost => return None,
-                Place::Missing => {
+                BlockLocation::Lost => return None,
+                BlockLocation::Missing => {
                     self.hurry(name);
-                    self.wait_while(name, |place| place == Place::Missing).await;
+                    self.wait_while(name, |place| place == BlockLocation::Missing).await;
                 }
                 _ => match self.read_here(name).await {
                     Some(bytes) => return Some(bytes),
                     // Retry the failed read after a pause, or as soon as another node has sent the block.
-                    None => _ = timeout(READ_AGAIN, self.wait_while(name, Place::is_on_disk)).await,
+                    None => _ = timeout(READ_AGAIN, self.wait_while(name, BlockLocation::is_on_disk)).await,
                 },
             }
         }
@@ -86,7 +90,7 @@ impl Blocks {
 
     /// Waits while `holds` is true for the location of the block `name`. Checks again whenever a block arrives or is
     /// given up.
-    async fn wait_while(&self, name: u64, holds: fn(Place) -> bool) {
+    async fn wait_while(&self, name: u64, holds: fn(BlockLocation) -> bool) {
         loop {
             let mut settled = pin!(self.settled.notified());
             settled.as_mut().enable();
@@ -99,14 +103,16 @@ impl Blocks {
 
     /// Returns the bytes of a block if this node has it.
     pub async fn read_here(self: &Arc<Self>, name: u64) -> Option<Bytes> {
-        let (Place::Disk | Place::Unreadable, None) = self.place(name) else { return self.read_now(name) };
+        let (BlockLocation::Disk | BlockLocation::Unreadable, None) = self.place(name) else {
+            return self.read_now(name);
+        };
         let (blocks, _permit) = (self.clone(), self.reads.0.acquire().await.ok()?);
         spawn_blocking(move || blocks.read_now(name)).await.ok()?
     }
 
     /// Returns whether this node has a block, as far as it knows without reading it.
     pub fn has(&self, name: u64) -> bool {
-        !matches!(self.place(name).0, Place::Missing | Place::Lost)
+        !matches!(self.place(name).0, BlockLocation::Missing | BlockLocation::Lost)
     }
 
     /// Reads a block from memory or disk, blocking the thread. Only a wrong checksum or a missing file marks the block
@@ -118,13 +124,13 @@ impl Blocks {
         }
         let error = match self.disk.get()?.upgrade()?.read_block(name) {
             Ok(Some(bytes)) => {
-                self.handle_read(name, Place::Disk);
+                self.handle_read(name, BlockLocation::Disk);
                 return Some(bytes);
             }
             Ok(None) => "its file is missing".to_owned(),
             Err(StoreError::Damaged { path, reason }) => format!("{}: {reason}", path.display()),
             Err(error) => {
-                if self.handle_read(name, Place::Unreadable) {
+                if self.handle_read(name, BlockLocation::Unreadable) {
                     tracing::warn!(
                         %error,
                         "stored messages cannot be read, and their receiver waits until they can, or come from another node: check the disk"
@@ -133,7 +139,7 @@ impl Blocks {
                 return None;
             }
         };
-        if self.handle_read(name, Place::Missing) {
+        if self.handle_read(name, BlockLocation::Missing) {
             tracing::error!(
                 error,
                 "stored messages are damaged, and are fetched from another node if one has them: check the disk"
@@ -152,12 +158,12 @@ impl LoadedRun {
     }
 
     /// Decodes the messages from their blocks. Returns their backlog entries, and the publishes that could not be read.
-    pub fn entries<T: Entry>(&self, clocks: Clocks) -> (Vec<T>, Publishes) {
+    pub fn entries<T: BacklogEntry>(&self, clocks: Clocks) -> (Vec<T>, Publishes) {
         let clocks = Clocks { wall_ms: clocks.wall_ms.saturating_sub(self.skipped_ms), ..clocks };
         // Decode without copying, because most messages in a shared block belong to other backlogs.
         let mut blocks: Vec<Option<(u64, Vec<Option<PortableMessageRef<'_>>>)>> =
             self.blocks.iter().map(|bytes| postcard::from_bytes(bytes.as_ref()?).ok()).collect();
-        let mut entry = |stub: &Stub| {
+        let mut entry = |stub: &MessageStub| {
             let at = self.run.blocks().iter().position(|block| block.name() == stub.block.name())?;
             let (sealed_ms, messages) = blocks.get_mut(at)?.as_mut()?;
             let age = Duration::from_millis(clocks.wall_ms.saturating_sub(*sealed_ms));

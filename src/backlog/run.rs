@@ -12,38 +12,38 @@ use crate::message::{BLOCK_MESSAGES_MAX, PublishId};
 /// The most blocks of message bodies that one run (stored group of messages) refers to. Loading the run reads them all.
 const BLOCKS_MAX: usize = 4;
 
-/// The delivery options of a message in one backlog, encoded by the backlog's [entry type](super::Entry).
-pub type How = SmallVec<[u8; 16]>;
+/// The delivery options of a message in one backlog, encoded by the backlog's [entry type](super::BacklogEntry).
+pub type EncodedDelivery = SmallVec<[u8; 16]>;
 
 /// A group of backlog messages without their bodies, which are in blocks. A run never changes, and a clone is cheap. A
 /// deserialized run has to be [linked](Run::link) to its blocks.
 #[derive(Clone, Debug)]
 pub struct Run {
-    head: Arc<Head>,
+    head: Arc<RunHead>,
     links: Arc<[BlockRef]>,
 }
 
 #[derive(Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-struct Head {
+struct RunHead {
     first: u64,
     last: u64,
     count: u32,
     /// The memory that the entries would take.
     bytes: u32,
-    times: Times,
+    times: RunTimes,
     is_doubtful: bool,
     /// The name and the size of each block.
     blocks: Vec<(u64, u32)>,
     hows: Vec<Vec<u8>>,
     origins: Vec<u64>,
-    /// The run's messages, as a sequence of encoded [`Span`]s.
+    /// The run's messages, as a sequence of encoded [`RunSpan`]s.
     #[serde(with = "serde_bytes")]
     spans: Vec<u8>,
 }
 
 /// The times of a run's messages, in milliseconds since 1970.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Times {
+pub struct RunTimes {
     /// When the oldest message was queued.
     pub oldest_ms: u64,
     /// When the newest message was queued.
@@ -54,7 +54,7 @@ pub struct Times {
 
 /// Messages that follow each other in the backlog, in their block, and among the publishes of their origin.
 #[derive(Clone, Copy, Debug, Serialize, Deserialize)]
-struct Span {
+struct RunSpan {
     /// The backlog number of the span's first message, minus that of the run's first message.
     offset: u64,
     count: u32,
@@ -67,23 +67,23 @@ struct Span {
 
 /// The metadata of a backlog message whose body is stored in a block.
 #[derive(Clone, Debug)]
-pub struct Stub {
+pub struct MessageStub {
     /// The message's sequence number in the backlog.
     pub number: u64,
     pub publish: Option<PublishId>,
     /// The message's delivery options, encoded by the backlog's entry type.
-    pub how: How,
+    pub how: EncodedDelivery,
     /// Whether the message still has to be checked against the receiver's subscriptions and access rules.
     pub is_doubtful: bool,
     /// The queueing and expiry times of the whole group (run) that the message is stored in.
-    pub times: Times,
+    pub times: RunTimes,
     pub(super) block: BlockRef,
     pub(super) index: u32,
     /// The message's size in memory, estimated as the average of the group (run) that it is stored in.
     pub(super) size: u32,
 }
 
-impl Stub {
+impl MessageStub {
     /// Returns the name of the block that holds the message's body.
     pub fn block_name(&self) -> u64 {
         self.block.name()
@@ -97,7 +97,7 @@ impl Run {
     }
 
     /// Groups the metadata of stored messages into runs. The stubs must be sorted by number.
-    pub(super) fn of(stubs: impl IntoIterator<Item = Stub>) -> Vec<Run> {
+    pub(super) fn of(stubs: impl IntoIterator<Item = MessageStub>) -> Vec<Run> {
         let (mut runs, mut builder) = (Vec::new(), Builder::default());
         for stub in stubs {
             if !builder.has_room(&stub) {
@@ -159,7 +159,7 @@ impl Run {
     }
 
     /// Returns when the run's messages were queued, and when they expire.
-    pub fn times(&self) -> Times {
+    pub fn times(&self) -> RunTimes {
         self.head.times
     }
 
@@ -196,19 +196,19 @@ impl Run {
     }
 
     /// Returns the metadata of each message in the run.
-    pub fn stubs(&self) -> Vec<Stub> {
+    pub fn stubs(&self) -> Vec<MessageStub> {
         let head = &*self.head;
-        let stub = |span: Span, at: u32| {
+        let stub = |span: RunSpan, at: u32| {
             let publish = |(origin, number): (u32, u64)| {
                 Some(PublishId {
                     origin: *head.origins.get(origin as usize)?,
                     number: number + u64::from(at),
                 })
             };
-            Some(Stub {
+            Some(MessageStub {
                 number: head.first + span.offset + u64::from(at),
                 publish: span.publish.and_then(publish),
-                how: How::from_slice(head.hows.get(span.how as usize)?),
+                how: EncodedDelivery::from_slice(head.hows.get(span.how as usize)?),
                 is_doubtful: head.is_doubtful,
                 times: head.times,
                 block: self.links.get(span.block as usize)?.clone(),
@@ -220,8 +220,8 @@ impl Run {
     }
 }
 
-impl Head {
-    fn spans(&self) -> impl Iterator<Item = Span> {
+impl RunHead {
+    fn spans(&self) -> impl Iterator<Item = RunSpan> {
         let mut rest = &self.spans[..];
         std::iter::from_fn(move || {
             let span;
@@ -232,7 +232,7 @@ impl Head {
 
     fn is_valid(&self) -> bool {
         let (max, mut next, mut count) = (BLOCK_MESSAGES_MAX as u32, 0, 0);
-        let is_valid = |span: Span| {
+        let is_valid = |span: RunSpan| {
             let fits = |(origin, number)| (origin as usize) < self.origins.len() && number < u64::MAX / 2;
             let is_valid = (1..=max).contains(&span.count)
                 && span.index < max
@@ -254,18 +254,18 @@ impl Head {
 
 #[derive(Default)]
 struct Builder {
-    head: Head,
+    head: RunHead,
     links: Vec<BlockRef>,
-    open: Option<Span>,
+    open: Option<RunSpan>,
 }
 
 impl Builder {
-    fn has_room(&self, stub: &Stub) -> bool {
+    fn has_room(&self, stub: &MessageStub) -> bool {
         let has_block = || self.links.iter().any(|block| block.name() == stub.block.name());
         (self.head.count as usize) < BLOCK_MESSAGES_MAX && (self.links.len() < BLOCKS_MAX || has_block())
     }
 
-    fn push(&mut self, stub: Stub) {
+    fn push(&mut self, stub: MessageStub) {
         let head = &mut self.head;
         if head.count == 0 {
             (head.first, head.times) = (stub.number, stub.times);
@@ -277,7 +277,7 @@ impl Builder {
         let origin = |publish: PublishId| {
             (index_in(&mut head.origins, |it| *it == publish.origin, || publish.origin), publish.number)
         };
-        let next = Span {
+        let next = RunSpan {
             offset: stub.number - head.first,
             count: 1,
             publish: stub.publish.map(origin),
@@ -291,7 +291,7 @@ impl Builder {
         }
     }
 
-    fn begin(&mut self, next: Option<Span>) {
+    fn begin(&mut self, next: Option<RunSpan>) {
         if let Some(span) = std::mem::replace(&mut self.open, next) {
             // Writing to memory what serde can express does not fail.
             self.head.spans = postcard::to_extend(&span, std::mem::take(&mut self.head.spans))
@@ -316,8 +316,8 @@ fn index_in<T>(all: &mut Vec<T>, is_it: impl Fn(&T) -> bool, new: impl FnOnce() 
     at as u32
 }
 
-impl Span {
-    fn goes_on_with(&self, next: &Span) -> bool {
+impl RunSpan {
+    fn goes_on_with(&self, next: &RunSpan) -> bool {
         let (count, publish) =
             (self.count, self.publish.map(|(origin, from)| (origin, from + u64::from(self.count))));
         (self.offset + u64::from(count), self.block, self.index + count, self.how, publish)
@@ -325,9 +325,9 @@ impl Span {
     }
 }
 
-impl Times {
-    fn with(self, other: Times) -> Times {
-        Times {
+impl RunTimes {
+    fn with(self, other: RunTimes) -> RunTimes {
+        RunTimes {
             oldest_ms: self.oldest_ms.min(other.oldest_ms),
             newest_ms: self.newest_ms.max(other.newest_ms),
             expired_ms: self.expired_ms.zip(other.expired_ms).map(|(one, other)| one.max(other)),
@@ -345,12 +345,12 @@ impl Eq for Run {}
 
 impl Serialize for Run {
     fn serialize<S: Serializer>(&self, to: S) -> Result<S::Ok, S::Error> {
-        Head::serialize(&self.head, to)
+        RunHead::serialize(&self.head, to)
     }
 }
 
 impl<'de> Deserialize<'de> for Run {
     fn deserialize<D: Deserializer<'de>>(from: D) -> Result<Run, D::Error> {
-        Ok(Run { head: Arc::new(Head::deserialize(from)?), links: Arc::new([]) })
+        Ok(Run { head: Arc::new(RunHead::deserialize(from)?), links: Arc::new([]) })
     }
 }

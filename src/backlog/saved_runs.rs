@@ -3,7 +3,7 @@
 
 use std::collections::BTreeMap;
 
-use super::{Backlog, Entry, Run};
+use super::{Backlog, BacklogEntry, Run};
 
 /// The runs (groups of messages) of a backlog as last saved, by first message number. Each keeps its blocks of message
 /// bodies alive until it is removed here.
@@ -47,12 +47,12 @@ impl SavedRuns {
     }
 
     /// Returns whether the runs of a backlog may differ from the stored ones.
-    pub fn is_behind<T: Entry>(&self, backlog: &Backlog<T>) -> bool {
+    pub fn is_behind<T: BacklogEntry>(&self, backlog: &Backlog<T>) -> bool {
         self.revision.map_or(backlog.has_runs() || !self.runs.is_empty(), |it| it != backlog.revision())
     }
 
     /// Compares a backlog with the stored runs. Returns the difference, and treats it as written.
-    pub fn update<T: Entry>(&mut self, backlog: &Backlog<T>) -> RunChanges {
+    pub fn update<T: BacklogEntry>(&mut self, backlog: &Backlog<T>) -> RunChanges {
         let steps = self.revision.replace(backlog.revision()).map(|it| backlog.revision().wrapping_sub(it));
         if steps == Some(0) {
             return RunChanges::default();
@@ -69,7 +69,7 @@ impl SavedRuns {
     }
 
     /// Returns the stored runs before the backlog's first one, and the backlog's runs after the last stored one.
-    fn compare_ends<T: Entry>(&self, backlog: &Backlog<T>) -> RunChanges {
+    fn compare_ends<T: BacklogEntry>(&self, backlog: &Backlog<T>) -> RunChanges {
         let (first, last) =
             (backlog.runs().next().map_or(u64::MAX, Run::first), self.runs.keys().next_back());
         let mut added: Vec<_> =
@@ -78,7 +78,7 @@ impl SavedRuns {
         RunChanges { removed: self.runs.range(..first).map(|(_, run)| run.clone()).collect(), added }
     }
 
-    fn compare_all<T: Entry>(&self, backlog: &Backlog<T>) -> RunChanges {
+    fn compare_all<T: BacklogEntry>(&self, backlog: &Backlog<T>) -> RunChanges {
         let mut changes = RunChanges::default();
         let mut saved = self.runs.values().peekable();
         for run in backlog.runs() {

@@ -6,8 +6,8 @@ use std::sync::Arc;
 use serde::Serialize;
 
 use super::packed::LOOSE_MAX;
-use super::run::Times;
-use super::{Backlog, BlockRef, Blocks, Entry, Run, Stub};
+use super::run::RunTimes;
+use super::{Backlog, BacklogEntry, BlockRef, Blocks, MessageStub, Run};
 use crate::machine::clock::Clocks;
 use crate::message::{BLOCK_MESSAGES_MAX, Message, PortableMessage};
 
@@ -32,7 +32,7 @@ impl<'a> SharedBlock<'a> {
     }
 
     /// Adds the bodies of a backlog's entries, unless these are worth a block of their own.
-    pub fn add<T: Entry>(&mut self, entries: &[T]) {
+    pub fn add<T: BacklogEntry>(&mut self, entries: &[T]) {
         let messages = || entries.iter().filter_map(T::sealable);
         if messages().map(|it| body_bytes(it)).sum::<usize>() * SHARED_PART >= shared_bytes(self.blocks) {
             return;
@@ -86,7 +86,7 @@ fn create_block(
     (!bodies.is_empty()).then(|| blocks.create(encode().into_boxed_slice().into(), is_shared))
 }
 
-impl<T: Entry> Backlog<T> {
+impl<T: BacklogEntry> Backlog<T> {
     /// Returns whether it is worth moving entries into a block: `run_bytes` are new, and in memory beyond `window`
     /// bytes.
     #[inline]
@@ -136,7 +136,12 @@ impl<T: Entry> Backlog<T> {
 
 /// Returns the metadata (stubs) that replaces these entries. Bodies that are in no suitable block yet go into a new
 /// block.
-fn stubs_of<'a, T: Entry>(entries: &'a [T], blocks: &Blocks, is_shared: bool, clocks: Clocks) -> Vec<Stub> {
+fn stubs_of<'a, T: BacklogEntry>(
+    entries: &'a [T],
+    blocks: &Blocks,
+    is_shared: bool,
+    clocks: Clocks,
+) -> Vec<MessageStub> {
     let messages = || entries.iter().filter_map(|entry| Some((entry, &**entry.sealable()?)));
     let mut used: BTreeMap<u64, usize> = BTreeMap::new();
     for (_, message) in messages() {
@@ -167,9 +172,18 @@ fn stubs_of<'a, T: Entry>(entries: &'a [T], blocks: &Blocks, is_shared: bool, cl
         let (publish, how, since) = entry.describe();
         let since_ms = clocks.to_past_wall_ms(since.unwrap_or(clocks.now));
         let expired_ms = message.expires_at.map(|at| clocks.to_wall_ms(at));
-        let times = Times { oldest_ms: since_ms, newest_ms: since_ms, expired_ms };
+        let times = RunTimes { oldest_ms: since_ms, newest_ms: since_ms, expired_ms };
         let size = u32::try_from(entry.size()).unwrap_or(u32::MAX);
-        Some(Stub { number: entry.number(), publish, how, is_doubtful: false, times, block, index, size })
+        Some(MessageStub {
+            number: entry.number(),
+            publish,
+            how,
+            is_doubtful: false,
+            times,
+            block,
+            index,
+            size,
+        })
     };
     messages().zip(places).filter_map(stub).collect()
 }

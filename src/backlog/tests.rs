@@ -12,7 +12,7 @@ use crate::topic::Topic;
 /// Returns blocks for runs of a few messages.
 fn blocks() -> Blocks {
     let blocks = Blocks::default();
-    blocks.set_budget(Budget { memory: 1 << 17, ..Budget::default() });
+    blocks.set_budget(BacklogBudget { memory: 1 << 17, ..BacklogBudget::default() });
     blocks
 }
 

@@ -7,14 +7,14 @@ use tokio::sync::{mpsc, watch};
 use tokio::task::JoinSet;
 
 use super::local::LocalSession;
-use super::{BridgeConfig, Node, OptionsByBridge, WAIT_MAX, run};
+use super::{BridgeConfig, BridgeContext, OptionsByBridge, WAIT_MAX, run};
 use crate::access::lane::Lane;
 use crate::broker::BRIDGE_CLIENTS;
 use crate::machine::spawn_in;
 
 /// The bridges of the cluster's configuration that run on this node. They end when this value is dropped.
 pub struct CommonBridges {
-    node: Node,
+    node: BridgeContext,
     running: BTreeMap<String, RunningBridge>,
 }
 
@@ -26,8 +26,8 @@ struct RunningBridge {
 }
 
 impl CommonBridges {
-    pub(super) fn new(node: &Node) -> CommonBridges {
-        let node = Node { name: owner(&node.cluster), is_common: true, ..node.clone() };
+    pub(super) fn new(node: &BridgeContext) -> CommonBridges {
+        let node = BridgeContext { name: owner(&node.cluster), is_common: true, ..node.clone() };
         CommonBridges { node, running: BTreeMap::new() }
     }
 
@@ -54,7 +54,7 @@ impl CommonBridges {
             if self.running.contains_key(&config.name) {
                 continue;
             }
-            match run::Bridge::new((*config).clone(), options, self.node.clone()) {
+            match run::BridgeTask::new((*config).clone(), options, self.node.clone()) {
                 Ok(bridge) => {
                     tracing::info!(bridge = config.name, "a bridge of the cluster runs on this node");
                     let ((_stopping, stopping), mut task) = (watch::channel(false), JoinSet::new());

@@ -15,7 +15,7 @@ use crate::topic::{Topic, TopicFilter, discouraged_character};
 
 /// The configuration of one bridge to another broker.
 #[derive(Clone, Debug, Deserialize)]
-#[serde(try_from = "Fields")]
+#[serde(try_from = "BridgeFields")]
 pub struct BridgeConfig {
     /// The name, unique on the node. It is a part of client identifiers and the label of the bridge's metrics.
     pub name: String,
@@ -83,7 +83,7 @@ pub struct RenamedTopic {
 /// A `[[bridge]]` table of the configuration file. The options are separate because embedding programs construct
 /// [`BridgeConfig`] with all its fields, so a new field there would break them.
 #[derive(Deserialize)]
-#[serde(try_from = "Fields")]
+#[serde(try_from = "BridgeFields")]
 pub(crate) struct BridgeTable {
     pub config: BridgeConfig,
     pub options: BridgeOptions,
@@ -117,7 +117,7 @@ pub struct BridgeTopic {
 
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
-struct Fields {
+struct BridgeFields {
     name: String,
     address: String,
     #[serde(default = "newest")]
@@ -246,10 +246,10 @@ impl BridgeOptions {
     }
 }
 
-impl TryFrom<Fields> for BridgeConfig {
+impl TryFrom<BridgeFields> for BridgeConfig {
     type Error = String;
 
-    fn try_from(fields: Fields) -> Result<BridgeConfig, String> {
+    fn try_from(fields: BridgeFields) -> Result<BridgeConfig, String> {
         match BridgeTable::try_from(fields)? {
             BridgeTable { config, options } if options == BridgeOptions::default() => Ok(config),
             _ => Err(
@@ -260,10 +260,10 @@ impl TryFrom<Fields> for BridgeConfig {
     }
 }
 
-impl TryFrom<Fields> for BridgeTable {
+impl TryFrom<BridgeFields> for BridgeTable {
     type Error = String;
 
-    fn try_from(fields: Fields) -> Result<BridgeTable, String> {
+    fn try_from(fields: BridgeFields) -> Result<BridgeTable, String> {
         let name_fits = |byte: u8| byte.is_ascii_alphanumeric() || b"-_.".contains(&byte);
         if fields.name.is_empty() || fields.name.len() > 64 || !fields.name.bytes().all(name_fits) {
             return Err(format!("name {:?} is not 1 to 64 letters, digits, -, _ and .", fields.name));

@@ -13,12 +13,15 @@
 use std::num::NonZeroU32;
 use std::time::{Duration, Instant};
 
-use super::gate::{Gate, GateOutcome, GateSubject};
+use super::gate::{GateOutcome, OutboundGate, PacketSummary};
 use super::relay::{BridgeRelay, RelayError};
-use super::retained::{CatchUp, Fate, IncomingRetained, Ledger, Lull, NONE, Near, RetainedOrigin, digest};
-use super::send_window::{AckVerdict, SendWindow};
-use super::subscriptions::{RequestPurpose, Subscriptions};
-use super::suspects::{Cause, Suspects};
+use super::retained::{
+    IncomingOutcome, IncomingRetained, LocalRetained, NONE, RemoteBacklog, RetainedCatchUp, RetainedLedger,
+    RetainedOrigin, digest,
+};
+use super::send_window::{AckVerdict, BridgeSendWindow};
+use super::subscriptions::{RemoteSubscriptions, RequestPurpose};
+use super::suspects::{DisconnectCause, SuspectedPackets};
 use super::topics::BridgedTopics;
 use crate::codec::packet::{Packet, Properties, Publish, QoS, ReasonCode};
 use crate::topic::Topic;
@@ -27,13 +30,13 @@ use crate::topic::Topic;
 const TICK: Duration = Duration::from_millis(50);
 
 /// The state of a bridge that outlasts its connections.
-pub struct Lasting {
+pub struct CrossConnectionState {
     /// The subscriptions at the other broker.
-    pub subscriptions: Subscriptions,
+    pub subscriptions: RemoteSubscriptions,
     /// The digests of the retained messages that the bridge last saw on each side.
-    pub ledger: Ledger,
+    pub ledger: RetainedLedger,
     /// The packets that are suspected of making the other broker close the connection.
-    pub suspects: Suspects,
+    pub suspects: SuspectedPackets,
 }
 
 /// The protocol state of a bridge for one pair of connections: to this node and to the other broker.
@@ -41,12 +44,12 @@ pub struct BridgeExchange {
     /// Translates packets between the two sides, and counts the messages.
     pub relay: BridgeRelay,
     /// The QoS 1 and 2 messages that the other broker has not yet accepted or finally refused.
-    pub outward: SendWindow,
+    pub outward: BridgeSendWindow,
     /// The QoS 1 and 2 messages that this node has not yet accepted or finally refused.
-    pub inward: SendWindow,
+    pub inward: BridgeSendWindow,
     /// The last stage before the other broker. It holds the bytes to write to that connection.
-    pub gate: Gate,
-    catch_up: CatchUp,
+    pub gate: OutboundGate,
+    catch_up: RetainedCatchUp,
     /// The outward and inward topics of this lane (the urgent or the ordinary connection of the bridge). A message on a
     /// topic of the other lane was queued before the setting `urgent` changed. Such a message loses its retain flag,
     /// because the other lane carries the newer values.
@@ -69,9 +72,9 @@ impl BridgeExchange {
     /// Creates the exchange of new connections. `backlog` is the number of messages in the bridge's session.
     pub fn new(
         relay: BridgeRelay,
-        (outward, inward): (SendWindow, SendWindow),
-        gate: Gate,
-        catch_up: CatchUp,
+        (outward, inward): (BridgeSendWindow, BridgeSendWindow),
+        gate: OutboundGate,
+        catch_up: RetainedCatchUp,
         own: (BridgedTopics, BridgedTopics),
         identifier: Option<NonZeroU32>,
         backlog: usize,
@@ -96,8 +99,8 @@ impl BridgeExchange {
     pub fn handle_local(
         &mut self,
         frame: &[u8],
-        bridge_state: &mut Lasting,
-        near: &impl Near,
+        bridge_state: &mut CrossConnectionState,
+        near: &impl LocalRetained,
         now: Instant,
     ) -> Result<(), RelayError> {
         let mut packet = self.relay.decode_local(frame)?;
@@ -135,8 +138,8 @@ impl BridgeExchange {
     pub fn handle_remote(
         &mut self,
         frame: &[u8],
-        bridge_state: &mut Lasting,
-        near: &impl Near,
+        bridge_state: &mut CrossConnectionState,
+        near: &impl LocalRetained,
         now: Instant,
     ) -> Result<(), RelayError> {
         let mut packet = self.relay.decode_remote(frame)?;
@@ -179,9 +182,9 @@ impl BridgeExchange {
     /// makes the other broker disconnect.
     pub fn handle_break(
         &mut self,
-        cause: Cause,
-        bridge_state: &mut Lasting,
-        near: &impl Near,
+        cause: DisconnectCause,
+        bridge_state: &mut CrossConnectionState,
+        near: &impl LocalRetained,
         now: Instant,
     ) -> bool {
         self.catch_up.handle_break(&mut bridge_state.ledger, near);
@@ -189,7 +192,12 @@ impl BridgeExchange {
     }
 
     /// Does the work that is due. Returns when to call it again if no input comes.
-    pub fn poll(&mut self, bridge_state: &mut Lasting, near: &impl Near, now: Instant) -> Option<Instant> {
+    pub fn poll(
+        &mut self,
+        bridge_state: &mut CrossConnectionState,
+        near: &impl LocalRetained,
+        now: Instant,
+    ) -> Option<Instant> {
         // Acknowledgements go out first. The PINGREQ that tests whether the other broker has a backlog must follow
         // them.
         self.forward(&mut bridge_state.ledger, now);
@@ -216,7 +224,7 @@ impl BridgeExchange {
     }
 
     /// Moves the relay's output through both send windows. Returns when the next pause after a refusal ends.
-    fn forward(&mut self, ledger: &mut Ledger, now: Instant) -> Option<Instant> {
+    fn forward(&mut self, ledger: &mut RetainedLedger, now: Instant) -> Option<Instant> {
         self.inward.handle_output(&std::mem::take(&mut self.relay.to_local), now);
         self.outward.handle_output(&std::mem::take(&mut self.relay.to_remote), now);
         let paused_until = self.inward.poll(now).into_iter().chain(self.outward.poll(now)).min();
@@ -228,8 +236,13 @@ impl BridgeExchange {
         paused_until
     }
 
-    fn poll_catch_up(&mut self, bridge_state: &mut Lasting, near: &impl Near, now: Instant) -> bool {
-        let Lasting { subscriptions, ledger, .. } = bridge_state;
+    fn poll_catch_up(
+        &mut self,
+        bridge_state: &mut CrossConnectionState,
+        near: &impl LocalRetained,
+        now: Instant,
+    ) -> bool {
+        let CrossConnectionState { subscriptions, ledger, .. } = bridge_state;
         let is_quiet = subscriptions.is_answered() && self.catch_up.is_quiet(now);
         if is_quiet && !self.has_asked {
             self.gate.ping();
@@ -237,7 +250,8 @@ impl BridgeExchange {
         }
         let has_ended = is_quiet && self.gate.is_ping_answered();
         self.has_asked = is_quiet && !has_ended;
-        let lull = has_ended.then_some(if self.is_drained { Lull::Drained } else { Lull::Busy });
+        let lull =
+            has_ended.then_some(if self.is_drained { RemoteBacklog::Drained } else { RemoteBacklog::Busy });
         self.catch_up.poll_inward(ledger, subscriptions, near, lull, now);
         for name in std::mem::take(&mut self.catch_up.cleared) {
             let clear = Publish {
@@ -262,8 +276,8 @@ impl BridgeExchange {
     fn handle_publish(
         &mut self,
         publish: &Publish<'_>,
-        bridge_state: &mut Lasting,
-        near: &impl Near,
+        bridge_state: &mut CrossConnectionState,
+        near: &impl LocalRetained,
         now: Instant,
     ) -> Result<(), RelayError> {
         let source = match self.identifier {
@@ -297,18 +311,18 @@ impl BridgeExchange {
         }
         if let Some(message) = message {
             let fate = match after.loops + after.unchanged > before.loops + before.unchanged {
-                true => Fate::Known,
+                true => IncomingOutcome::Known,
                 false if after.unmatched + after.too_large > before.unmatched + before.too_large => {
-                    Fate::Unfit
+                    IncomingOutcome::Unfit
                 }
-                false => Fate::Passed,
+                false => IncomingOutcome::Passed,
             };
             self.catch_up.handle_incoming(&mut bridge_state.ledger, message, fate, near, now);
         }
         Ok(())
     }
 
-    fn handle_events(&mut self, bridge_state: &mut Lasting, now: Instant) {
+    fn handle_events(&mut self, bridge_state: &mut CrossConnectionState, now: Instant) {
         for (subject, outcome) in std::mem::take(&mut self.gate.events) {
             match subject.qos {
                 Some(qos) => self.handle_message_outcome(&subject, qos, outcome, &mut bridge_state.ledger),
@@ -319,12 +333,12 @@ impl BridgeExchange {
 
     fn handle_message_outcome(
         &mut self,
-        subject: &GateSubject,
+        subject: &PacketSummary,
         qos: QoS,
         outcome: GateOutcome,
-        ledger: &mut Ledger,
+        ledger: &mut RetainedLedger,
     ) {
-        let GateSubject { name: topic, bytes, .. } = subject;
+        let PacketSummary { name: topic, bytes, .. } = subject;
         match outcome {
             GateOutcome::Answered(_) => {}
             GateOutcome::Held => {
@@ -353,9 +367,9 @@ impl BridgeExchange {
 
     fn handle_request_outcome(
         &mut self,
-        subject: &GateSubject,
+        subject: &PacketSummary,
         outcome: GateOutcome,
-        subscriptions: &mut Subscriptions,
+        subscriptions: &mut RemoteSubscriptions,
         now: Instant,
     ) {
         let (filter, Some(packet_id)) = (&subject.name, subject.packet_id) else { return };

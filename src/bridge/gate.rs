@@ -11,8 +11,8 @@ use std::collections::VecDeque;
 use std::hash::{DefaultHasher, Hash, Hasher};
 use std::time::{Duration, Instant};
 
-use super::retained::{Digest, digest};
-use super::suspects::{Break, FAILING_ALIKE_MAX, RetryPlan, Suspects};
+use super::retained::{PayloadDigest, digest};
+use super::suspects::{FAILING_ALIKE_MAX, RetryPlan, StateAtDisconnect, SuspectedPackets};
 use crate::codec;
 use crate::codec::packet::{Packet, PacketId, ProtocolVersion, QoS, ReasonCode};
 
@@ -30,28 +30,28 @@ const ANSWER_MAX: Duration = Duration::from_secs(10);
 
 /// The last stage of the packets for the other broker. It tracks which packets are unanswered, and sends a packet alone
 /// if that packet may cause disconnects.
-pub struct Gate {
+pub struct OutboundGate {
     version: ProtocolVersion,
     window: GateWindow,
-    waiting: VecDeque<Item>,
+    waiting: VecDeque<GatePacket>,
     waiting_bytes: usize,
     /// Packets on which the other broker has repeatedly disconnected. They are postponed while other messages show
     /// whether that broker accepts any message at all.
-    held: Vec<Item>,
+    held: Vec<GatePacket>,
     /// The sent packets that await an answer, each with the number of PINGREQs that were sent before it.
-    unanswered: VecDeque<(GateSubject, u64)>,
+    unanswered: VecDeque<(PacketSummary, u64)>,
     pings_sent: u64,
     pings_answered: u64,
     /// Whether a retained QoS 0 message was sent since the last PINGREQ. Only a PINGRESP can confirm its arrival.
     needs_ping: bool,
-    trial: Option<Trial>,
+    trial: Option<SuspectTestStep>,
     answered_at: Instant,
     /// Bytes for the other broker.
     pub to_remote: Vec<u8>,
     /// Messages wait while `to_remote` has this many bytes, so that pings and acknowledgements can overtake them.
     pub room: usize,
     /// The outcomes of packets, until the caller takes them.
-    pub events: Vec<(GateSubject, GateOutcome)>,
+    pub events: Vec<(PacketSummary, GateOutcome)>,
 }
 
 /// The in-flight limits of the bridge's local session. At either limit, the session gives the bridge no more messages.
@@ -65,7 +65,7 @@ pub struct GateWindow {
 
 /// A summary of a PUBLISH, SUBSCRIBE or UNSUBSCRIBE for the other broker, by which its outcome is tracked.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct GateSubject {
+pub struct PacketSummary {
     /// A hash that identifies the packet when it is sent again on a later connection.
     pub key: u64,
     /// The topic of a message, or the filter of a request.
@@ -74,7 +74,7 @@ pub struct GateSubject {
     pub qos: Option<QoS>,
     pub packet_id: Option<PacketId>,
     /// The digest of the payload, if the packet is a message with the retain flag.
-    pub retained: Option<Digest>,
+    pub retained: Option<PayloadDigest>,
     /// Whether the retain flag was removed.
     pub is_stripped: bool,
     /// Whether the packet was postponed, so that later messages may have overtaken it.
@@ -94,14 +94,14 @@ pub enum GateOutcome {
     SetAside,
 }
 
-struct Item {
+struct GatePacket {
     frame: Vec<u8>,
-    subject: GateSubject,
+    subject: PacketSummary,
 }
 
 /// The steps of sending a packet alone, to test whether it makes the other broker disconnect.
 #[derive(Clone, Copy)]
-enum Trial {
+enum SuspectTestStep {
     /// Waits until all earlier packets are answered.
     Quiet,
     /// Checks that the connection is stable without the suspected packet: sends `pings` more PINGREQs, and waits for
@@ -111,10 +111,10 @@ enum Trial {
     Sent { key: u64, at: Instant },
 }
 
-impl Gate {
+impl OutboundGate {
     /// Creates the gate of a new connection.
-    pub fn new(version: ProtocolVersion, window: GateWindow, now: Instant) -> Gate {
-        Gate {
+    pub fn new(version: ProtocolVersion, window: GateWindow, now: Instant) -> OutboundGate {
+        OutboundGate {
             version,
             window,
             waiting: VecDeque::new(),
@@ -133,16 +133,16 @@ impl Gate {
     }
 
     /// Queues whole encoded packets for the other broker. Calls `note` for each PUBLISH, SUBSCRIBE and UNSUBSCRIBE.
-    pub fn handle_output(&mut self, mut frames: &[u8], mut note: impl FnMut(&GateSubject)) {
+    pub fn handle_output(&mut self, mut frames: &[u8], mut note: impl FnMut(&PacketSummary)) {
         while let Ok(Some(len)) = codec::frame_len(frames, u32::MAX)
             && let Some((frame, rest)) = frames.split_at_checked(len)
         {
             frames = rest;
-            match codec::decode(frame, self.version).ok().and_then(|packet| GateSubject::of(&packet, len)) {
+            match codec::decode(frame, self.version).ok().and_then(|packet| PacketSummary::of(&packet, len)) {
                 Some(subject) => {
                     note(&subject);
                     self.waiting_bytes += len;
-                    self.waiting.push_back(Item { frame: frame.to_vec(), subject });
+                    self.waiting.push_back(GatePacket { frame: frame.to_vec(), subject });
                 }
                 None => self.to_remote.extend_from_slice(frame),
             }
@@ -150,7 +150,7 @@ impl Gate {
     }
 
     /// Handles a packet of the other broker.
-    pub fn handle_remote(&mut self, packet: &Packet<'_>, suspects: &mut Suspects, now: Instant) {
+    pub fn handle_remote(&mut self, packet: &Packet<'_>, suspects: &mut SuspectedPackets, now: Instant) {
         let (packet_id, is_message, reason) = match packet {
             Packet::PubAck(ack) | Packet::PubRec(ack) => (ack.packet_id, true, ack.reason),
             Packet::SubAck(answer) | Packet::UnsubAck(answer) => {
@@ -159,7 +159,7 @@ impl Gate {
             Packet::PingResp => return self.handle_pingresp(suspects, now),
             _ => return,
         };
-        let is_meant = |(sent, _): &(GateSubject, u64)| {
+        let is_meant = |(sent, _): &(PacketSummary, u64)| {
             sent.packet_id == Some(packet_id) && sent.qos.is_some() == is_message
         };
         if let Some((subject, _)) =
@@ -177,7 +177,7 @@ impl Gate {
     }
 
     /// Sends the packets that may go now.
-    pub fn poll(&mut self, suspects: &mut Suspects, now: Instant) {
+    pub fn poll(&mut self, suspects: &mut SuspectedPackets, now: Instant) {
         if self.trial.is_none() {
             let due = self.held.extract_if(.., |item| suspects.plan(&item.subject, now) != RetryPlan::Hold);
             for item in due.collect::<Vec<_>>().into_iter().rev() {
@@ -214,22 +214,26 @@ impl Gate {
     }
 
     /// Returns which packets were unanswered or under test. Call this when the connection has ended.
-    pub fn at_break(&self, now: Instant) -> Break<'_> {
+    pub fn at_break(&self, now: Instant) -> StateAtDisconnect<'_> {
         match (self.trial, self.waiting.front(), self.unanswered.front()) {
-            (Some(Trial::LineTest { .. }), Some(item), _) => Break::InLineTest(&item.subject),
-            (Some(Trial::Sent { key, at }), _, Some((subject, _))) if subject.key == key => {
-                Break::InTrial(subject, now.saturating_duration_since(at))
+            (Some(SuspectTestStep::LineTest { .. }), Some(item), _) => {
+                StateAtDisconnect::InLineTest(&item.subject)
             }
-            _ => Break::Unanswered(self.unanswered.iter().map(|(subject, _)| subject.key).collect()),
+            (Some(SuspectTestStep::Sent { key, at }), _, Some((subject, _))) if subject.key == key => {
+                StateAtDisconnect::InTrial(subject, now.saturating_duration_since(at))
+            }
+            _ => StateAtDisconnect::Unanswered(
+                self.unanswered.iter().map(|(subject, _)| subject.key).collect(),
+            ),
         }
     }
 
     /// Sends, postpones or drops the next waiting packet, or advances its test. Returns whether to call again at once.
-    fn advance(&mut self, suspects: &mut Suspects, now: Instant) -> bool {
+    fn advance(&mut self, suspects: &mut SuspectedPackets, now: Instant) -> bool {
         if self.trial.is_some() && self.is_ping_answered() && now >= self.answered_at + ANSWER_MAX {
             self.unanswered.drain(..).for_each(|(subject, _)| suspects.forget(subject.key));
         }
-        if let Some(Trial::Sent { .. }) = self.trial {
+        if let Some(SuspectTestStep::Sent { .. }) = self.trial {
             if !self.unanswered.is_empty() {
                 return false;
             }
@@ -241,25 +245,30 @@ impl Gate {
         let is_quiet = self.unanswered.is_empty() && self.is_ping_answered();
         match (plan, self.trial) {
             (RetryPlan::Alone { .. }, None) => {
-                self.trial = Some(Trial::Quiet);
+                self.trial = Some(SuspectTestStep::Quiet);
                 self.ping();
                 return false;
             }
-            (RetryPlan::Alone { .. }, Some(Trial::LineTest { pings, until })) if pings > 0 => {
+            (RetryPlan::Alone { .. }, Some(SuspectTestStep::LineTest { pings, until })) if pings > 0 => {
                 let count = pings.min(PINGS_MAX.saturating_sub(self.pings_sent - self.pings_answered));
                 (0..count).for_each(|_| self.ping());
-                self.trial = Some(Trial::LineTest { pings: pings - count, until });
+                self.trial = Some(SuspectTestStep::LineTest { pings: pings - count, until });
                 return false;
             }
             (RetryPlan::Alone { .. }, _) if !is_quiet => return false,
-            (RetryPlan::Alone { line_test: Some(time) }, Some(Trial::Quiet)) => {
+            (RetryPlan::Alone { line_test: Some(time) }, Some(SuspectTestStep::Quiet)) => {
                 // A PINGREQ has two bytes, so the test sends twice as many bytes as the suspected packet has.
-                self.trial = Some(Trial::LineTest { pings: next.frame.len() as u64, until: now + time });
+                self.trial =
+                    Some(SuspectTestStep::LineTest { pings: next.frame.len() as u64, until: now + time });
                 return true;
             }
-            (RetryPlan::Alone { .. }, Some(Trial::LineTest { until, .. })) if now < until => return false,
+            (RetryPlan::Alone { .. }, Some(SuspectTestStep::LineTest { until, .. })) if now < until => {
+                return false;
+            }
             // The test ends with a ping, because a broken connection may only fail when it is written to.
-            (RetryPlan::Alone { .. }, Some(Trial::LineTest { until, .. })) if self.answered_at < until => {
+            (RetryPlan::Alone { .. }, Some(SuspectTestStep::LineTest { until, .. }))
+                if self.answered_at < until =>
+            {
                 self.ping();
                 return false;
             }
@@ -270,7 +279,7 @@ impl Gate {
         match plan {
             RetryPlan::Pass => self.send(item, suspects, now),
             RetryPlan::Alone { .. } => {
-                self.trial = Some(Trial::Sent { key: item.subject.key, at: now });
+                self.trial = Some(SuspectTestStep::Sent { key: item.subject.key, at: now });
                 self.send(item, suspects, now);
                 self.ping();
             }
@@ -280,7 +289,12 @@ impl Gate {
         true
     }
 
-    fn send(&mut self, Item { mut frame, mut subject }: Item, suspects: &Suspects, now: Instant) {
+    fn send(
+        &mut self,
+        GatePacket { mut frame, mut subject }: GatePacket,
+        suspects: &SuspectedPackets,
+        now: Instant,
+    ) {
         if suspects.strips_retain(&subject, now) {
             frame[0] &= !RETAIN;
             subject.is_stripped = true;
@@ -293,12 +307,12 @@ impl Gate {
         }
     }
 
-    fn hold(&mut self, mut item: Item, suspects: &mut Suspects) {
+    fn hold(&mut self, mut item: GatePacket, suspects: &mut SuspectedPackets) {
         item.subject.was_held = true;
         self.events.push((item.subject.clone(), GateOutcome::Held));
         self.held.push(item);
-        let is_qos_0 = |item: &Item| item.subject.qos == Some(QoS::AtMostOnce);
-        let is_in_window = |item: &Item| item.subject.qos > Some(QoS::AtMostOnce);
+        let is_qos_0 = |item: &GatePacket| item.subject.qos == Some(QoS::AtMostOnce);
+        let is_in_window = |item: &GatePacket| item.subject.qos > Some(QoS::AtMostOnce);
         let in_window = || self.held.iter().filter(|item| is_in_window(item));
         let (count, bytes) = (in_window().count(), in_window().map(|item| item.frame.len()).sum::<usize>());
         let is_full = count >= self.window.messages || bytes >= self.window.bytes / 2;
@@ -313,13 +327,13 @@ impl Gate {
         }
     }
 
-    fn set_aside(&mut self, item: Item, suspects: &mut Suspects) {
+    fn set_aside(&mut self, item: GatePacket, suspects: &mut SuspectedPackets) {
         suspects.forget(item.subject.key);
         self.events.push((item.subject, GateOutcome::SetAside));
     }
 
     /// A broker handles packets in order, so PINGRESP confirms the messages with QoS 0 before its PINGREQ.
-    fn handle_pingresp(&mut self, suspects: &mut Suspects, now: Instant) {
+    fn handle_pingresp(&mut self, suspects: &mut SuspectedPackets, now: Instant) {
         self.pings_answered = self.pings_sent.min(self.pings_answered + 1);
         self.answered_at = now;
         let (confirmed, rest): (VecDeque<_>, _) = std::mem::take(&mut self.unanswered)
@@ -331,16 +345,22 @@ impl Gate {
         }
     }
 
-    fn answer(&mut self, subject: GateSubject, reason: ReasonCode, suspects: &mut Suspects, now: Instant) {
+    fn answer(
+        &mut self,
+        subject: PacketSummary,
+        reason: ReasonCode,
+        suspects: &mut SuspectedPackets,
+        now: Instant,
+    ) {
         self.answered_at = now;
         suspects.handle_answer(&subject, !reason.is_error(), now);
         self.events.push((subject, GateOutcome::Answered(reason)));
     }
 }
 
-impl GateSubject {
+impl PacketSummary {
     /// Summarises a PUBLISH, SUBSCRIBE or UNSUBSCRIBE of length `bytes`. Returns `None` for other packets.
-    fn of(packet: &Packet<'_>, bytes: usize) -> Option<GateSubject> {
+    fn of(packet: &Packet<'_>, bytes: usize) -> Option<PacketSummary> {
         let mut hasher = DefaultHasher::new();
         std::mem::discriminant(packet).hash(&mut hasher);
         let (name, qos, packet_id, retained) = match packet {
@@ -355,7 +375,16 @@ impl GateSubject {
         };
         name.hash(&mut hasher);
         let (key, name) = (hasher.finish(), name.to_owned());
-        Some(GateSubject { key, name, qos, packet_id, retained, is_stripped: false, was_held: false, bytes })
+        Some(PacketSummary {
+            key,
+            name,
+            qos,
+            packet_id,
+            retained,
+            is_stripped: false,
+            was_held: false,
+            bytes,
+        })
     }
 }
 

@@ -4,7 +4,7 @@ use std::num::NonZeroU16;
 use std::time::Duration;
 
 use super::relay::RemoteBroker;
-use super::subscriptions::Options;
+use super::subscriptions::BridgeSubscribeOptions;
 use crate::broker::BRIDGE_MARK;
 use crate::codec;
 use crate::codec::packet::{
@@ -20,7 +20,7 @@ const RECEIVE_MAXIMUM: NonZeroU16 = NonZeroU16::new(100).unwrap();
 const EXACTLY_ONCE_MAX: NonZeroU16 = NonZeroU16::new(20).unwrap();
 
 /// The limits and features of the other broker, from its CONNACK.
-pub struct Accepted {
+pub struct ConnAckLimits {
     /// The limits and features that decide how messages are forwarded to the other broker.
     pub peer: RemoteBroker,
     /// Most unacknowledged messages at a time.
@@ -33,19 +33,19 @@ pub struct Accepted {
     pub keep_alive: Duration,
 }
 
-impl Accepted {
+impl ConnAckLimits {
     /// Reads the limits from a CONNACK. `max_inflight` is the limit of this node.
     pub fn of(
         connack: &ConnAck<'_>,
         version: ProtocolVersion,
         keep_alive: Duration,
         max_inflight: NonZeroU16,
-    ) -> Accepted {
+    ) -> ConnAckLimits {
         let said = &connack.properties;
         let cluster = mark(connack).filter(|name| !name.is_empty());
         let server_keep_alive = said.server_keep_alive_secs.map(|secs| Duration::from_secs(secs.into()));
         let receive_maximum = said.receive_maximum.unwrap_or(RECEIVE_MAXIMUM);
-        Accepted {
+        ConnAckLimits {
             peer: RemoteBroker {
                 version,
                 max_packet_size: said.maximum_packet_size.map_or(u32::MAX, |size| size.get()),
@@ -91,8 +91,8 @@ pub fn goodbye(version: ProtocolVersion) -> Vec<u8> {
 }
 
 /// Returns a SUBSCRIBE for one filter. Messages keep their retain flag.
-pub fn subscribe(packet_id: PacketId, filter: &str, qos: QoS, options: Options) -> Vec<u8> {
-    let Options { version, maximum_qos, retain_handling, identifier } = options;
+pub fn subscribe(packet_id: PacketId, filter: &str, qos: QoS, options: BridgeSubscribeOptions) -> Vec<u8> {
+    let BridgeSubscribeOptions { version, maximum_qos, retain_handling, identifier } = options;
     let options = SubscriptionOptions {
         qos: qos.min(maximum_qos),
         no_local: true,
@@ -115,7 +115,8 @@ mod tests {
             reason: ReasonCode::Success,
             properties: PropertySet::EMPTY.into(),
         };
-        let accepted = Accepted::of(&connack, ProtocolVersion::V311, Duration::from_secs(9), NonZeroU16::MAX);
+        let accepted =
+            ConnAckLimits::of(&connack, ProtocolVersion::V311, Duration::from_secs(9), NonZeroU16::MAX);
         assert_eq!(
             (accepted.receive_maximum, accepted.peer.maximum_qos),
             (RECEIVE_MAXIMUM, QoS::ExactlyOnce)

@@ -8,9 +8,9 @@ use std::time::Duration;
 
 use super::greeting::subscribe;
 use super::relay::LOCAL_VERSION;
-use super::retained::{Digest, NONE, Near, digest};
+use super::retained::{LocalRetained, NONE, PayloadDigest, digest};
 use super::state_topic;
-use super::subscriptions::Options;
+use super::subscriptions::BridgeSubscribeOptions;
 use crate::access::lane::Lane;
 use crate::broker::{BRIDGE_CLIENTS, Broker, Capabilities, KEEP_ORDER, Kick};
 use crate::codec;
@@ -196,13 +196,18 @@ impl LocalSession {
         }
     }
 
-    /// Queues a SUBSCRIBE for each outgoing filter. Only `$SYS/` filters request retained messages: `CatchUp` sends the
+    /// Queues a SUBSCRIBE for each outgoing filter. Only `$SYS/` filters request retained messages: `RetainedCatchUp` sends the
     /// other retained messages if they have changed.
     pub fn subscribe(&self, stream: &mut PacketStream, maximum_qos: QoS) {
         for (filter, qos) in &self.filters {
             let retain_handling =
                 if is_system(filter) { RetainHandling::Send } else { RetainHandling::DoNotSend };
-            let options = Options { version: LOCAL_VERSION, maximum_qos, retain_handling, identifier: None };
+            let options = BridgeSubscribeOptions {
+                version: LOCAL_VERSION,
+                maximum_qos,
+                retain_handling,
+                identifier: None,
+            };
             stream.output.extend_from_slice(&subscribe(PacketId::MAX, filter, *qos, options));
         }
     }
@@ -254,8 +259,8 @@ impl LocalSession {
     }
 }
 
-impl Near for LocalSession {
-    fn value(&self, topic: Topic<'_>) -> Digest {
+impl LocalRetained for LocalSession {
+    fn value(&self, topic: Topic<'_>) -> PayloadDigest {
         self.broker.retained.with_payload(topic, clock::now(), digest).unwrap_or(NONE)
     }
 

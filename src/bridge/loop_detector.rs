@@ -37,32 +37,32 @@ const REST_MAX: Duration = Duration::from_secs(3600);
 #[derive(Debug)]
 pub struct LoopDetector {
     /// The counters, by a hash of topic and payload.
-    counted: HashMap<u64, Counted>,
-    trial: Option<Trial>,
+    counted: HashMap<u64, RepeatCount>,
+    trial: Option<LoopTest>,
     /// No loop test begins before this time.
     next_trial: Option<Instant>,
     rest: Duration,
 }
 
 #[derive(Debug)]
-struct Counted {
+struct RepeatCount {
     first: Instant,
     times: u32,
 }
 
 #[derive(Debug)]
-struct Trial {
+struct LoopTest {
     message: u64,
     hold: Duration,
     /// The end of the phase.
     until: Instant,
-    phase: Phase,
+    phase: LoopTestPhase,
     /// How often the suspected message has come back right after the held messages were released.
     returns: u32,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Phase {
+enum LoopTestPhase {
     /// Messages are held back. The number counts the arrivals of the suspected message in this phase.
     Holding(u32),
     /// The held messages were released, with this many duplicates of the suspected one. In a loop, it comes back now.
@@ -95,7 +95,7 @@ impl LoopDetector {
     pub fn held_until(&mut self, now: Instant) -> Option<Instant> {
         self.handle_time(now);
         let trial = self.trial.as_ref()?;
-        matches!(trial.phase, Phase::Holding(_)).then_some(trial.until)
+        matches!(trial.phase, LoopTestPhase::Holding(_)).then_some(trial.until)
     }
 
     /// Abandons the current loop test, so that messages are no longer held back, and pauses before the next test.
@@ -109,7 +109,7 @@ impl LoopDetector {
         if self.counted.len() >= COUNTED_MAX && !self.counted.contains_key(&message) {
             self.counted.clear();
         }
-        let counted = self.counted.entry(message).or_insert(Counted { first: now, times: 0 });
+        let counted = self.counted.entry(message).or_insert(RepeatCount { first: now, times: 0 });
         counted.times += 1;
         if counted.times < SUSPICIOUS {
             return;
@@ -118,36 +118,37 @@ impl LoopDetector {
         let hold = (now.saturating_duration_since(counted.first) / SUSPICIOUS * PERIODS).max(hold_min);
         self.counted.remove(&message);
         if hold <= HOLD_MAX && self.next_trial.is_none_or(|at| at <= now) {
-            let phase = Phase::Holding(1);
-            self.trial = Some(Trial { message, hold, until: now + hold, phase, returns: 0 });
+            let phase = LoopTestPhase::Holding(1);
+            self.trial = Some(LoopTest { message, hold, until: now + hold, phase, returns: 0 });
         }
     }
 
     fn handle_suspect(&mut self, now: Instant) -> bool {
         let Some(trial) = &mut self.trial else { return true };
         match trial.phase {
-            Phase::Holding(copies) if copies > COPIES_MAX => {
+            LoopTestPhase::Holding(copies) if copies > COPIES_MAX => {
                 self.release(now);
                 true
             }
-            Phase::Holding(copies) => {
-                trial.phase = Phase::Holding(copies + 1);
+            LoopTestPhase::Holding(copies) => {
+                trial.phase = LoopTestPhase::Holding(copies + 1);
                 true
             }
-            Phase::Waiting(copies) => {
+            LoopTestPhase::Waiting(copies) => {
                 debug_assert!(trial.returns < TRIALS, "a proved loop is not tested again");
                 trial.returns += 1;
                 trial.until = now + trial.hold;
                 let is_proved = trial.returns == TRIALS;
-                trial.phase = if is_proved { Phase::Removing(copies - 1) } else { Phase::Holding(1) };
+                trial.phase =
+                    if is_proved { LoopTestPhase::Removing(copies - 1) } else { LoopTestPhase::Holding(1) };
                 !is_proved
             }
-            Phase::Removing(0) => {
+            LoopTestPhase::Removing(0) => {
                 self.trial = None;
                 true
             }
-            Phase::Removing(copies) => {
-                trial.phase = Phase::Removing(copies - 1);
+            LoopTestPhase::Removing(copies) => {
+                trial.phase = LoopTestPhase::Removing(copies - 1);
                 false
             }
         }
@@ -156,11 +157,11 @@ impl LoopDetector {
     fn handle_time(&mut self, now: Instant) {
         let Some(trial) = self.trial.as_mut().filter(|trial| trial.until <= now) else { return };
         match trial.phase {
-            Phase::Holding(copies) => {
-                (trial.phase, trial.until) = (Phase::Waiting(copies), now + trial.hold);
+            LoopTestPhase::Holding(copies) => {
+                (trial.phase, trial.until) = (LoopTestPhase::Waiting(copies), now + trial.hold);
             }
-            Phase::Waiting(_) => self.release(now),
-            Phase::Removing(_) => self.trial = None,
+            LoopTestPhase::Waiting(_) => self.release(now),
+            LoopTestPhase::Removing(_) => self.trial = None,
         }
     }
 

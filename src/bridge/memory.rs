@@ -9,7 +9,7 @@ use std::time::{Duration, Instant};
 use serde::{Deserialize, Serialize};
 
 use super::config::BridgeConfig;
-use super::exchange::Lasting;
+use super::exchange::CrossConnectionState;
 use super::retained::RetainedEntry;
 use super::topics::TopicMapping;
 use crate::access::lane::{Lane, LaneTopics};
@@ -26,7 +26,7 @@ const INTERVAL: (Duration, Duration) = (Duration::from_secs(1), Duration::from_m
 /// The content of a bridge's state file. Unknown fields, which a later release may add, are ignored.
 #[derive(Default, Serialize, Deserialize)]
 #[serde(default)]
-pub struct Saved {
+pub struct SavedBridgeState {
     /// The address of the other broker.
     pub address: String,
     /// The bridge's client identifier at the other broker.
@@ -40,16 +40,16 @@ pub struct Saved {
 }
 
 /// The writer of a bridge's state file, `bridge-NAME.json`.
-pub struct Memory {
+pub struct BridgeStateFile {
     dir: Arc<DataDir>,
     name: String,
     /// The content that was last written to the file, without `retained`.
-    head: Saved,
+    head: SavedBridgeState,
     next_write: Instant,
     writing: Option<BlockingTask<()>>,
 }
 
-impl Memory {
+impl BridgeStateFile {
     /// Reads the state file of a bridge. Returns its writer and its content. The digests of retained messages are left
     /// out if the bridged topics have changed.
     pub async fn open(
@@ -58,12 +58,12 @@ impl Memory {
         mappings: &[TopicMapping],
         topics: &LaneTopics,
         client_id: &str,
-    ) -> (Memory, Saved) {
+    ) -> (BridgeStateFile, SavedBridgeState) {
         let describe = |topic: &TopicMapping| {
             let (into, out) = (if topic.into { "<" } else { "" }, if topic.out { ">" } else { "" });
             format!("{} {into}-{out} {}", topic.local.filter, topic.remote.filter)
         };
-        let head = Saved {
+        let head = SavedBridgeState {
             address: config.address.clone(),
             client_id: client_id.to_owned(),
             topics: mappings
@@ -71,7 +71,7 @@ impl Memory {
                 .map(describe)
                 .chain(topics.urgent.iter().map(|it| format!("urgent {it}")))
                 .collect(),
-            ..Saved::default()
+            ..SavedBridgeState::default()
         };
         let lane = if topics.lane == Lane::Urgent { URGENT } else { "" };
         let name = format!("{PREFIX}{}{lane}{SUFFIX}", config.name);
@@ -83,11 +83,11 @@ impl Memory {
         if saved.topics != head.topics {
             saved.retained.clear();
         }
-        (Memory { dir, name, head, next_write: clock::now(), writing: None }, saved)
+        (BridgeStateFile { dir, name, head, next_write: clock::now(), writing: None }, saved)
     }
 
     /// Begins to write changes if it is time. Returns when to call it again.
-    pub fn poll(&mut self, bridge_state: &mut Lasting, now: Instant) -> Option<Instant> {
+    pub fn poll(&mut self, bridge_state: &mut CrossConnectionState, now: Instant) -> Option<Instant> {
         if now >= self.next_write && self.writing.as_ref().is_none_or(BlockingTask::is_finished) {
             self.write(bridge_state, now);
         }
@@ -97,7 +97,7 @@ impl Memory {
     }
 
     /// Writes changes, and waits until they are on disk.
-    pub async fn flush(&mut self, bridge_state: &mut Lasting) {
+    pub async fn flush(&mut self, bridge_state: &mut CrossConnectionState) {
         self.finish().await;
         self.write(bridge_state, clock::now());
         self.finish().await;
@@ -110,7 +110,7 @@ impl Memory {
         }
     }
 
-    fn write(&mut self, bridge_state: &mut Lasting, now: Instant) {
+    fn write(&mut self, bridge_state: &mut CrossConnectionState, now: Instant) {
         let (entries, known) = (&bridge_state.ledger.entries, &bridge_state.subscriptions.known);
         self.next_write = now + INTERVAL.0;
         if !std::mem::take(&mut bridge_state.ledger.has_changed) && *known == self.head.filters {
@@ -118,7 +118,7 @@ impl Memory {
         }
         self.next_write += INTERVAL.1 * u32::try_from(entries.len()).unwrap_or(u32::MAX);
         self.head.filters.clone_from(known);
-        let saved = Saved {
+        let saved = SavedBridgeState {
             address: self.head.address.clone(),
             client_id: self.head.client_id.clone(),
             filters: known.clone(),
@@ -144,7 +144,7 @@ pub fn forget_others(dir: &DataDir, configured: &[String]) {
         let Some(bridge) = bridge.filter(|bridge| !configured.iter().any(|name| name == bridge)) else {
             continue;
         };
-        let Saved { address, client_id, filters, .. } = read(dir, &file);
+        let SavedBridgeState { address, client_id, filters, .. } = read(dir, &file);
         if !filters.is_empty() {
             tracing::warn!(
                 bridge,
@@ -159,7 +159,7 @@ pub fn forget_others(dir: &DataDir, configured: &[String]) {
     }
 }
 
-fn read(dir: &DataDir, name: &str) -> Saved {
+fn read(dir: &DataDir, name: &str) -> SavedBridgeState {
     let path = dir.path().join(name);
     match dir.files().read(name).and_then(|bytes| Ok(serde_json::from_slice(&bytes)?)) {
         Ok(saved) => saved,
@@ -167,7 +167,7 @@ fn read(dir: &DataDir, name: &str) -> Saved {
             if error.kind() != std::io::ErrorKind::NotFound {
                 tracing::warn!(path = %path.display(), %error, "the bridge starts without its file: check the disk");
             }
-            Saved::default()
+            SavedBridgeState::default()
         }
     }
 }

@@ -51,7 +51,7 @@ pub use config::{BridgeConfig, BridgeOptions, BridgeTls, BridgeTopic, OptionsByB
 pub use remote::RemoteError;
 
 use crate::access::lane::Lane;
-use crate::backlog::{Exit, LossReason, Publishes, Receiver};
+use crate::backlog::{BacklogReceiver, Exit, LossReason, Publishes};
 use crate::broker::{BRIDGE_CLIENTS, Broker};
 use crate::edge::Uplink;
 use crate::machine::{clock, spawn, spawn_blocking};
@@ -67,9 +67,9 @@ const RETIRE_PAUSES_SECS: [u64; 6] = [2, 4, 8, 16, 64, 256];
 /// The bridges of a node. They end when this is dropped.
 #[derive(Default)]
 pub struct Bridges {
-    node: Option<Node>,
+    node: Option<BridgeContext>,
     dir: Option<Arc<DataDir>>,
-    prepared: Vec<run::Bridge>,
+    prepared: Vec<run::BridgeTask>,
     /// A channel that closes when the local sessions of all bridges have the configured subscriptions.
     preparing: Option<mpsc::Receiver<()>>,
     stopping: watch::Sender<bool>,
@@ -78,7 +78,7 @@ pub struct Bridges {
 
 /// The data that all bridges share.
 #[derive(Clone)]
-struct Node {
+struct BridgeContext {
     broker: Arc<Broker>,
     /// The node's name, which is a part of client identifiers.
     name: String,
@@ -86,14 +86,14 @@ struct Node {
     cluster: String,
     /// Whether the bridges come from the cluster's configuration, so that other nodes may take over their sessions.
     is_common: bool,
-    metrics: Metrics,
+    metrics: BridgeMetrics,
 }
 
 /// Read access to the health and the loss counters of a node's bridges.
-pub struct BridgeStates(Node);
+pub struct BridgeStates(BridgeContext);
 
 #[derive(Clone)]
-struct Metrics {
+struct BridgeMetrics {
     up: IntGaugeVec,
     messages: IntCounterVec,
     dropped: IntCounterVec,
@@ -112,10 +112,10 @@ impl Bridges {
         name: &str,
         cluster: &str,
     ) -> Result<(Bridges, CommonBridges, BridgeStates), RemoteError> {
-        let metrics = Metrics::new(&broker.context.metrics.registry);
+        let metrics = BridgeMetrics::new(&broker.context.metrics.registry);
         let (name, cluster) = (name.to_owned(), cluster.to_owned());
-        let node = Node { broker: broker.clone(), name, cluster, is_common: false, metrics };
-        let prepare = |config: &BridgeConfig| run::Bridge::new(config.clone(), options, node.clone());
+        let node = BridgeContext { broker: broker.clone(), name, cluster, is_common: false, metrics };
+        let prepare = |config: &BridgeConfig| run::BridgeTask::new(config.clone(), options, node.clone());
         let (mut bridges, common) = (Bridges::default(), CommonBridges::new(&node));
         bridges.prepared = configs.iter().map(prepare).collect::<Result<_, _>>()?;
         bridges.node = Some(node.clone());
@@ -127,7 +127,8 @@ impl Bridges {
     /// # Errors
     /// Like [`Bridges::new`].
     pub fn add_uplink(&mut self, uplink: Uplink) -> Result<(), RemoteError> {
-        self.prepared.extend(self.node.clone().map(|node| run::Bridge::to_hub(uplink, node)).transpose()?);
+        self.prepared
+            .extend(self.node.clone().map(|node| run::BridgeTask::to_hub(uplink, node)).transpose()?);
         Ok(())
     }
 
@@ -140,7 +141,7 @@ impl Bridges {
 
     /// Starts the bridges, and cleans up the sessions and files of bridges that are no longer configured.
     pub fn start(&mut self) {
-        let Some(Node { broker, name: node, .. }) = self.node.take() else { return };
+        let Some(BridgeContext { broker, name: node, .. }) = self.node.take() else { return };
         let (preparing, receiver) = mpsc::channel(1);
         self.preparing = Some(receiver);
         let names: Vec<String> = self.prepared.iter().map(|bridge| bridge.name().to_owned()).collect();
@@ -228,12 +229,16 @@ impl BridgeStates {
     }
 }
 
-impl Node {
+impl BridgeContext {
     /// Adds `counts` to the metrics of a bridge, and reports the lost messages.
     fn count(&self, bridge: &str, counts: relay::RelayCounts) {
         self.metrics.count(bridge, counts);
         let lost = || Publishes::unnamed(counts.lost);
-        self.broker.context.blocks.note_exit(Exit::Loss(LossReason::Bridge), Receiver::Bridge(bridge), lost);
+        self.broker.context.blocks.note_exit(
+            Exit::Loss(LossReason::Bridge),
+            BacklogReceiver::Bridge(bridge),
+            lost,
+        );
     }
 }
 
@@ -243,8 +248,8 @@ impl Drop for Bridges {
     }
 }
 
-impl Metrics {
-    fn new(registry: &prometheus::Registry) -> Metrics {
+impl BridgeMetrics {
+    fn new(registry: &prometheus::Registry) -> BridgeMetrics {
         let name = |name: &str, help: &str| Opts::new(format!("rumormq_bridge_{name}"), help);
         let up = IntGaugeVec::new(name("up", "1 while the bridge is connected."), &["bridge"]);
         let messages = IntCounterVec::new(
@@ -255,7 +260,7 @@ impl Metrics {
             name("dropped_total", "Messages that the bridge has not forwarded."),
             &["bridge", "reason"],
         );
-        let metrics = Metrics {
+        let metrics = BridgeMetrics {
             up: up.expect("names are literals"),
             messages: messages.expect("names are literals"),
             dropped: dropped.expect("names are literals"),

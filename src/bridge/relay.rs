@@ -44,8 +44,8 @@ pub struct RemoteBroker {
 
 /// Forwards packets between this node and the other broker. It renames topics, and drops looping messages.
 pub struct BridgeRelay {
-    outward: Way,
-    inward: Way,
+    outward: RelayDirection,
+    inward: RelayDirection,
     /// The name of this side's cluster.
     cluster: String,
     /// The user property value that marks a message as having arrived in this cluster over a bridge.
@@ -57,11 +57,11 @@ pub struct BridgeRelay {
     pub to_local: Vec<u8>,
     /// The message counters since the caller last took them.
     pub counts: RelayCounts,
-    here: Here,
+    here: LocalLimits,
 }
 
 /// The forwarding state for one direction of a bridge.
-struct Way {
+struct RelayDirection {
     topics: BridgedTopics,
     /// Detects loops by timing. `None` if the other broker is a RumorMQ, where user properties reveal loops.
     loop_detector: Option<LoopDetector>,
@@ -85,7 +85,7 @@ const REMOTE_WINDOW_MIN: usize = 10;
 
 /// The limits of this node.
 #[derive(Clone, Copy, Debug)]
-pub struct Here {
+pub struct LocalLimits {
     /// Largest packet that this node accepts.
     pub max_packet_size: u32,
     /// Whether this node accepts retained messages.
@@ -170,14 +170,14 @@ impl BridgeRelay {
         inward: BridgedTopics,
         cluster: String,
         peer: RemoteBroker,
-        here: Here,
+        here: LocalLimits,
     ) -> BridgeRelay {
         let (to_remote, to_local, counts) = (Vec::new(), Vec::new(), RelayCounts::default());
         let arrival = arrival(&cluster);
         // A broker other than RumorMQ may forward over 3.1.1, which loses the user properties that prevent loops. Such
         // a broker needs loop detection by timing.
-        let outward = Way::new(outward, peer.is_rumormq, peer.window);
-        let inward = Way::new(inward, peer.is_rumormq, REMOTE_WINDOW_MIN);
+        let outward = RelayDirection::new(outward, peer.is_rumormq, peer.window);
+        let inward = RelayDirection::new(inward, peer.is_rumormq, REMOTE_WINDOW_MIN);
         BridgeRelay { outward, inward, cluster, arrival, peer, to_remote, to_local, counts, here }
     }
 
@@ -435,10 +435,10 @@ impl BridgeRelay {
     }
 }
 
-impl Way {
-    fn new(topics: BridgedTopics, marks_stay: bool, window: usize) -> Way {
+impl RelayDirection {
+    fn new(topics: BridgedTopics, marks_stay: bool, window: usize) -> RelayDirection {
         let loop_detector = (!marks_stay).then(LoopDetector::default);
-        Way {
+        RelayDirection {
             topics,
             loop_detector,
             hasher: RandomState::new(),

@@ -1,7 +1,7 @@
 //! Brings the retained messages of both sides up to date after an outage. It is pure: `now` is an argument.
 //!
-//! No session keeps messages with QoS 0, or those beyond its queue. So the [`Ledger`] has, for each topic, a digest of
-//! the value that each side had when the bridge last saw it. After a connect, [`CatchUp`] compares:
+//! No session keeps messages with QoS 0, or those beyond its queue. So the [`RetainedLedger`] has, for each topic, a digest of
+//! the value that each side had when the bridge last saw it. After a connect, [`RetainedCatchUp`] compares:
 //!
 //! | finding | result |
 //! |---|---|
@@ -15,8 +15,8 @@ use std::time::{Duration, Instant};
 
 use serde::{Deserialize, Serialize};
 
-use super::gate::GateSubject;
-use super::subscriptions::Subscriptions;
+use super::gate::PacketSummary;
+use super::subscriptions::RemoteSubscriptions;
 use super::topics::BridgedTopics;
 use crate::codec::packet::QoS;
 use crate::topic::Topic;
@@ -41,24 +41,24 @@ const TURN: usize = 256;
 
 /// The hash of a retained payload. It is stored on disk, so the algorithm must not change between releases.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Digest(u64);
+pub struct PayloadDigest(u64);
 
 /// The digest of a topic without a retained message.
-pub const NONE: Digest = Digest(0);
+pub const NONE: PayloadDigest = PayloadDigest(0);
 
 /// Returns the digest of a payload.
-pub fn digest(payload: &[u8]) -> Digest {
+pub fn digest(payload: &[u8]) -> PayloadDigest {
     if payload.is_empty() {
         return NONE;
     }
     let hash = ring::digest::digest(&ring::digest::SHA256, payload);
-    Digest(hash.as_ref().first_chunk().map_or(1, |bytes| u64::from_le_bytes(*bytes).max(1)))
+    PayloadDigest(hash.as_ref().first_chunk().map_or(1, |bytes| u64::from_le_bytes(*bytes).max(1)))
 }
 
 /// Direct access to this node's retained messages and to the bridge's local session, outside the MQTT connection.
-pub trait Near {
+pub trait LocalRetained {
     /// Returns the digest of this node's retained message on `topic`, or `NONE`.
-    fn value(&self, topic: Topic<'_>) -> Digest;
+    fn value(&self, topic: Topic<'_>) -> PayloadDigest;
     /// Queues the retained message of `topic`, or its deletion, in the bridge's session. Returns `false` if the session
     /// has no room now.
     fn offer(&self, topic: Topic<'_>, qos: QoS) -> bool;
@@ -68,7 +68,7 @@ pub trait Near {
 
 /// The digests of the retained messages that the bridge last saw on both sides. They are kept across reconnects.
 #[derive(Default)]
-pub struct Ledger {
+pub struct RetainedLedger {
     /// The digests of both sides' retained messages, by the topic's name at the other broker.
     pub entries: HashMap<String, RetainedEntry>,
     /// Whether the entries have changed since they were last saved.
@@ -81,13 +81,13 @@ pub struct Ledger {
 /// The last known digests of one topic's retained message: on this node (`near`) and at the other broker (`far`).
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RetainedEntry {
-    near: Digest,
-    far: Digest,
-    state: State,
+    near: PayloadDigest,
+    far: PayloadDigest,
+    state: RetainedSyncState,
 }
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-enum State {
+enum RetainedSyncState {
     #[default]
     Settled,
     /// This node's retained message is being sent, and the other broker has not confirmed it.
@@ -104,7 +104,7 @@ pub struct IncomingRetained<'a> {
     /// The topic at the other broker.
     pub topic: Topic<'a>,
     /// The digest of the payload.
-    pub value: Digest,
+    pub value: PayloadDigest,
     pub qos: QoS,
     /// Whether the message comes for a subscription of this connection or of an earlier one.
     pub source: RetainedOrigin,
@@ -123,10 +123,10 @@ pub enum RetainedOrigin {
 
 /// What the bridge has done with a retained message from the other broker.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Fate {
+pub enum IncomingOutcome {
     /// The message was forwarded to this node.
     Passed,
-    /// The message was dropped, because it came from this side or is a [repetition](CatchUp::is_repetition).
+    /// The message was dropped, because it came from this side or is a [repetition](RetainedCatchUp::is_repetition).
     Known,
     /// The message was dropped, because it is too large or its topic is not bridged.
     Unfit,
@@ -134,7 +134,7 @@ pub enum Fate {
 
 /// Whether the other broker may still have a backlog for the bridge, when it answers a PINGREQ after a silence.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Lull {
+pub enum RemoteBacklog {
     /// The other broker has no backlog: it had all acknowledgements, yet has sent no QoS 1 or 2 message.
     Drained,
     /// The other broker may have a backlog, and requested retained messages may wait behind it.
@@ -142,11 +142,11 @@ pub enum Lull {
 }
 
 /// Compares the retained messages of both sides after a connect, and repairs the changes missed during the outage.
-pub struct CatchUp {
+pub struct RetainedCatchUp {
     outward: BridgedTopics,
     inward: BridgedTopics,
     /// The topics whose retained message the other broker has yet to send, with the digest that it last had.
-    awaited: HashMap<String, Digest>,
+    awaited: HashMap<String, PayloadDigest>,
     /// Topics whose retained message was forwarded to this node, and may not be stored yet. They move to `storing` when
     /// a PINGREQ is sent to this node, whose PINGRESP confirms them.
     arrived: HashSet<String>,
@@ -177,24 +177,26 @@ pub struct CatchUp {
     pub cleared: Vec<String>,
 }
 
-impl CatchUp {
+impl RetainedCatchUp {
     /// Begins the comparison. `topics` are the local topics that have a retained message and are bridged outward.
     pub fn new(
-        ledger: &mut Ledger,
+        ledger: &mut RetainedLedger,
         (outward, inward): (BridgedTopics, BridgedTopics),
         topics: Vec<String>,
         session_present: bool,
         now: Instant,
-    ) -> CatchUp {
+    ) -> RetainedCatchUp {
         let mut awaited = HashMap::new();
         let mut topics: HashSet<String> = topics.into_iter().collect();
         for (name, entry) in &mut ledger.entries {
             let Ok(topic) = Topic::new(name) else { continue };
             let comes_in = inward.rename(topic);
             entry.state = match entry.state {
-                State::Sending => State::Owed,
-                State::Settled if !session_present && comes_in.is_some() => State::Unknown,
-                State::Settled if !session_present => State::Owed,
+                RetainedSyncState::Sending => RetainedSyncState::Owed,
+                RetainedSyncState::Settled if !session_present && comes_in.is_some() => {
+                    RetainedSyncState::Unknown
+                }
+                RetainedSyncState::Settled if !session_present => RetainedSyncState::Owed,
                 state => state,
             };
             // Remembered topics are compared too, to find local deletions. A topic that comes in under a different
@@ -209,7 +211,7 @@ impl CatchUp {
         ledger.has_changed |= !session_present && !ledger.entries.is_empty();
         let comes_back = |name: &String| Topic::new(name).is_ok_and(|topic| inward.source(topic).is_some());
         let (later_candidates, candidates) = topics.into_iter().partition(comes_back);
-        CatchUp {
+        RetainedCatchUp {
             outward,
             inward,
             awaited,
@@ -247,7 +249,12 @@ impl CatchUp {
 
     /// Returns whether the other broker sends a known retained message only because the bridge has subscribed again. In
     /// doubt the result is `false`, unless the message would replace a newer local value.
-    pub fn is_repetition(&self, ledger: &Ledger, message: IncomingRetained<'_>, near: &impl Near) -> bool {
+    pub fn is_repetition(
+        &self,
+        ledger: &RetainedLedger,
+        message: IncomingRetained<'_>,
+        near: &impl LocalRetained,
+    ) -> bool {
         let IncomingRetained { topic, value, qos, source } = message;
         let Some(here) = self.near_value(ledger, topic, near).filter(|_| source != RetainedOrigin::Earlier)
         else {
@@ -265,17 +272,18 @@ impl CatchUp {
             return was_known && (is_own || qos == QoS::AtMostOnce || source == RetainedOrigin::Current);
         }
         // The message may be the echo of one of several unconfirmed values that the bridge has sent.
-        let may_be_own = qos == QoS::AtMostOnce && matches!(entry.state, State::Sending | State::Owed);
+        let may_be_own = qos == QoS::AtMostOnce
+            && matches!(entry.state, RetainedSyncState::Sending | RetainedSyncState::Owed);
         (was_known || may_be_own) && self.goes_back(topic)
     }
 
     /// Handles a message with the retain flag from the other broker.
     pub fn handle_incoming(
         &mut self,
-        ledger: &mut Ledger,
+        ledger: &mut RetainedLedger,
         message: IncomingRetained<'_>,
-        fate: Fate,
-        near: &impl Near,
+        fate: IncomingOutcome,
+        near: &impl LocalRetained,
         now: Instant,
     ) {
         let IncomingRetained { topic, value, source, .. } = message;
@@ -286,27 +294,28 @@ impl CatchUp {
             self.handle_delay(now);
         }
         let mut entry = ledger.entries.get(name).copied().unwrap_or_default();
-        let has_crossed = entry.state == State::Sending || awaited.is_some_and(|far| far != entry.far);
+        let has_crossed =
+            entry.state == RetainedSyncState::Sending || awaited.is_some_and(|far| far != entry.far);
         // Record the other broker's value, unless it is an old one that a value from this node has replaced meanwhile.
-        if fate != Fate::Known || !has_crossed {
+        if fate != IncomingOutcome::Known || !has_crossed {
             entry.far = value;
         }
         match fate {
             // Both sides have sent a value at once, and would end up swapped. The incoming value is sent back, so that
             // both keep it.
-            Fate::Passed if has_crossed && !self.is_settled => {
-                (entry.near, entry.state) = (value, State::Owed);
+            IncomingOutcome::Passed if has_crossed && !self.is_settled => {
+                (entry.near, entry.state) = (value, RetainedSyncState::Owed);
                 self.later_candidates.extend(self.inward.rename(topic));
             }
-            Fate::Passed => (entry.near, entry.state) = (value, State::Settled),
-            Fate::Known if value != here || has_crossed => {}
-            Fate::Known | Fate::Unfit => entry.near = here,
+            IncomingOutcome::Passed => (entry.near, entry.state) = (value, RetainedSyncState::Settled),
+            IncomingOutcome::Known if value != here || has_crossed => {}
+            IncomingOutcome::Known | IncomingOutcome::Unfit => entry.near = here,
         }
-        if entry.state == State::Unknown {
-            entry.state = State::Settled;
+        if entry.state == RetainedSyncState::Unknown {
+            entry.state = RetainedSyncState::Settled;
         }
         ledger.set(name, entry);
-        if fate == Fate::Passed {
+        if fate == IncomingOutcome::Passed {
             self.arrived.insert(name.to_owned());
         }
         if !self.is_settled && source == RetainedOrigin::Earlier && ledger.entries.contains_key(name) {
@@ -326,7 +335,7 @@ impl CatchUp {
 
     /// Handles this node's PINGRESP: records what the node has really stored for the forwarded retained messages. A
     /// message that it has refused, renamed or had no room for must not look like a local change later.
-    pub fn handle_stored(&mut self, ledger: &mut Ledger, near: &impl Near) {
+    pub fn handle_stored(&mut self, ledger: &mut RetainedLedger, near: &impl LocalRetained) {
         for name in std::mem::take(&mut self.storing) {
             let here = Topic::new(&name).ok().and_then(|topic| self.near_value(ledger, topic, near));
             if let Some((entry, here)) = ledger.entries.get(&name).copied().zip(here) {
@@ -337,7 +346,7 @@ impl CatchUp {
 
     /// Handles a retained message from the local session's backlog, and compares its topic again if it is deleted by
     /// now. The deletion may have overtaken it with QoS 0 or been dropped, and then no other record names the topic.
-    pub fn handle_waited(&mut self, topic: Topic<'_>, near: &impl Near) {
+    pub fn handle_waited(&mut self, topic: Topic<'_>, near: &impl LocalRetained) {
         let name = topic.as_str();
         if near.value(topic) == NONE
             && self.outdated.len() < ENTRIES_MAX
@@ -349,15 +358,15 @@ impl CatchUp {
     }
 
     /// Notes that a retained message with the digest `value` is about to be sent to `topic` at the other broker.
-    pub fn handle_sending(&mut self, ledger: &mut Ledger, topic: &str, value: Digest) {
+    pub fn handle_sending(&mut self, ledger: &mut RetainedLedger, topic: &str, value: PayloadDigest) {
         self.arrived.remove(topic);
         self.storing.remove(topic);
         let entry = ledger.entries.get(topic).copied().unwrap_or_default();
-        ledger.set(topic, RetainedEntry { near: value, state: State::Sending, ..entry });
+        ledger.set(topic, RetainedEntry { near: value, state: RetainedSyncState::Sending, ..entry });
     }
 
     /// Records in `ledger` whether the other broker has accepted a retained message of the bridge.
-    pub fn handle_sent(&mut self, ledger: &mut Ledger, subject: &GateSubject, is_accepted: bool) {
+    pub fn handle_sent(&mut self, ledger: &mut RetainedLedger, subject: &PacketSummary, is_accepted: bool) {
         let (topic, Some(value)) = (subject.name.as_str(), subject.retained) else { return };
         let is_retained = is_accepted && !subject.is_stripped;
         let mut entry = ledger.entries.get(topic).copied().unwrap_or_default();
@@ -365,13 +374,15 @@ impl CatchUp {
             entry.far = value;
         }
         match entry.state {
-            State::Sending if entry.near == value => entry.state = State::Settled,
+            RetainedSyncState::Sending if entry.near == value => entry.state = RetainedSyncState::Settled,
             // A postponed message has overwritten a newer value at the other broker, so the newer value is sent again.
-            State::Settled if is_retained && entry.near != value && subject.was_held => {
-                entry.state = State::Owed;
+            RetainedSyncState::Settled if is_retained && entry.near != value && subject.was_held => {
+                entry.state = RetainedSyncState::Owed;
                 self.candidates.extend(Topic::new(topic).ok().and_then(|topic| self.outward.source(topic)));
             }
-            State::Settled if is_retained && entry.near != value => entry.state = State::Sending,
+            RetainedSyncState::Settled if is_retained && entry.near != value => {
+                entry.state = RetainedSyncState::Sending
+            }
             _ => {}
         }
         ledger.set(topic, entry);
@@ -387,7 +398,7 @@ impl CatchUp {
     }
 
     /// Handles the end of the connections, after this node has handled all that was passed to it.
-    pub fn handle_break(&mut self, ledger: &mut Ledger, near: &impl Near) {
+    pub fn handle_break(&mut self, ledger: &mut RetainedLedger, near: &impl LocalRetained) {
         self.storing.extend(self.arrived.drain());
         self.handle_stored(ledger, near);
         if !self.probes.is_empty() {
@@ -406,15 +417,15 @@ impl CatchUp {
     /// ping after a silence, which ends the wait for the requested messages.
     pub fn poll_inward(
         &mut self,
-        ledger: &mut Ledger,
-        subscriptions: &mut Subscriptions,
-        near: &impl Near,
-        lull: Option<Lull>,
+        ledger: &mut RetainedLedger,
+        subscriptions: &mut RemoteSubscriptions,
+        near: &impl LocalRetained,
+        lull: Option<RemoteBacklog>,
         now: Instant,
     ) {
         let has_ended = lull.is_some();
         if has_ended {
-            self.is_drained = !std::mem::take(&mut self.has_backlog) && lull == Some(Lull::Drained);
+            self.is_drained = !std::mem::take(&mut self.has_backlog) && lull == Some(RemoteBacklog::Drained);
             self.quiet_since = now;
         }
         if has_ended && !self.is_settled {
@@ -444,7 +455,12 @@ impl CatchUp {
 
     /// Queues a batch of locally changed retained messages for the other broker. Call this only after the session's
     /// backlog was sent. Returns whether to call again at once.
-    pub fn poll_outward(&mut self, ledger: &Ledger, near: &impl Near, maximum_qos: QoS) -> bool {
+    pub fn poll_outward(
+        &mut self,
+        ledger: &RetainedLedger,
+        near: &impl LocalRetained,
+        maximum_qos: QoS,
+    ) -> bool {
         for _ in 0..TURN {
             let Some(name) = self.candidates.pop() else { return false };
             if let Ok(topic) = Topic::new(&name)
@@ -468,7 +484,12 @@ impl CatchUp {
     ///
     /// A broker drops a retained message if its queue for the bridge is full, even of other retained messages. So the
     /// topics are checked again unless none of them brought a message and the other broker has no backlog.
-    fn end_probes(&mut self, ledger: &mut Ledger, subscriptions: &mut Subscriptions, near: &impl Near) {
+    fn end_probes(
+        &mut self,
+        ledger: &mut RetainedLedger,
+        subscriptions: &mut RemoteSubscriptions,
+        near: &impl LocalRetained,
+    ) {
         let is_silent = self.probes.iter().all(|topic| self.awaited.contains_key(topic));
         self.silent_probes = if is_silent { self.silent_probes + u32::from(self.is_drained) } else { 0 };
         let is_certain =
@@ -490,17 +511,17 @@ impl CatchUp {
         }
     }
 
-    fn settle(&mut self, ledger: &mut Ledger) {
+    fn settle(&mut self, ledger: &mut RetainedLedger) {
         self.is_settled = true;
         self.candidates.append(&mut self.later_candidates);
         for (name, far) in std::mem::take(&mut self.awaited) {
             let Some(entry) = ledger.entries.get(&name).copied() else { continue };
             match entry.state {
-                State::Unknown if Topic::new(&name).is_ok_and(|topic| self.goes_back(topic)) => {
-                    ledger.set(&name, RetainedEntry { state: State::Owed, ..entry });
+                RetainedSyncState::Unknown if Topic::new(&name).is_ok_and(|topic| self.goes_back(topic)) => {
+                    ledger.set(&name, RetainedEntry { state: RetainedSyncState::Owed, ..entry });
                 }
-                State::Unknown => ledger.set(&name, RetainedEntry::default()),
-                State::Settled if far != NONE && entry.far == far => {
+                RetainedSyncState::Unknown => ledger.set(&name, RetainedEntry::default()),
+                RetainedSyncState::Settled if far != NONE && entry.far == far => {
                     self.missing.push(name.clone());
                     self.awaited.insert(name, far);
                 }
@@ -511,15 +532,15 @@ impl CatchUp {
 
     /// Returns whether the other broker has not sent again the retained message of `name`, which this node still has
     /// unchanged from the last connection.
-    fn is_missing(&self, ledger: &Ledger, name: &str, near: &impl Near) -> bool {
+    fn is_missing(&self, ledger: &RetainedLedger, name: &str, near: &impl LocalRetained) -> bool {
         let here = Topic::new(name).ok().and_then(|topic| self.near_value(ledger, topic, near));
         self.awaited.get(name).zip(ledger.entries.get(name)).is_some_and(|(awaited, entry)| {
-            entry.state == State::Settled && entry.far == *awaited && here == Some(entry.far)
+            entry.state == RetainedSyncState::Settled && entry.far == *awaited && here == Some(entry.far)
         })
     }
 
     /// Returns whether the local retained message of `topic`, or its deletion, must be sent to the other broker.
-    fn has_changed(&self, ledger: &Ledger, topic: Topic<'_>, near: &impl Near) -> bool {
+    fn has_changed(&self, ledger: &RetainedLedger, topic: Topic<'_>, near: &impl LocalRetained) -> bool {
         let Some(name) = self.outward.rename(topic) else { return false };
         let (entry, here) = (ledger.entries.get(&name).copied().unwrap_or_default(), near.value(topic));
         // A message that the bridge has brought in never goes out through it.
@@ -527,12 +548,17 @@ impl CatchUp {
         if came_from.and_then(|source| ledger.entries.get(&source)).is_some_and(|entry| entry.far == here) {
             return false;
         }
-        entry.state == State::Owed || entry.near != here
+        entry.state == RetainedSyncState::Owed || entry.near != here
     }
 
     /// Returns the digest of the local retained message for a topic of the other broker, or `None` if the topic is not
     /// bridged inward.
-    fn near_value(&self, ledger: &Ledger, topic: Topic<'_>, near: &impl Near) -> Option<Digest> {
+    fn near_value(
+        &self,
+        ledger: &RetainedLedger,
+        topic: Topic<'_>,
+        near: &impl LocalRetained,
+    ) -> Option<PayloadDigest> {
         let name = self.inward.rename(topic)?;
         match self.arrived.contains(topic.as_str()) || self.storing.contains(topic.as_str()) {
             true => Some(ledger.entries.get(topic.as_str()).map_or(NONE, |entry| entry.near)),
@@ -546,10 +572,10 @@ impl CatchUp {
     }
 }
 
-impl Ledger {
+impl RetainedLedger {
     /// Creates a ledger with the entries that an earlier incarnation has saved.
-    pub fn with(entries: HashMap<String, RetainedEntry>) -> Ledger {
-        Ledger { entries, ..Ledger::default() }
+    pub fn with(entries: HashMap<String, RetainedEntry>) -> RetainedLedger {
+        RetainedLedger { entries, ..RetainedLedger::default() }
     }
 
     fn set(&mut self, topic: &str, entry: RetainedEntry) {
@@ -577,8 +603,8 @@ mod tests {
     #[derive(Default)]
     struct Cleared(RefCell<Vec<String>>);
 
-    impl Near for Cleared {
-        fn value(&self, _: Topic<'_>) -> Digest {
+    impl LocalRetained for Cleared {
+        fn value(&self, _: Topic<'_>) -> PayloadDigest {
             NONE
         }
 
@@ -604,8 +630,8 @@ mod tests {
         })
             .into()];
         let ways = (BridgedTopics::outward(&topics), BridgedTopics::inward(&topics));
-        let (mut ledger, near) = (Ledger::default(), Cleared::default());
-        let mut catch_up = CatchUp::new(&mut ledger, ways, Vec::new(), true, Instant::now());
+        let (mut ledger, near) = (RetainedLedger::default(), Cleared::default());
+        let mut catch_up = RetainedCatchUp::new(&mut ledger, ways, Vec::new(), true, Instant::now());
         for value in [b"old", b"mid"] {
             catch_up.handle_waited(Topic::new("t/b").unwrap(), &near);
             catch_up.handle_sending(&mut ledger, "r/t/b", digest(value));

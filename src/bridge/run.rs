@@ -14,22 +14,22 @@ use tokio::sync::watch;
 use tracing::Instrument;
 
 use self::hub::Batcher;
-pub use self::lanes::Bridge;
-use self::lanes::{LaneShare, LaneStates};
-use super::Node;
+pub use self::lanes::BridgeTask;
+use self::lanes::{LaneFilters, LaneStates};
+use super::BridgeContext;
 use super::config::{BridgeConfig, BridgeOptions};
-use super::exchange::{BridgeExchange, Lasting};
-use super::gate::{Gate, GateWindow};
-use super::greeting::Accepted;
+use super::exchange::{BridgeExchange, CrossConnectionState};
+use super::gate::{GateWindow, OutboundGate};
+use super::greeting::ConnAckLimits;
 use super::local::{self, LocalError, LocalSession};
-use super::memory::{Memory, Saved};
-use super::relay::{BridgeRelay, Here, RelayCounts, RelayError};
+use super::memory::{BridgeStateFile, SavedBridgeState};
+use super::relay::{BridgeRelay, LocalLimits, RelayCounts, RelayError};
 use super::remote::{Remote, RemoteError};
-use super::retained::{CatchUp, Ledger, Near};
-use super::send_window::SendWindow;
+use super::retained::{LocalRetained, RetainedCatchUp, RetainedLedger};
+use super::send_window::BridgeSendWindow;
 use super::state_topic;
-use super::subscriptions::{Options, Subscriptions};
-use super::suspects::{Cause, Suspects};
+use super::subscriptions::{BridgeSubscribeOptions, RemoteSubscriptions};
+use super::suspects::{DisconnectCause, SuspectedPackets};
 use super::topics::{BridgedTopics, TopicMapping};
 use super::watchdog::Watchdog;
 use crate::access::lane::{Lane, LaneTopics};
@@ -55,7 +55,7 @@ struct BridgeLane {
     mappings: Vec<TopicMapping>,
     /// The topics, urgent or ordinary, whose new messages take this pair of connections.
     topics: LaneTopics,
-    node: Node,
+    node: BridgeContext,
     remote: Remote,
     /// The client identifier at the other broker.
     client_id: String,
@@ -71,8 +71,8 @@ struct BridgeLane {
     was_overloaded: bool,
     /// Whether to reconnect soon, to go on looking for a packet that makes the other broker disconnect.
     retries_soon: bool,
-    bridge_state: Lasting,
-    memory: Option<Memory>,
+    bridge_state: CrossConnectionState,
+    memory: Option<BridgeStateFile>,
     watchdog: Watchdog,
     /// Whether the last attempt has reached the hub.
     was_connected: bool,
@@ -119,7 +119,7 @@ enum RunError {
 
 impl RunError {
     /// Classifies the error by whether the other broker has closed the connection.
-    fn cause(&self) -> Cause {
+    fn cause(&self) -> DisconnectCause {
         use io::ErrorKind::{BrokenPipe, ConnectionAborted, ConnectionReset, UnexpectedEof};
         match self {
             RunError::Lost(error)
@@ -128,21 +128,25 @@ impl RunError {
                     BrokenPipe | ConnectionAborted | ConnectionReset | UnexpectedEof
                 ) =>
             {
-                Cause::HangUp(None)
+                DisconnectCause::HangUp(None)
             }
             RunError::Relay(error) if error.is_remote() => match error {
-                RelayError::Disconnected { reason, .. } => Cause::HangUp(Some(*reason)),
+                RelayError::Disconnected { reason, .. } => DisconnectCause::HangUp(Some(*reason)),
                 // Some brokers refuse a message with a reason code that its acknowledgement cannot have.
-                RelayError::Undecodable { .. } => Cause::HangUp(None),
+                RelayError::Undecodable { .. } => DisconnectCause::HangUp(None),
             },
-            _ => Cause::Other,
+            _ => DisconnectCause::Other,
         }
     }
 }
 
 impl BridgeLane {
     /// Creates the lane (pair of connections) for a bridge's non-urgent topics. It reads the password and TLS files.
-    fn ordinary(config: BridgeConfig, options: BridgeOptions, node: Node) -> Result<BridgeLane, RemoteError> {
+    fn ordinary(
+        config: BridgeConfig,
+        options: BridgeOptions,
+        node: BridgeContext,
+    ) -> Result<BridgeLane, RemoteError> {
         let remote = Remote::new(&config, &options)?;
         Ok(BridgeLane::new(Lane::Ordinary, config, options, node, remote))
     }
@@ -165,7 +169,7 @@ impl BridgeLane {
         lane: Lane,
         config: BridgeConfig,
         options: BridgeOptions,
-        node: Node,
+        node: BridgeContext,
         remote: Remote,
     ) -> BridgeLane {
         let mut local = LocalSession::new(node.broker.clone(), &config.name, &node.name, lane);
@@ -183,10 +187,10 @@ impl BridgeLane {
             is_new: true,
             was_overloaded: false,
             retries_soon: false,
-            bridge_state: Lasting {
-                subscriptions: Subscriptions::new(Vec::new(), Default::default()),
-                ledger: Ledger::default(),
-                suspects: Suspects::default(),
+            bridge_state: CrossConnectionState {
+                subscriptions: RemoteSubscriptions::new(Vec::new(), Default::default()),
+                ledger: RetainedLedger::default(),
+                suspects: SuspectedPackets::default(),
             },
             memory: None,
             watchdog: Watchdog::default(),
@@ -204,7 +208,7 @@ impl BridgeLane {
 
     /// Subscribes the local session and loads the state file, dropping what no longer fits the configuration. `own` has
     /// the filters of this lane (urgent or ordinary), and `other` those of the other lane.
-    async fn prepare(&mut self, own: &LaneShare, other: &LaneShare, dir: Option<Arc<DataDir>>) {
+    async fn prepare(&mut self, own: &LaneFilters, other: &LaneFilters, dir: Option<Arc<DataDir>>) {
         self.local.filters.clone_from(&own.outward);
         let (name, outward) = (&self.config.name, BridgedTopics::outward(&self.mappings));
         let prepared = self.local.prepare(|topic| outward.qos(topic).is_some()).await;
@@ -225,21 +229,21 @@ impl BridgeLane {
                  [[bridge]] if that is not intended"
             );
         }
-        let mut saved = Saved::default();
+        let mut saved = SavedBridgeState::default();
         if let Some(dir) = dir {
             let (memory, content) =
-                Memory::open(dir, &self.config, &self.mappings, &self.topics, &self.client_id).await;
+                BridgeStateFile::open(dir, &self.config, &self.mappings, &self.topics, &self.client_id).await;
             (self.memory, saved) = (Some(memory), content);
         }
         // A node that has lost the session may have lost its retained messages, too. The saved digests are then
         // discarded, or the bridge would delete those messages at the other broker.
         self.bridge_state.ledger =
-            Ledger::with(if was_present { saved.retained } else { Default::default() });
+            RetainedLedger::with(if was_present { saved.retained } else { Default::default() });
         self.bridge_state.ledger.has_changed = !was_present;
         // Without a state file, it is unknown whether the urgent or the ordinary session had a filter before. So each
         // session unsubscribes from the filters of the other.
         saved.filters.extend(other.inward.iter().map(|(filter, _)| filter.clone()));
-        self.bridge_state.subscriptions = Subscriptions::new(own.inward.clone(), saved.filters);
+        self.bridge_state.subscriptions = RemoteSubscriptions::new(own.inward.clone(), saved.filters);
         self.flush().await;
     }
 
@@ -266,7 +270,7 @@ impl BridgeLane {
         &mut self,
         uplink: Option<&mut Uplink>,
         states: LaneStates,
-    ) -> Result<(PacketStream, Accepted), RunError> {
+    ) -> Result<(PacketStream, ConnAckLimits), RunError> {
         match uplink {
             Some(uplink) => self.connect_hub(uplink, states).await,
             None => self.connect_remote().await,
@@ -277,7 +281,7 @@ impl BridgeLane {
     /// longer needed. With an `uplink`, it also sends the edge node's status reports to the hub.
     async fn serve(
         &mut self,
-        (mut remote, accepted): (PacketStream, Accepted),
+        (mut remote, accepted): (PacketStream, ConnAckLimits),
         uplink: Option<&mut Uplink>,
         states: &watch::Sender<LaneStates>,
     ) -> Result<(), RunError> {
@@ -305,13 +309,14 @@ impl BridgeLane {
             .instrument(span)
             .await;
         drop(remote);
-        let (ended, cause) = (clock::now(), result.as_ref().err().map_or(Cause::Other, RunError::cause));
+        let (ended, cause) =
+            (clock::now(), result.as_ref().err().map_or(DisconnectCause::Other, RunError::cause));
         self.node.count(&self.config.name, exchange.relay.counts);
         self.was_overloaded = cause.is_overload() || exchange.outward.is_throttled(ended);
         local.output.extend_from_slice(&exchange.take_for_local(ended));
         local::close(local).await;
         if exchange.relay.peer().is_hub {
-            self.bridge_state.ledger = Ledger::default();
+            self.bridge_state.ledger = RetainedLedger::default();
         } else {
             self.retries_soon = exchange.handle_break(cause, &mut self.bridge_state, &self.local, ended);
         }
@@ -319,18 +324,19 @@ impl BridgeLane {
         result
     }
 
-    async fn begin_exchange(&mut self, accepted: Accepted) -> BridgeExchange {
-        let Accepted { mut peer, session_present, has_identifiers, .. } = accepted;
+    async fn begin_exchange(&mut self, accepted: ConnAckLimits) -> BridgeExchange {
+        let ConnAckLimits { mut peer, session_present, has_identifiers, .. } = accepted;
         // The bridge applies this node's limits itself. Otherwise the node would close the local connection on a
         // message, and that message would come again after each reconnect.
         let limits = self.node.broker.context.limits();
         let Capabilities { max_qos: maximum_qos, retain_available: retain, .. } = limits.capabilities;
-        let here = Here { max_packet_size: limits.max_packet_size, retain, maximum_qos };
+        let here = LocalLimits { max_packet_size: limits.max_packet_size, retain, maximum_qos };
         // A random Subscription Identifier for this connection. 28 bits fit a Variable Byte Integer.
         let identifier =
             NonZeroU32::new(getrandom::u32().unwrap_or_default() >> 4).filter(|_| has_identifiers);
         let retain_handling = if retain { RetainHandling::Send } else { RetainHandling::SendIfNew };
-        let options = Options { version: peer.version, maximum_qos, retain_handling, identifier };
+        let options =
+            BridgeSubscribeOptions { version: peer.version, maximum_qos, retain_handling, identifier };
         self.bridge_state.subscriptions.handle_connected(options, session_present);
 
         let (outward, inward) =
@@ -346,14 +352,15 @@ impl BridgeLane {
         let own = (outward.of_lane(&self.topics), inward.of_lane(&self.topics));
         let ways = (if_retained(&own.0, retain && peer.retain), if_retained(&own.1, retain));
         let catch_up =
-            CatchUp::new(&mut self.bridge_state.ledger, ways, topics, session_present, clock::now());
+            RetainedCatchUp::new(&mut self.bridge_state.ledger, ways, topics, session_present, clock::now());
 
-        let mut to_remote = SendWindow::new(peer.window, random(), clock::now());
+        let mut to_remote = BridgeSendWindow::new(peer.window, random(), clock::now());
         if self.was_overloaded {
             to_remote.throttle(clock::now());
         }
-        let to_local = SendWindow::new(limits.session.receive_maximum.get().into(), random(), clock::now());
-        let gate = Gate::new(
+        let to_local =
+            BridgeSendWindow::new(limits.session.receive_maximum.get().into(), random(), clock::now());
+        let gate = OutboundGate::new(
             peer.version,
             GateWindow { messages: peer.window, bytes: limits.session.max_inflight_bytes() },
             clock::now(),

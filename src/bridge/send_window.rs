@@ -37,7 +37,7 @@ const RETAIN: u8 = 0b0001;
 const DUP: u8 = 0b1000;
 
 /// The QoS 1 and 2 messages in flight in one direction of a bridge. It resends temporarily refused messages in order.
-pub struct SendWindow {
+pub struct BridgeSendWindow {
     /// Most messages in flight.
     capacity: usize,
     /// The messages that the target has answered and that must be sent again. `sent` has the messages in flight, and
@@ -90,10 +90,10 @@ pub enum AckVerdict {
     },
 }
 
-impl SendWindow {
+impl BridgeSendWindow {
     /// Creates the window for a target that takes `capacity` unacknowledged messages. `seed` varies the pauses.
-    pub fn new(capacity: usize, seed: u64, now: Instant) -> SendWindow {
-        SendWindow {
+    pub fn new(capacity: usize, seed: u64, now: Instant) -> BridgeSendWindow {
+        BridgeSendWindow {
             capacity,
             refused: Vec::new(),
             sent: VecDeque::new(),

@@ -27,7 +27,7 @@ const GUESS_PERIOD: Duration = Duration::from_secs(600);
 const UNMATCHED_MAX: usize = 64;
 
 /// The subscriptions at the other broker. They outlast the connections.
-pub struct Subscriptions {
+pub struct RemoteSubscriptions {
     configured: Vec<(String, QoS)>,
     /// The filters to which the bridge's session at the other broker may be subscribed.
     pub known: BTreeSet<String>,
@@ -40,7 +40,7 @@ pub struct Subscriptions {
     /// The filters that were unsubscribed from since `guessed_since`.
     guessed: HashSet<String>,
     guessed_since: Option<Instant>,
-    options: Options,
+    options: BridgeSubscribeOptions,
     pending: HashMap<PacketId, RequestPurpose>,
     last_id: u16,
     /// Packets for the other broker.
@@ -49,7 +49,7 @@ pub struct Subscriptions {
 
 /// The options for the SUBSCRIBE packets on one connection.
 #[derive(Clone, Copy)]
-pub struct Options {
+pub struct BridgeSubscribeOptions {
     pub version: ProtocolVersion,
     /// Highest QoS.
     pub maximum_qos: QoS,
@@ -70,11 +70,11 @@ pub enum RequestPurpose {
     Removal,
 }
 
-impl Subscriptions {
+impl RemoteSubscriptions {
     /// Creates the subscriptions of a bridge. `known` has the filters of earlier incarnations of the node.
-    pub fn new(configured: Vec<(String, QoS)>, mut known: BTreeSet<String>) -> Subscriptions {
+    pub fn new(configured: Vec<(String, QoS)>, mut known: BTreeSet<String>) -> RemoteSubscriptions {
         known.extend(configured.iter().map(|(filter, _)| filter.clone()));
-        Subscriptions {
+        RemoteSubscriptions {
             configured,
             known,
             keeps_former: false,
@@ -82,7 +82,7 @@ impl Subscriptions {
             unmatched: BTreeSet::new(),
             guessed: HashSet::new(),
             guessed_since: None,
-            options: Options {
+            options: BridgeSubscribeOptions {
                 version: ProtocolVersion::V500,
                 maximum_qos: QoS::ExactlyOnce,
                 retain_handling: RetainHandling::Send,
@@ -96,7 +96,7 @@ impl Subscriptions {
 
     /// Handles a new connection. It subscribes before it unsubscribes, so that a filter which replaces another leaves
     /// no gap.
-    pub fn handle_connected(&mut self, options: Options, session_present: bool) {
+    pub fn handle_connected(&mut self, options: BridgeSubscribeOptions, session_present: bool) {
         (self.options, self.last_id, self.has_refusal) = (options, 0, false);
         self.pending.clear();
         self.to_remote.clear();

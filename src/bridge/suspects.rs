@@ -17,7 +17,7 @@
 use std::collections::{HashMap, HashSet};
 use std::time::{Duration, Instant};
 
-use super::gate::GateSubject;
+use super::gate::PacketSummary;
 use crate::backoff::Backoff;
 use crate::codec::packet::ReasonCode;
 use crate::expiring_map::{ExpiringMap, WhenFull};
@@ -45,8 +45,8 @@ const STRIPPED_FOR: Duration = Duration::from_secs(3600);
 const ENTRIES_MAX: usize = 65_536;
 
 /// The packets that are suspected of making the other broker disconnect. They are remembered across reconnects.
-pub struct Suspects {
-    stages: HashMap<u64, Stage>,
+pub struct SuspectedPackets {
+    stages: HashMap<u64, SuspectStage>,
     /// The packets without an answer when the last connection ended.
     unanswered: HashSet<u64>,
     /// The topics that the other broker accepts only without the retain flag, and until when that is assumed.
@@ -58,9 +58,9 @@ pub struct Suspects {
     holds_messages: bool,
 }
 
-impl Default for Suspects {
-    fn default() -> Suspects {
-        Suspects {
+impl Default for SuspectedPackets {
+    fn default() -> SuspectedPackets {
+        SuspectedPackets {
             stages: HashMap::new(),
             unanswered: HashSet::new(),
             stripped: ExpiringMap::new(ENTRIES_MAX, WhenFull::ReplaceEarliest),
@@ -72,7 +72,7 @@ impl Default for Suspects {
 }
 
 #[derive(Clone, Copy)]
-enum Stage {
+enum SuspectStage {
     Tried { hang_ups: Suspicion, needed: u32, took: Duration },
     Stripped,
     Held { until: Instant, hang_ups: Suspicion, is_message: bool },
@@ -97,64 +97,66 @@ pub enum RetryPlan {
 }
 
 /// What the bridge was waiting for when its connection to the other broker ended.
-pub enum Break<'a> {
+pub enum StateAtDisconnect<'a> {
     /// The packets with these keys had no answer, oldest first.
     Unanswered(Vec<u64>),
     /// The connection broke while pings were testing it, before this suspected packet was sent.
-    InLineTest(&'a GateSubject),
+    InLineTest(&'a PacketSummary),
     /// This suspected packet was the only one in flight, and had been sent this long before.
-    InTrial(&'a GateSubject, Duration),
+    InTrial(&'a PacketSummary, Duration),
 }
 
 /// The way in which a connection has ended.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Cause {
+pub enum DisconnectCause {
     /// The other broker has closed the connection, with the reason code of its DISCONNECT if it has sent one.
     HangUp(Option<ReasonCode>),
     /// The connection has ended in another way, such as a timeout.
     Other,
 }
 
-impl Suspects {
+impl SuspectedPackets {
     /// Returns whether to send a packet normally, send it alone, postpone it or drop it.
-    pub fn plan(&self, subject: &GateSubject, now: Instant) -> RetryPlan {
+    pub fn plan(&self, subject: &PacketSummary, now: Instant) -> RetryPlan {
         match self.stages.get(&subject.key) {
             None => RetryPlan::Pass,
-            Some(Stage::Tried { hang_ups, took, .. }) if hang_ups.failures() % ROUND == ROUND - 1 => {
+            Some(SuspectStage::Tried { hang_ups, took, .. }) if hang_ups.failures() % ROUND == ROUND - 1 => {
                 RetryPlan::Alone {
                     line_test: Some((*took * LINE_TEST_FACTOR).clamp(LINE_TEST.0, LINE_TEST.1)),
                 }
             }
-            Some(Stage::Held { until, .. }) if now < *until => RetryPlan::Hold,
-            Some(Stage::SetAside) => RetryPlan::SetAside,
+            Some(SuspectStage::Held { until, .. }) if now < *until => RetryPlan::Hold,
+            Some(SuspectStage::SetAside) => RetryPlan::SetAside,
             Some(_) => RetryPlan::Alone { line_test: None },
         }
     }
 
     /// Returns whether a message is sent without its retain flag.
-    pub fn strips_retain(&self, subject: &GateSubject, now: Instant) -> bool {
+    pub fn strips_retain(&self, subject: &PacketSummary, now: Instant) -> bool {
         subject.retained.is_some()
-            && (matches!(self.stages.get(&subject.key), Some(Stage::Stripped))
+            && (matches!(self.stages.get(&subject.key), Some(SuspectStage::Stripped))
                 || self.stripped.get(&subject.name, now).is_some()
                 || self.all_stripped > Some(now))
     }
 
     /// Stops suspecting a packet that the other broker has answered. An accepted message also shows that this broker
     /// works, so postponed messages get their last try.
-    pub fn handle_answer(&mut self, subject: &GateSubject, is_accepted: bool, now: Instant) {
+    pub fn handle_answer(&mut self, subject: &PacketSummary, is_accepted: bool, now: Instant) {
         self.unanswered.remove(&subject.key);
         let stage = self.stages.remove(&subject.key);
         if !is_accepted || subject.qos.is_none() {
             return;
         }
         self.has_accepted_retained |= subject.retained.is_some() && !subject.is_stripped;
-        if matches!(stage, Some(Stage::Stripped)) {
+        if matches!(stage, Some(SuspectStage::Stripped)) {
             self.strip(&subject.name, now);
         }
         if std::mem::take(&mut self.holds_messages) {
-            let held =
-                self.stages.values_mut().filter(|it| matches!(it, Stage::Held { is_message: true, .. }));
-            held.for_each(|stage| *stage = Stage::Last);
+            let held = self
+                .stages
+                .values_mut()
+                .filter(|it| matches!(it, SuspectStage::Held { is_message: true, .. }));
+            held.for_each(|stage| *stage = SuspectStage::Last);
         }
     }
 
@@ -165,19 +167,29 @@ impl Suspects {
 
     /// Handles the end of a connection. Returns whether a packet may have caused it, so that the bridge should
     /// reconnect soon to find out.
-    pub fn handle_break(&mut self, state: Break<'_>, cause: Cause, now: Instant) -> bool {
+    pub fn handle_break(
+        &mut self,
+        state: StateAtDisconnect<'_>,
+        cause: DisconnectCause,
+        now: Instant,
+    ) -> bool {
         match (state, cause) {
-            (Break::InLineTest(subject), _) => {
-                if let Some(Stage::Tried { hang_ups, needed, .. }) = self.stages.get_mut(&subject.key) {
+            (StateAtDisconnect::InLineTest(subject), _) => {
+                if let Some(SuspectStage::Tried { hang_ups, needed, .. }) = self.stages.get_mut(&subject.key)
+                {
                     (*hang_ups, *needed) = (Suspicion::default(), HANG_UPS.1.min(*needed + ROUND));
                 }
                 false
             }
-            (Break::InTrial(subject, took), Cause::HangUp(reason)) if may_blame_packet(reason) => {
+            (StateAtDisconnect::InTrial(subject, took), DisconnectCause::HangUp(reason))
+                if may_blame_packet(reason) =>
+            {
                 self.handle_hang_up(subject, took, reason, now);
                 true
             }
-            (Break::Unanswered(keys), Cause::HangUp(reason)) if may_blame_packet(reason) => {
+            (StateAtDisconnect::Unanswered(keys), DisconnectCause::HangUp(reason))
+                if may_blame_packet(reason) =>
+            {
                 let Some(oldest) = keys.first() else { return false };
                 if self.unanswered.contains(oldest) {
                     self.suspect(&keys);
@@ -194,15 +206,18 @@ impl Suspects {
             self.stages.clear();
         }
         for key in keys.iter().take(ENTRIES_MAX) {
-            let untried =
-                Stage::Tried { hang_ups: Suspicion::default(), needed: HANG_UPS.0, took: Duration::ZERO };
+            let untried = SuspectStage::Tried {
+                hang_ups: Suspicion::default(),
+                needed: HANG_UPS.0,
+                took: Duration::ZERO,
+            };
             self.stages.entry(*key).or_insert(untried);
         }
     }
 
     fn handle_hang_up(
         &mut self,
-        subject: &GateSubject,
+        subject: &PacketSummary,
         took: Duration,
         reason: Option<ReasonCode>,
         now: Instant,
@@ -210,23 +225,25 @@ impl Suspects {
         let Some(stage) = self.stages.get_mut(&subject.key) else { return };
         let is_message = subject.qos.is_some();
         let has_flag = subject.retained.is_some() && !subject.is_stripped;
-        let held = |mut hang_ups: Suspicion| Stage::Held {
+        let held = |mut hang_ups: Suspicion| SuspectStage::Held {
             until: now + hang_ups.handle_failure(0, PAUSE),
             hang_ups,
             is_message,
         };
         *stage = match *stage {
             // A reason code comes from the broker and not from a network fault, so it needs no further tests.
-            _ if has_flag && reason == Some(ReasonCode::RetainNotSupported) => Stage::Stripped,
-            _ if is_message && reason.is_some_and(blames_message) => Stage::SetAside,
-            Stage::Tried { mut hang_ups, needed, .. } => match hang_ups.handle_failure(needed - 1, PAUSE) {
-                Duration::ZERO => Stage::Tried { hang_ups, needed, took },
-                _ if has_flag => Stage::Stripped,
-                _ => held(Suspicion::default()),
-            },
-            Stage::Stripped => held(Suspicion::default()),
-            Stage::Held { hang_ups, .. } => held(hang_ups),
-            Stage::Last | Stage::SetAside => Stage::SetAside,
+            _ if has_flag && reason == Some(ReasonCode::RetainNotSupported) => SuspectStage::Stripped,
+            _ if is_message && reason.is_some_and(blames_message) => SuspectStage::SetAside,
+            SuspectStage::Tried { mut hang_ups, needed, .. } => {
+                match hang_ups.handle_failure(needed - 1, PAUSE) {
+                    Duration::ZERO => SuspectStage::Tried { hang_ups, needed, took },
+                    _ if has_flag => SuspectStage::Stripped,
+                    _ => held(Suspicion::default()),
+                }
+            }
+            SuspectStage::Stripped => held(Suspicion::default()),
+            SuspectStage::Held { hang_ups, .. } => held(hang_ups),
+            SuspectStage::Last | SuspectStage::SetAside => SuspectStage::SetAside,
         };
         self.holds_messages |= is_message;
     }
@@ -245,13 +262,15 @@ impl Suspects {
     }
 }
 
-impl Cause {
+impl DisconnectCause {
     /// Returns whether the other broker's DISCONNECT has reported overload or an exceeded quota.
     pub fn is_overload(self) -> bool {
         use ReasonCode::{MessageRateTooHigh, QuotaExceeded, ReceiveMaximumExceeded, ServerBusy};
         matches!(
             self,
-            Cause::HangUp(Some(MessageRateTooHigh | QuotaExceeded | ReceiveMaximumExceeded | ServerBusy))
+            DisconnectCause::HangUp(Some(
+                MessageRateTooHigh | QuotaExceeded | ReceiveMaximumExceeded | ServerBusy
+            ))
         )
     }
 }

@@ -31,14 +31,14 @@ pub struct MappedSide {
 /// The rules that select and rename the topics in one direction of a bridge.
 #[derive(Clone, Default)]
 pub struct BridgedTopics {
-    rules: Vec<Rule>,
+    rules: Vec<TopicRenameRule>,
     is_outward: bool,
     /// Restricts the rules to the urgent or the ordinary topics. `rename` returns `None` for the others.
     lane: LaneTopics,
 }
 
 #[derive(Clone)]
-struct Rule {
+struct TopicRenameRule {
     qos: QoS,
     from: RuleSide,
     to: RuleSide,
@@ -74,15 +74,19 @@ impl From<&RenamedTopic> for TopicMapping {
 impl BridgedTopics {
     /// Returns the topics that go from this side to the other.
     pub fn outward(topics: &[TopicMapping]) -> BridgedTopics {
-        let rules =
-            topics.iter().filter(|it| it.out).filter_map(|it| Rule::new(it.qos, &it.local, &it.remote));
+        let rules = topics
+            .iter()
+            .filter(|it| it.out)
+            .filter_map(|it| TopicRenameRule::new(it.qos, &it.local, &it.remote));
         BridgedTopics { rules: rules.collect(), is_outward: true, lane: LaneTopics::default() }
     }
 
     /// Returns the topics that come from the other side to this one.
     pub fn inward(topics: &[TopicMapping]) -> BridgedTopics {
-        let rules =
-            topics.iter().filter(|it| it.into).filter_map(|it| Rule::new(it.qos, &it.remote, &it.local));
+        let rules = topics
+            .iter()
+            .filter(|it| it.into)
+            .filter_map(|it| TopicRenameRule::new(it.qos, &it.remote, &it.local));
         BridgedTopics { rules: rules.collect(), is_outward: false, lane: LaneTopics::default() }
     }
 
@@ -115,12 +119,12 @@ impl BridgedTopics {
     }
 }
 
-impl Rule {
-    fn new(qos: QoS, from: &MappedSide, to: &MappedSide) -> Option<Rule> {
+impl TopicRenameRule {
+    fn new(qos: QoS, from: &MappedSide, to: &MappedSide) -> Option<TopicRenameRule> {
         let side = |it: &MappedSide| {
             Some(RuleSide { filter: TopicFilter::parse(&it.filter).ok()?, prefix: it.prefix.clone() })
         };
-        Some(Rule { qos, from: side(from)?, to: side(to)? })
+        Some(TopicRenameRule { qos, from: side(from)?, to: side(to)? })
     }
 }
 

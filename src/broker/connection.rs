@@ -7,18 +7,18 @@ use std::time::{Duration, Instant};
 use bytes::Bytes;
 
 use super::Broker;
-use super::auth::{Authorizer, Decision, ReAuthentication, Target, auth};
+use super::auth::{Authorizer, AuthzDecision, AuthzTarget, ReAuthentication, auth};
 use super::client::Client;
-use super::connect::{Connected, Ending};
-use super::context::Batch;
-use super::edges::{Admission, EdgeGuard};
+use super::connect::{Connected, ConnectionEnding};
+use super::context::TurnBatch;
+use super::edges::{EdgeGuard, EdgeVerdict};
 use super::naming::edge_topic;
-use super::publish::{Publisher, RecentTopics, Rejection, Source, acknowledge};
+use super::publish::{PublishRejection, PublishSource, Publisher, RecentTopics, acknowledge};
 use super::settings::Limits;
 use super::subscribe::LongRequest;
 use crate::access::ListenerScope;
 use crate::access::callout::actions::Action;
-use crate::backlog::{Exit, Receiver};
+use crate::backlog::{BacklogReceiver, Exit};
 use crate::codec::packet::{Disconnect, Packet, PacketId, Properties, Publish, QoS, ReasonCode, Subscribe};
 use crate::codec::{AckKind, PlainAck};
 use crate::message::ApplicationMessage;
@@ -57,16 +57,16 @@ pub struct ClientConnection {
 
 /// The reason why a connection ends after a packet.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum End {
+pub enum PacketCloseReason {
     /// The client said DISCONNECT.
-    Disconnected(Ending),
+    Disconnected(ConnectionEnding),
     /// The client broke the protocol. It is told the reason code if its version allows that.
     Violation(ReasonCode),
 }
 
 /// The reason why the node does not read from a client.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Hold {
+pub enum ReadPauseReason {
     /// The client's publishes or subscriptions wait for other nodes.
     OtherNodes,
     /// The client does not read the answers to its packets.
@@ -113,7 +113,7 @@ impl ClientConnection {
 
     /// Gives the client its automatic subscriptions. Call this when the connection is open and its CONNACK has been
     /// queued.
-    pub fn handle_opened(&self, broker: &Arc<Broker>, batch: &mut Batch) {
+    pub fn handle_opened(&self, broker: &Arc<Broker>, batch: &mut TurnBatch) {
         broker.subscriptions.auto_subscribe(&self.client, self.epoch, batch);
         broker.subscriptions.renew_premature(&self.client, self.epoch, batch);
         if let Some(link) = self.edge.as_ref().map(|guard| guard.link())
@@ -171,8 +171,8 @@ impl ClientConnection {
         broker: &Arc<Broker>,
         packet: &Packet<'_>,
         backing: Option<&Bytes>,
-        batch: &mut Batch,
-    ) -> Result<(), End> {
+        batch: &mut TurnBatch,
+    ) -> Result<(), PacketCloseReason> {
         if is_watched(broker) {
             self.watch(broker, packet, batch.now);
         }
@@ -202,7 +202,12 @@ impl ClientConnection {
     /// Handles the plain PUBACK, PUBREC, PUBREL and PUBCOMP packets at the beginning of `input`, until the task has to
     /// yield. Returns the remaining bytes. A busy client sends many in a row, and here they share one lock. While
     /// clients are traced or watched for slowness, all packets are left to [`ClientConnection::handle_packet`].
-    pub fn handle_plain_acks<'a>(&self, broker: &Broker, mut input: &'a [u8], batch: &mut Batch) -> &'a [u8] {
+    pub fn handle_plain_acks<'a>(
+        &self,
+        broker: &Broker,
+        mut input: &'a [u8],
+        batch: &mut TurnBatch,
+    ) -> &'a [u8] {
         if is_watched(broker) {
             return input;
         }
@@ -232,7 +237,7 @@ impl ClientConnection {
     #[inline(always)]
     fn note_receipt(&self, broker: &Broker, session: &Session, packet_id: PacketId) {
         let names = || session.published(packet_id).map(|message| message.publish).into_iter().collect();
-        broker.context.blocks.note_exit(Exit::Receipt, Receiver::Client(self.client.id()), names);
+        broker.context.blocks.note_exit(Exit::Receipt, BacklogReceiver::Client(self.client.id()), names);
     }
 
     /// Handles any packet other than PUBLISH and its acknowledgements. This is a separate function, so that the code
@@ -241,8 +246,8 @@ impl ClientConnection {
         &mut self,
         broker: &Arc<Broker>,
         packet: &Packet<'_>,
-        batch: &mut Batch,
-    ) -> Result<(), End> {
+        batch: &mut TurnBatch,
+    ) -> Result<(), PacketCloseReason> {
         match packet {
             Packet::PingReq => {
                 let mut state = self.client.lock();
@@ -259,13 +264,16 @@ impl ClientConnection {
             }
             Packet::Subscribe(subscribe) => {
                 if self.announces_limits() {
-                    self.limits.capabilities.check_subscribe(subscribe).map_err(End::Violation)?;
+                    self.limits
+                        .capabilities
+                        .check_subscribe(subscribe)
+                        .map_err(PacketCloseReason::Violation)?;
                 }
                 let mut is_forbidden = |filter: &str| {
                     let written = &*broker.routing.filter_for_service(&self.client, filter);
-                    let target = Target { written, resolved: None };
+                    let target = AuthzTarget { written, resolved: None };
                     self.authorizer.authorize(&broker.permissions, &self.client, Action::Subscribe, target)
-                        != Decision::Allow
+                        != AuthzDecision::Allow
                 };
                 let of_bridge = self.is_bridge.then(|| of_bridge(subscribe));
                 let subscribe = of_bridge.as_ref().unwrap_or(subscribe);
@@ -278,7 +286,7 @@ impl ClientConnection {
             Packet::Unsubscribe(unsubscribe) => {
                 // UNSUBACK has no reason code for too many filters, and none at all in 3.1.1. So the connection ends.
                 if unsubscribe.filters.len() > self.limits.max_filters_per_subscribe {
-                    return Err(End::Violation(ReasonCode::QuotaExceeded));
+                    return Err(PacketCloseReason::Violation(ReasonCode::QuotaExceeded));
                 }
                 self.long_request = broker
                     .subscriptions
@@ -290,9 +298,10 @@ impl ClientConnection {
             Packet::Auth(packet) => {
                 // Only a client that connected with an Authentication Method may send AUTH [MQTT-4.12.0-7].
                 let state = self.reauthentication.as_mut();
-                let state = state.ok_or(End::Violation(ReasonCode::ProtocolError))?;
-                let reply =
-                    state.handle_auth(&broker.permissions, &self.client, packet).map_err(End::Violation)?;
+                let state = state.ok_or(PacketCloseReason::Violation(ReasonCode::ProtocolError))?;
+                let reply = state
+                    .handle_auth(&broker.permissions, &self.client, packet)
+                    .map_err(PacketCloseReason::Violation)?;
                 if let Some(identity) = reply.proved
                     && broker.subscriptions.renew_token(&self.client, self.epoch, identity)
                 {
@@ -307,7 +316,7 @@ impl ClientConnection {
                 batch.touch(&self.client);
             }
             // A second CONNECT [MQTT-3.1.0-2], and packets that only servers send.
-            _ => return Err(End::Violation(ReasonCode::ProtocolError)),
+            _ => return Err(PacketCloseReason::Violation(ReasonCode::ProtocolError)),
         }
         Ok(())
     }
@@ -355,7 +364,7 @@ impl ClientConnection {
 
     /// Lets `handle` change the session, and flushes its output. Does nothing if another connection has the session by
     /// now, because late packets of this connection do not concern the new one.
-    fn with_session(&self, batch: &mut Batch, handle: impl FnOnce(&mut Session, &mut Batch)) {
+    fn with_session(&self, batch: &mut TurnBatch, handle: impl FnOnce(&mut Session, &mut TurnBatch)) {
         let mut state = self.client.lock();
         if state.epoch != self.epoch {
             return;
@@ -374,7 +383,7 @@ impl ClientConnection {
     /// Handles the next filters of an unfinished SUBSCRIBE or UNSUBSCRIBE. Returns `true` if there was such a packet:
     /// the caller must then yield before it handles another packet.
     #[inline]
-    pub fn continue_long_request(&mut self, broker: &Arc<Broker>, batch: &mut Batch) -> bool {
+    pub fn continue_long_request(&mut self, broker: &Arc<Broker>, batch: &mut TurnBatch) -> bool {
         let Some(request) = self.long_request.take() else { return false };
         self.long_request = request.proceed(&broker.subscriptions, batch).map(Box::new);
         batch.touch(&self.client);
@@ -385,7 +394,7 @@ impl ClientConnection {
     /// Continues to send retained messages that the client still has to get. Returns the reason if the node must not
     /// read from the client at the moment. The connection is woken when that may have changed. Call this before each
     /// read.
-    pub fn before_read(&self, broker: &Broker, batch: &mut Batch) -> Option<Hold> {
+    pub fn before_read(&self, broker: &Broker, batch: &mut TurnBatch) -> Option<ReadPauseReason> {
         let limits = &*self.limits;
         let mut state = self.client.lock();
         if state.epoch != self.epoch {
@@ -419,7 +428,11 @@ impl ClientConnection {
         let messages_max = limits.session.max_outbox_bytes + limits.max_packet_size as usize;
         let is_not_reading = state.session.outbox().len() > messages_max + limits.session.max_outbox_bytes;
         state.throttled = waits || is_not_reading;
-        if waits { Some(Hold::OtherNodes) } else { is_not_reading.then_some(Hold::UnreadAnswers) }
+        if waits {
+            Some(ReadPauseReason::OtherNodes)
+        } else {
+            is_not_reading.then_some(ReadPauseReason::UnreadAnswers)
+        }
     }
 
     /// Puts the client's mountpoint in front of a publish's topic, and handles the publish. Topic aliases therefore
@@ -430,8 +443,8 @@ impl ClientConnection {
         broker: &Broker,
         publish: &Publish<'_>,
         backing: Option<&Bytes>,
-        batch: &mut Batch,
-    ) -> Result<(), End> {
+        batch: &mut TurnBatch,
+    ) -> Result<(), PacketCloseReason> {
         let handle = |topic: Option<Topic<'_>>, properties: Properties<'_>| {
             let Publish { dup, qos, retain, packet_id, payload, topic: written, .. } = *publish;
             let publish = Publish { dup, qos, retain, topic, packet_id, properties, payload };
@@ -440,7 +453,7 @@ impl ClientConnection {
         broker
             .topics
             .with_mounted(mountpoint, publish.topic, &publish.properties, handle)
-            .unwrap_or(Err(End::Violation(ReasonCode::TopicNameInvalid)))
+            .unwrap_or(Err(PacketCloseReason::Violation(ReasonCode::TopicNameInvalid)))
     }
 
     /// Handles a publish. `written` is its topic before a mountpoint was put in.
@@ -450,15 +463,18 @@ impl ClientConnection {
         publish: &Publish<'_>,
         written: Option<Topic<'_>>,
         backing: Option<&Bytes>,
-        batch: &mut Batch,
-    ) -> Result<(), End> {
-        let topic = self.aliases.resolve(publish, self.limits.topic_alias_maximum).map_err(End::Violation)?;
+        batch: &mut TurnBatch,
+    ) -> Result<(), PacketCloseReason> {
+        let topic = self
+            .aliases
+            .resolve(publish, self.limits.topic_alias_maximum)
+            .map_err(PacketCloseReason::Violation)?;
         if !publish.properties.subscription_identifiers.is_empty() {
-            return Err(End::Violation(ReasonCode::ProtocolError)); // [MQTT-3.3.4-6]
+            return Err(PacketCloseReason::Violation(ReasonCode::ProtocolError)); // [MQTT-3.3.4-6]
         }
-        self.limits.capabilities.check_publish(publish).map_err(End::Violation)?;
+        self.limits.capabilities.check_publish(publish).map_err(PacketCloseReason::Violation)?;
         if self.edge.as_mut().is_some_and(|guard| guard.is_outdated(&broker.edges)) {
-            return Err(End::Violation(ReasonCode::AdministrativeAction));
+            return Err(PacketCloseReason::Violation(ReasonCode::AdministrativeAction));
         }
         batch.count_received(publish.qos);
         // If only the packet identifier were on disk, a crash would lose the message. If only the message were on disk,
@@ -471,7 +487,7 @@ impl ClientConnection {
         });
         let publisher = publisher.as_ref();
         if let Some(publisher) = publisher
-            && !publisher.begin(&broker.storage, publish, batch).map_err(End::Violation)?
+            && !publisher.begin(&broker.storage, publish, batch).map_err(PacketCloseReason::Violation)?
         {
             return Ok(());
         }
@@ -494,18 +510,18 @@ impl ClientConnection {
         if let Some(guard) = &mut self.edge {
             std::hint::cold_path();
             match guard.admit(&broker.edges, &message, broker.topics.certifies, batch.now) {
-                Admission::Unchanged => {}
-                Admission::Stamped(properties, retain) => {
+                EdgeVerdict::Unchanged => {}
+                EdgeVerdict::Stamped(properties, retain) => {
                     stamped = properties;
                     (message.properties, message.retain) = (&stamped, retain);
                 }
-                Admission::Answered(reason) => {
+                EdgeVerdict::Answered(reason) => {
                     acknowledge(publisher, qos, reason, batch);
                     return Ok(());
                 }
             }
         }
-        let source = Source::Connection {
+        let source = PublishSource::Connection {
             client: &self.client,
             publisher,
             written: written
@@ -528,43 +544,47 @@ impl ClientConnection {
     #[cold]
     fn reject(
         &self,
-        rejection: Rejection,
+        rejection: PublishRejection,
         publisher: Option<&Publisher<'_>>,
         qos: QoS,
-        batch: &mut Batch,
-    ) -> Result<(), End> {
+        batch: &mut TurnBatch,
+    ) -> Result<(), PacketCloseReason> {
         let (reason, disconnects) = match rejection {
-            Rejection::Refused(reason) if !rejection.is_for_now() => {
+            PublishRejection::Refused(reason) if !rejection.is_for_now() => {
                 (reason, reason == ReasonCode::PayloadFormatInvalid && publisher.is_none())
             }
-            Rejection::Forbidden => (ReasonCode::NotAuthorized, true),
-            Rejection::Refused(_) | Rejection::DiskFull | Rejection::ForwardFull => {
+            PublishRejection::Forbidden => (ReasonCode::NotAuthorized, true),
+            PublishRejection::Refused(_) | PublishRejection::DiskFull | PublishRejection::ForwardFull => {
                 let reason = ReasonCode::QuotaExceeded;
                 // A client of 3.1.1 is disconnected: the only answer to its publish is an acknowledgement, which would
                 // promise delivery [MQTT-3.3.5-2 of 3.1.1]. It may send the publish again with the same identifier.
                 if let Some(&Publisher { packet_id, .. }) = publisher.filter(|_| !self.announces_limits()) {
                     self.client.lock().session.acknowledge_former(Owed { packet_id, qos, reason }, 0);
-                    return Err(End::Violation(reason));
+                    return Err(PacketCloseReason::Violation(reason));
                 }
                 (reason, false)
             }
         };
         acknowledge(publisher, qos, reason, batch);
-        if disconnects { Err(End::Violation(reason)) } else { Ok(()) }
+        if disconnects { Err(PacketCloseReason::Violation(reason)) } else { Ok(()) }
     }
 
-    fn handle_disconnect(&self, disconnect: &Disconnect<'_>) -> End {
+    fn handle_disconnect(&self, disconnect: &Disconnect<'_>) -> PacketCloseReason {
         // The hub sets the will and the session expiry of an edge node, so DISCONNECT changes neither.
         if self.edge.is_some() {
-            return End::Disconnected(Ending { publish_will: true, expiry_secs: None, cause: "normal" });
+            return PacketCloseReason::Disconnected(ConnectionEnding {
+                publish_will: true,
+                expiry_secs: None,
+                cause: "normal",
+            });
         }
         let expiry_secs = disconnect.properties.session_expiry_interval_secs;
         let had_none = self.client.lock().record.expiry.is_zero();
         if had_none && expiry_secs.is_some_and(|secs| secs > 0) {
-            return End::Violation(ReasonCode::ProtocolError); // 3.14.2.2.2
+            return PacketCloseReason::Violation(ReasonCode::ProtocolError); // 3.14.2.2.2
         }
         let publish_will = disconnect.reason != ReasonCode::Success;
-        End::Disconnected(Ending { publish_will, expiry_secs, cause: "normal" })
+        PacketCloseReason::Disconnected(ConnectionEnding { publish_will, expiry_secs, cause: "normal" })
     }
 }
 

@@ -8,7 +8,7 @@ use parking_lot::Mutex;
 use prometheus::IntCounter;
 
 use super::client::Client;
-use super::context::Metrics;
+use super::context::BrokerMetrics;
 use crate::message::{Message, PortableMessage};
 use crate::topic::{Topic, TopicError};
 
@@ -26,13 +26,13 @@ pub struct Delayed {
     /// Counts the messages for which there was no room.
     refused: IntCounter,
     /// The lock is held for one access at a time. No other lock is taken while it is held.
-    waiting: Mutex<Waiting>,
+    waiting: Mutex<DelayedQueue>,
 }
 
 #[derive(Debug, Default)]
-struct Waiting {
+struct DelayedQueue {
     /// By due time; messages with the same time are in the order of their arrival.
-    messages: BTreeMap<Key, Entry>,
+    messages: BTreeMap<DelayedKey, DelayedEntry>,
     arrived: u64,
     /// The highest number of a message that was restored from an earlier incarnation of this node.
     restored: u64,
@@ -40,14 +40,14 @@ struct Waiting {
     /// Whether publishing is suspended, because the keeper is about to take the delayed messages over.
     is_held: bool,
     /// Messages that were added or removed since [`Delayed::take_unsaved`]. `None` if they are not stored.
-    unsaved: Option<Vec<Key>>,
+    unsaved: Option<Vec<DelayedKey>>,
 }
 
 /// The due time of a message, and its number.
-type Key = (Instant, u64);
+type DelayedKey = (Instant, u64);
 
 #[derive(Debug)]
-pub(super) struct Entry {
+pub(super) struct DelayedEntry {
     pub message: Message,
     /// The publisher. Its subscriptions with No Local do not get the message.
     pub publisher: Weak<Client>,
@@ -58,7 +58,7 @@ pub(super) struct Entry {
 pub struct DelayedFull;
 
 impl Delayed {
-    pub(crate) fn new(max_messages: usize, max_bytes: usize, metrics: &Metrics) -> Delayed {
+    pub(crate) fn new(max_messages: usize, max_bytes: usize, metrics: &BrokerMetrics) -> Delayed {
         let refused = metrics.messages_dropped.with_label_values(&["delayed_full"]);
         Delayed { max_messages, max_bytes, refused, waiting: Mutex::default() }
     }
@@ -76,7 +76,7 @@ impl Delayed {
     /// Marks all waiting messages as unsaved, so that the next save writes them all.
     pub fn note_all_unsaved(&self) {
         let mut waiting = self.waiting.lock();
-        let all: Vec<Key> = waiting.messages.keys().copied().collect();
+        let all: Vec<DelayedKey> = waiting.messages.keys().copied().collect();
         waiting.unsaved.get_or_insert_default().extend(all);
     }
 
@@ -100,7 +100,7 @@ impl Delayed {
         waiting.bytes += message.size();
         waiting.arrived = waiting.arrived.max(number);
         waiting.restored = waiting.arrived;
-        waiting.messages.insert((due, number), Entry { message, publisher: Weak::new() });
+        waiting.messages.insert((due, number), DelayedEntry { message, publisher: Weak::new() });
     }
 
     /// Numbers new messages from the node's start time (milliseconds since 1970). The numbers must exceed those of
@@ -122,7 +122,7 @@ impl Delayed {
             self.refused.inc();
             return Err(DelayedFull);
         }
-        waiting.insert(due, Entry { message, publisher });
+        waiting.insert(due, DelayedEntry { message, publisher });
         Ok(())
     }
 
@@ -130,7 +130,7 @@ impl Delayed {
     pub(crate) fn adopt(&self, due_ms: u64, message: PortableMessage, now: Instant) {
         let left = Duration::from_millis(due_ms).min(Duration::from_secs(MAX_DELAY_SECS));
         if let Some(message) = message.into_message(now) {
-            self.waiting.lock().insert(now + left, Entry { message, publisher: Weak::new() });
+            self.waiting.lock().insert(now + left, DelayedEntry { message, publisher: Weak::new() });
         }
     }
 
@@ -154,7 +154,7 @@ impl Delayed {
     }
 
     /// Takes the next message that is due.
-    pub(super) fn pop(&self, now: Instant) -> Option<Entry> {
+    pub(super) fn pop(&self, now: Instant) -> Option<DelayedEntry> {
         let mut waiting = Some(self.waiting.lock()).filter(|waiting| !waiting.is_held)?;
         let (key, entry) =
             waiting.messages.first_entry().filter(|entry| entry.key().0 <= now)?.remove_entry();
@@ -164,8 +164,8 @@ impl Delayed {
     }
 }
 
-impl Waiting {
-    fn insert(&mut self, due: Instant, entry: Entry) {
+impl DelayedQueue {
+    fn insert(&mut self, due: Instant, entry: DelayedEntry) {
         self.bytes += entry.message.size();
         self.arrived += 1;
         debug_assert!(self.arrived > self.restored, "a new message has the number of a restored one");
@@ -174,7 +174,7 @@ impl Waiting {
     }
 
     /// Notes that a message was added or removed.
-    fn note(&mut self, key: Key) {
+    fn note(&mut self, key: DelayedKey) {
         if let Some(unsaved) = &mut self.unsaved {
             unsaved.push(key);
         }
@@ -239,7 +239,7 @@ mod tests {
     #[test]
     fn due_messages_come_in_order_and_make_room() {
         let now = Instant::now();
-        let delayed = Delayed::new(3, usize::MAX, &Metrics::new());
+        let delayed = Delayed::new(3, usize::MAX, &BrokerMetrics::new());
         let at = |secs| now + Duration::from_secs(secs);
         for (secs, payload) in [(2, b"c"), (1, b"a"), (1, b"b")] {
             delayed.push(at(secs), message(payload), Weak::new()).unwrap();
@@ -256,7 +256,7 @@ mod tests {
 
     #[test]
     fn bytes_are_bounded() {
-        let delayed = Delayed::new(100, 2 * message(&[0; 1000]).size(), &Metrics::new());
+        let delayed = Delayed::new(100, 2 * message(&[0; 1000]).size(), &BrokerMetrics::new());
         let now = Instant::now();
         delayed.push(now, message(&[0; 1000]), Weak::new()).unwrap();
         delayed.push(now, message(&[0; 1000]), Weak::new()).unwrap();

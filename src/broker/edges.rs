@@ -70,7 +70,7 @@ pub(super) struct EdgeGuard {
 }
 
 /// The decision of an [`EdgeGuard`] about a publish.
-pub(super) enum Admission<'a> {
+pub(super) enum EdgeVerdict<'a> {
     /// The message is published as it is.
     Unchanged,
     /// The message is published with these properties and this retain flag.
@@ -223,7 +223,7 @@ impl EdgeGuard {
         message: &ApplicationMessage<'a>,
         is_aware: bool,
         now: Instant,
-    ) -> Admission<'a> {
+    ) -> EdgeVerdict<'a> {
         let EdgeGuard { link, retained, warnings, births, .. } = self;
         if message.topic.as_str() == EDGE_CONTROL {
             let (bytes, inbox) = &mut *link.inbox.lock();
@@ -232,7 +232,7 @@ impl EdgeGuard {
                 inbox.push(message.payload.to_vec());
             }
             links.changed.notify_one();
-            return Admission::Answered(ReasonCode::Success);
+            return EdgeVerdict::Answered(ReasonCode::Success);
         }
         let published_ms =
             || message.properties.user_properties.iter().find(|it| it.0 == EDGE_TIME)?.1.parse().ok();
@@ -243,17 +243,17 @@ impl EdgeGuard {
             set
         };
         let Some(rights) = &link.rights else {
-            return birth.map_or(Admission::Unchanged, |_| Admission::Stamped(marked(), message.retain));
+            return birth.map_or(EdgeVerdict::Unchanged, |_| EdgeVerdict::Stamped(marked(), message.retain));
         };
         let (edge, topic) = (&*rights.name, message.topic.as_str());
         let certified = certified_birth(topic).and_then(|birth| Topic::new(birth).ok());
         if !rights.topics.goes_up(certified.unwrap_or(message.topic)) {
             links.context.metrics.messages_dropped.with_label_values(&["denied"]).inc();
             links.permissions.report_denied(&link.client, "publish", topic, Refusal::NotGranted);
-            return Admission::Answered(ReasonCode::NotAuthorized);
+            return EdgeVerdict::Answered(ReasonCode::NotAuthorized);
         }
         if certified.is_some() && !is_aware {
-            return Admission::Answered(ReasonCode::Success);
+            return EdgeVerdict::Answered(ReasonCode::Success);
         }
         let mut set = marked();
         set.user_properties.retain(|(name, _)| *name != EDGE_MARK);
@@ -283,7 +283,7 @@ impl EdgeGuard {
                 );
             }
         }
-        Admission::Stamped(set, retain)
+        EdgeVerdict::Stamped(set, retain)
     }
 }
 

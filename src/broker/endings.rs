@@ -6,15 +6,15 @@ use std::time::{Duration, Instant};
 use rumormq_gossip::Stamp;
 
 use super::client::{Client, ClientGuard, ClientState, Close};
-use super::context::{Batch, BrokerContext};
+use super::context::{BrokerContext, TurnBatch};
 use super::naming::is_of_edge_link;
 use super::publish::Publishing;
-use super::record::{Due, OwedRetained};
+use super::record::{OwedRetained, SessionTimerKind};
 use super::routing::Routing;
 use super::sessions::Sessions;
 use super::shared::ShareGroups;
-use crate::backlog::{EndReason, Exit, LossReason, Publishes, Receiver};
-use crate::custody::Phase;
+use crate::backlog::{BacklogReceiver, EndReason, Exit, LossReason, Publishes};
+use crate::custody::NodePhase;
 use crate::machine::clock;
 use crate::observation::trace::{Happening, TraceEvent};
 use crate::session::Session;
@@ -59,22 +59,22 @@ impl SessionEndings {
     }
 
     /// Handles all timers of clients that are due.
-    pub(crate) fn handle_timers(&self, batch: &mut Batch) {
+    pub(crate) fn handle_timers(&self, batch: &mut TurnBatch) {
         loop {
             let Some((key, due, client)) = self.sessions.pop_timer(batch.now) else { break };
             let Some(client) = client.upgrade() else { continue };
             let waits = match due {
-                Due::Will => self.is_will_in_doubt(client.id()),
-                Due::SessionExpiry => self.is_expiry_in_doubt(&client, batch.now),
-                Due::TokenExpiry => false,
+                SessionTimerKind::Will => self.is_will_in_doubt(client.id()),
+                SessionTimerKind::SessionExpiry => self.is_expiry_in_doubt(&client, batch.now),
+                SessionTimerKind::TokenExpiry => false,
             };
             let mut state = client.lock();
             match due {
-                Due::Will if state.record.timers.will == Some(key) && waits => {
+                SessionTimerKind::Will if state.record.timers.will == Some(key) && waits => {
                     let timer = self.sessions.set_timer(batch.now + WILL_IN_DOUBT, due, &client);
                     state.record.timers.allocate().will = Some(timer);
                 }
-                Due::Will if state.record.timers.will == Some(key) => {
+                SessionTimerKind::Will if state.record.timers.will == Some(key) => {
                     state.record.timers.allocate().will = None;
                     let will = state.record.will.take();
                     state.note_record_unsaved();
@@ -85,34 +85,36 @@ impl SessionEndings {
                 }
                 // The client may have connected to another node in time. Then the session ends there. If the handover
                 // fails, it ends here.
-                Due::SessionExpiry if state.record.timers.expiry == Some(key) && state.record.departs => {
+                SessionTimerKind::SessionExpiry
+                    if state.record.timers.expiry == Some(key) && state.record.departs =>
+                {
                     let timer = self.sessions.set_timer(batch.now + DEPARTING, due, &client);
                     state.record.timers.allocate().expiry = Some(timer);
                 }
-                Due::SessionExpiry if state.record.timers.expiry == Some(key) && waits => {
+                SessionTimerKind::SessionExpiry if state.record.timers.expiry == Some(key) && waits => {
                     let again = batch.now + state.record.expiry.clamp(EXPIRY_IN_DOUBT.0, EXPIRY_IN_DOUBT.1);
                     self.sessions.set_expiry_timer_at(&client, &mut state, again);
                 }
-                Due::SessionExpiry if state.record.timers.expiry == Some(key) => {
+                SessionTimerKind::SessionExpiry if state.record.timers.expiry == Some(key) => {
                     self.context.metrics.sessions_expired.inc();
                     state.tell(|_| TraceEvent::of(Happening::SessionExpired, client.id()));
                     self.expire_session(&client, state, batch);
                 }
-                Due::TokenExpiry if state.record.timers.token == Some(key) => {
+                SessionTimerKind::TokenExpiry if state.record.timers.token == Some(key) => {
                     state.record.timers.allocate().token = None;
                     if let Some(attachment) = &state.attachment {
                         attachment.signal.close(Close::TokenExpired);
                     }
                 }
-                Due::Will | Due::SessionExpiry | Due::TokenExpiry => {}
+                SessionTimerKind::Will | SessionTimerKind::SessionExpiry | SessionTimerKind::TokenExpiry => {}
             }
         }
     }
 
     /// Ends a session that has expired. Other nodes that have the session as of the client's last connection keep it
     /// until their own timers fire, because that connection may still be open across a partition.
-    fn expire_session(&self, client: &Arc<Client>, state: ClientGuard<'_>, batch: &mut Batch) {
-        let (blocks, receiver) = (&self.context.blocks, Receiver::Client(client.id()));
+    fn expire_session(&self, client: &Arc<Client>, state: ClientGuard<'_>, batch: &mut TurnBatch) {
+        let (blocks, receiver) = (&self.context.blocks, BacklogReceiver::Client(client.id()));
         if is_of_edge_link(client.id()) {
             // Messages published after the expiry will not reach the other end either. They count as one more loss.
             let mut owed = state.session.owed();
@@ -140,7 +142,7 @@ impl SessionEndings {
 
     /// Returns whether a due will has to wait, because another node may publish it or may have done so.
     fn is_will_in_doubt(&self, id: &str) -> bool {
-        self.context.phase() < Phase::Serving
+        self.context.phase() < NodePhase::Serving
             || self.context.cluster().is_some_and(|it| it.sets.is_owned_elsewhere(id))
     }
 
@@ -159,18 +161,18 @@ impl SessionEndings {
     fn note_exits(&self, client: &Client, state: &ClientState, reason: EndReason) {
         self.context
             .blocks
-            .note_exit(Exit::End(reason), Receiver::Client(client.id()), || state.session.owed());
+            .note_exit(Exit::End(reason), BacklogReceiver::Client(client.id()), || state.session.owed());
         // Shared messages that are bound to this member may go to no other [MQTT-4.8.2-5]. The client may have them.
         for (share, queued) in state.session.bound_shares() {
             let (exit, lost) =
                 (self.shares.exit_without_member(share), || Publishes::one(queued.message.publish));
-            self.context.blocks.note_exit(exit, Receiver::Group(share), lost);
+            self.context.blocks.note_exit(exit, BacklogReceiver::Group(share), lost);
         }
     }
 
     /// Ends the session whose lock is `state`. Its subscriptions are removed, and if its will still waits, it is
     /// published now [MQTT-3.1.2-8]. After this, no connection can open on the session.
-    pub(crate) fn end_session(&self, client: &Arc<Client>, state: ClientGuard<'_>, batch: &mut Batch) {
+    pub(crate) fn end_session(&self, client: &Arc<Client>, state: ClientGuard<'_>, batch: &mut TurnBatch) {
         self.end_holding(client, state, None, batch);
     }
 
@@ -181,7 +183,7 @@ impl SessionEndings {
         client: &Arc<Client>,
         mut state: ClientGuard<'_>,
         spares: Option<Stamp>,
-        batch: &mut Batch,
+        batch: &mut TurnBatch,
     ) {
         state.record.ended = true;
         state.note_record_unsaved();
@@ -213,7 +215,7 @@ impl SessionEndings {
     /// Ends the sessions that are unchanged since they were restored from disk, unless another node owns them. See
     /// [`ReplicaHost::end_restored_sessions`](crate::cluster::host::ReplicaHost::end_restored_sessions).
     pub(super) fn end_restored_sessions(&self) {
-        let (Some(cluster), mut batch) = (self.context.cluster(), Batch::new(clock::now())) else {
+        let (Some(cluster), mut batch) = (self.context.cluster(), TurnBatch::new(clock::now())) else {
             return;
         };
         for client in self.sessions.clients() {
@@ -247,7 +249,7 @@ impl SessionEndings {
                 Some(attachment) => attachment.signal.close(Close::Kicked { between_frames: true }),
             },
             Kick::Session => {
-                let mut batch = Batch::new(clock::now());
+                let mut batch = TurnBatch::new(clock::now());
                 state.kick();
                 self.note_session_end(&client, &state, EndReason::Discarded);
                 self.end_session(&client, state, &mut batch);

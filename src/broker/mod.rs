@@ -14,18 +14,18 @@
 //! | `edges` | `EdgeLinks` | holds the connections of edges to their grants |
 //! | `backlogs` | `BudgetWatch` | keeps backlogs within their budgets, and reports losses |
 //! | `backup` | `Imports` | writes and takes backups |
-//! | `connect` | `Intake`, `Connector` | accepts or refuses connections, and opens and closes them |
-//! | `handover` | `Installer`, `Departures` | takes sessions from other nodes, disks and replicas, and gives them to other nodes |
-//! | `subscribe` | `Subscriptions` | adds and ends subscriptions |
+//! | `connect` | `ClientAdmission`, `ClientConnector` | accepts or refuses connections, and opens and closes them |
+//! | `handover` | `Installer`, `SessionDepartures` | takes sessions from other nodes, disks and replicas, and gives them to other nodes |
+//! | `subscribe` | `SubscriptionManager` | adds and ends subscriptions |
 //! | `endings` | `SessionEndings` | ends sessions |
 //! | `system` | `SystemTopics`, `CensusTaker` | publishes numbers and events below `$SYS` |
 //! | `publish` | `Publishing` | takes a new message to its subscribers |
 //! | `shared` | `ShareGroups` | gives each message of a shared subscription to one member |
-//! | `queues` | `Queues` | lends each job of a queue to one worker, until it is done or a dead letter |
+//! | `queues` | `JobQueues` | lends each job of a queue to one worker, until it is done or a dead letter |
 //! | `histories` | `Histories` | records publishes, ends old records, and gives records to their readers |
 //! | `delivery` | `Deliverer`, `Corrector` | gives a client its copy of a message, and the last retained one after a partition |
 //! | `rules` | `RuleRunner` | makes rows of messages and events, and keeps them for the sinks |
-//! | `persistence` | `Storage` | collects changes for the disk and the keeper, and has the replicas of other nodes |
+//! | `persistence` | `BrokerStorage` | collects changes for the disk and the keeper, and has the replicas of other nodes |
 //! | `delayed`, `retained` | `Delayed`, `RetainedMessages` | keep these messages |
 //! | `routing` | `Routing` | changes the routes of subscriptions |
 //! | `auth` | `Permissions` | decides about clients by users, rules and bans |
@@ -74,10 +74,10 @@ use std::time::Instant;
 use crate::access::{Access, AccessConfig};
 use crate::cluster::Cluster;
 use crate::cluster::host::Host;
-use crate::custody::Phase;
+use crate::custody::NodePhase;
 use crate::router::Router;
 use crate::store::{StateFile, StoreError};
-pub use auth::{Permissions, Refused};
+pub use auth::{ConnectRefused, Permissions};
 use backlogs::BudgetWatch;
 use backup::Imports;
 pub use backup::{
@@ -85,29 +85,32 @@ pub use backup::{
 };
 use client::Subscriber;
 pub use client::{ClientSummary, DurabilityGate, Lag};
-use connect::Connector;
+use connect::ClientConnector;
 pub use connect::{
-    BRIDGE_MARK, COMPRESSION, ConnectProgress, Connected, EDGE_CERTIFICATES, EDGE_GRANT, EDGE_URGENT, Ending,
-    Intake, KEEP_ORDER, Load, PendingConnect, Request, Whereabouts, asks_for_compression,
+    BRIDGE_MARK, COMPRESSION, ClientAdmission, ConnectProgress, ConnectRequest, Connected, ConnectionEnding,
+    EDGE_CERTIFICATES, EDGE_GRANT, EDGE_URGENT, KEEP_ORDER, Load, PendingConnect, Whereabouts,
+    asks_for_compression,
 };
-use context::Batch;
+use context::TurnBatch;
 pub use context::{BrokerContext, DisconnectReason, Disconnected, Incident, IncidentKind};
 pub use delayed::Delayed;
 use delivery::Deliverer;
 pub use edges::{EdgeLink, EdgeLinks};
 pub use endings::Kick;
 use endings::SessionEndings;
-use handover::{Departures, Installer};
-pub use histories::{Histories, HistorySize, Reader, Turn};
+use handover::{Installer, SessionDepartures};
+pub use histories::{Histories, HistoryReader, HistorySize, ReplayOutcome};
 use host::ClusterHost;
 use naming::Rewrite;
 pub(crate) use naming::bridge_state_name;
 pub use naming::{BRIDGE_CLIENTS, EDGE_CONTROL, RewriteRule, edge_topic};
 use persistence::Restored;
-pub use persistence::{FullSync, Saving, Storage, Stored, Waiting, write_blocks, write_changes};
+pub use persistence::{
+    BatchCompletion, BatchWaiters, BrokerStorage, CollectedBatch, FullSync, write_blocks, write_changes,
+};
 use publish::Publishing;
 pub use publish::{NotPublished, Published, RouteBarrier, TopicResolver, Unpublished};
-pub use queues::{QueueNumbers, Queues, ShownJob};
+pub use queues::{JobQueues, QueueNumbers, ShownJob};
 pub use record::ConnectionRecord;
 pub use retained::RetainedMessages;
 pub use routing::Routing;
@@ -119,7 +122,7 @@ pub use settings::{
     RateLimits, ResponseTopic, ServerReference,
 };
 pub use shared::ShareGroups;
-use subscribe::Subscriptions;
+use subscribe::SubscriptionManager;
 pub use system::Census;
 use system::{CensusTaker, SystemTopics};
 pub use tables::{
@@ -143,7 +146,7 @@ pub struct Broker {
     pub retained: Arc<RetainedMessages>,
     pub delayed: Arc<Delayed>,
     /// Collects changes for the disk and the keeper, and holds the replicas of other nodes.
-    pub storage: Arc<Storage>,
+    pub storage: Arc<BrokerStorage>,
     /// Runs the SQL rules, and has the backlogs of their sinks.
     pub rules: Arc<RuleRunner>,
     /// Puts messages into the sessions of subscribers.
@@ -152,7 +155,7 @@ pub struct Broker {
     /// The recorded publishes.
     pub histories: Arc<Histories>,
     /// The declared queues.
-    pub queues: Arc<Queues>,
+    pub queues: Arc<JobQueues>,
     /// The groups of shared subscriptions.
     pub shares: Arc<ShareGroups>,
     /// Applies mountpoints, delays and rewrite rules to the topics of publishes.
@@ -168,15 +171,15 @@ pub struct Broker {
     /// Ends sessions, and publishes their wills.
     pub endings: Arc<SessionEndings>,
     /// Adds and ends subscriptions.
-    pub subscriptions: Arc<Subscriptions>,
+    pub subscriptions: Arc<SubscriptionManager>,
     /// Installs sessions that come from another node, the disk, a replica or a backup.
     pub installer: Arc<Installer>,
     /// Gives up sessions that move to other nodes.
-    pub departures: Arc<Departures>,
+    pub departures: Arc<SessionDepartures>,
     /// Decides whether the node accepts further clients.
-    pub intake: Arc<Intake>,
+    pub intake: Arc<ClientAdmission>,
     /// Opens and closes the connections of clients.
-    pub connector: Arc<Connector>,
+    pub connector: Arc<ClientConnector>,
     /// Sessions and messages from backups.
     pub imports: Arc<Imports>,
     /// Keeps the backlogs within their budgets of memory and disk.
@@ -215,7 +218,7 @@ impl Broker {
         let retained = Arc::new(RetainedMessages::new(context.clone()));
         let delayed =
             Arc::new(Delayed::new(extras.max_delayed_messages, extras.max_delayed_bytes, &context.metrics));
-        let storage = Arc::new(Storage::new(
+        let storage = Arc::new(BrokerStorage::new(
             context.clone(),
             router.clone(),
             sessions.clone(),
@@ -233,7 +236,7 @@ impl Broker {
         ));
         let histories =
             Arc::new(Histories::new(context.clone(), router.clone(), storage.clone(), delivery.clone()));
-        let queues = Arc::new(Queues::new(
+        let queues = Arc::new(JobQueues::new(
             context.clone(),
             permissions.clone(),
             storage.clone(),
@@ -295,7 +298,7 @@ impl Broker {
             shares.clone(),
             publishing.clone(),
         ));
-        let subscriptions = Arc::new(Subscriptions::new(
+        let subscriptions = Arc::new(SubscriptionManager::new(
             context.clone(),
             topics.clone(),
             sessions.clone(),
@@ -318,7 +321,7 @@ impl Broker {
             endings.clone(),
             subscriptions.clone(),
         ));
-        let departures = Arc::new(Departures::new(
+        let departures = Arc::new(SessionDepartures::new(
             context.clone(),
             sessions.clone(),
             routing.clone(),
@@ -326,8 +329,8 @@ impl Broker {
             publishing.clone(),
             endings.clone(),
         ));
-        let intake = Arc::new(Intake::new(context.clone(), sessions.clone()));
-        let connector = Arc::new(Connector::new(
+        let intake = Arc::new(ClientAdmission::new(context.clone(), sessions.clone()));
+        let connector = Arc::new(ClientConnector::new(
             context.clone(),
             sessions.clone(),
             permissions.clone(),
@@ -395,7 +398,7 @@ impl Broker {
         self.context.join(cluster);
     }
 
-    /// Restores the state that an earlier incarnation has saved. See `Storage::restore`.
+    /// Restores the state that an earlier incarnation has saved. See `BrokerStorage::restore`.
     ///
     /// # Errors
     /// The file cannot be read.
@@ -422,7 +425,7 @@ impl Broker {
     /// Does the work that is due. Call this about ten times a second, or every half second if the broker is
     /// [idle](Broker::is_idle).
     pub fn handle_tick(&self, now: Instant) {
-        let mut batch = Batch::new(now);
+        let mut batch = TurnBatch::new(now);
         self.retained.tidy(now);
         self.context.tracer.tidy(now);
         self.context.top_topics.tidy(now);
@@ -434,7 +437,7 @@ impl Broker {
         });
         self.endings.handle_timers(&mut batch);
         self.subscriptions.end_lost_exclusive(now);
-        if self.context.phase() >= Phase::Serving {
+        if self.context.phase() >= NodePhase::Serving {
             self.corrector.handle_tick(&mut batch);
             self.shares.reassign_held_shares(&mut batch);
             self.shares.rebalance(&mut batch);

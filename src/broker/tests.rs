@@ -12,13 +12,13 @@ use rumormq_gossip::{Entry, Stamp};
 
 use super::Broker;
 use super::client::{Attachment, Client, OutputSource, Signal};
-use super::connect::{ConnectProgress, Ending, Request};
+use super::connect::{ConnectProgress, ConnectRequest, ConnectionEnding};
 use super::connection::ClientConnection;
-use super::context::Batch;
+use super::context::TurnBatch;
 use super::persistence::FullSync;
 use super::retained::value;
 use super::settings::Limits;
-use crate::cluster::host::{Departing, HybridTime, Portion, Purpose, RetainedSource};
+use crate::cluster::host::{ClaimPurpose, Departing, HybridTime, RetainedSource, SessionPortion};
 use crate::cluster::wire::forward::Addressees;
 use crate::codec;
 use crate::codec::packet::{
@@ -36,8 +36,8 @@ pub fn broker() -> Arc<Broker> {
     Arc::new(Broker::new(Limits::default()))
 }
 
-pub fn batch() -> Batch {
-    Batch::new(Instant::now())
+pub fn batch() -> TurnBatch {
+    TurnBatch::new(Instant::now())
 }
 
 /// Connects with a session that expires after this time.
@@ -86,7 +86,7 @@ fn request_connect(broker: &Broker, connect: &Connect<'_>, frame: &[u8]) -> Conn
         certificate: None,
         waits_since: None,
     };
-    let request = Request { connect, frame, attachment, certificate: None, internal: false };
+    let request = ConnectRequest { connect, frame, attachment, certificate: None, internal: false };
     broker.connector.connect(request, &mut batch()).expect("accepted")
 }
 
@@ -226,7 +226,7 @@ fn a_former_connection_of_an_ended_session_leaves_no_subscription() {
     handle(&broker, &mut former, subscribe());
     handle(&broker, &mut former, publish(QoS::ExactlyOnce));
     assert_eq!(subscribers(&broker), 0);
-    let ending = Ending { publish_will: true, expiry_secs: None, cause: "test" };
+    let ending = ConnectionEnding { publish_will: true, expiry_secs: None, cause: "test" };
     broker.connector.disconnect(&former.client, former.epoch, ending, &mut batch());
     assert_eq!(written(&present.client), ["CONNACK"]);
 }
@@ -235,7 +235,7 @@ fn a_former_connection_of_an_ended_session_leaves_no_subscription() {
 #[test]
 fn a_resumed_session_does_not_end() {
     let broker = broker();
-    let ending = Ending { publish_will: true, expiry_secs: None, cause: "test" };
+    let ending = ConnectionEnding { publish_will: true, expiry_secs: None, cause: "test" };
     let mut first = connect(&broker, false, 100);
     handle(&broker, &mut first, subscribe());
     broker.connector.disconnect(&first.client, first.epoch, ending, &mut batch());
@@ -265,7 +265,7 @@ fn concurrent_connections_leave_no_subscriptions_behind() {
                     if round % 5 == 0 {
                         handle(broker, &mut connection, unsubscribe());
                     }
-                    let ending = Ending { publish_will: false, expiry_secs: None, cause: "test" };
+                    let ending = ConnectionEnding { publish_will: false, expiry_secs: None, cause: "test" };
                     broker.connector.disconnect(&connection.client, connection.epoch, ending, &mut batch());
                 }
             });
@@ -285,15 +285,16 @@ fn departing(filter: &str) -> Box<dyn Departing> {
     let mut connection = connect(&broker, false, 100);
     handle(&broker, &mut connection, subscribe_to(filter));
     // The reference that keeps the session must neither need its node nor keep it alive.
-    broker.departures.release("c", Stamp(1), Purpose::Resume).expect("it outlives its connection")
+    broker.departures.release("c", Stamp(1), ClaimPurpose::Resume).expect("it outlives its connection")
 }
 
 /// A client asks for its session, and then for a new one while the first is on its way.
 #[test]
 fn a_session_that_arrives_does_not_undo_a_clean_start() {
     let (broker, departing) = (broker(), departing("t"));
-    let state =
-        departing.state(&mut SessionPart::default(), &[], Portion::Whole, false).expect("it is not over");
+    let state = departing
+        .state(&mut SessionPart::default(), &[], SessionPortion::Whole, false)
+        .expect("it is not over");
     let expect = || broker.installer.admit("c", &departing.record()).expect("a record");
     let arriving = expect();
     let present = connect(&broker, true, 100);
@@ -316,18 +317,21 @@ fn a_newer_session_takes_the_messages_of_an_older_one() {
         let mut older = connect(&broker, false, 100);
         older.client.set_claim(Stamp(3));
         handle(&broker, &mut older, subscribe());
-        let waiting =
-            broker.departures.release("c", Stamp(5), Purpose::Resume).expect("it outlives its connection");
+        let waiting = broker
+            .departures
+            .release("c", Stamp(5), ClaimPurpose::Resume)
+            .expect("it outlives its connection");
         let mut publisher = connect_as(&broker, "p", true, PropertySet::EMPTY);
         handle(&broker, &mut publisher, publish(QoS::AtLeastOnce));
         if was_sent {
             waiting
-                .state(&mut SessionPart::default(), &[], Portion::StaleSession, false)
+                .state(&mut SessionPart::default(), &[], SessionPortion::StaleSession, false)
                 .expect("it is not over");
         }
         waiting.keep();
-        let state =
-            newer.state(&mut SessionPart::default(), &[], Portion::Whole, false).expect("it is not over");
+        let state = newer
+            .state(&mut SessionPart::default(), &[], SessionPortion::Whole, false)
+            .expect("it is not over");
         let arriving = broker.installer.admit("c", &newer.record()).expect("a record");
         drop(arriving.finish(&state, Stamp(7), &[]).expect("the older one gives way"));
         let present = broker.sessions.find("c").expect("it has come");
@@ -349,9 +353,14 @@ fn a_newer_session_sends_again_what_was_not_acknowledged_in_an_older_one() {
         let mut publisher = connect_as(&broker, "p", true, PropertySet::EMPTY);
         handle(&broker, &mut publisher, publish(qos));
         assert_eq!(written(&older.client), ["CONNACK", "SUBACK", "PUBLISH"]);
-        broker.departures.release("c", Stamp(5), Purpose::Resume).expect("it outlives its connection").keep();
-        let state =
-            newer.state(&mut SessionPart::default(), &[], Portion::Whole, false).expect("it is not over");
+        broker
+            .departures
+            .release("c", Stamp(5), ClaimPurpose::Resume)
+            .expect("it outlives its connection")
+            .keep();
+        let state = newer
+            .state(&mut SessionPart::default(), &[], SessionPortion::Whole, false)
+            .expect("it is not over");
         let arriving = broker.installer.admit("c", &newer.record()).expect("a record");
         drop(arriving.finish(&state, Stamp(7), &[]).expect("the older one gives way"));
         let present = broker.sessions.find("c").expect("it has come");
@@ -389,20 +398,21 @@ fn a_delayed_will_moves_with_its_session_unless_its_client_connects() {
         let set = PropertySet { session_expiry_interval_secs: Some(100), ..PropertySet::EMPTY };
         let connect = Connect { will: Some(will), ..connect_packet("c", false, set) };
         let client = connect_by(&node.broker, connect);
-        let ending = Ending { publish_will: true, expiry_secs: None, cause: "test" };
+        let ending = ConnectionEnding { publish_will: true, expiry_secs: None, cause: "test" };
         node.broker.connector.disconnect(&client.client, client.epoch, ending, &mut batch());
         let kept =
             node.broker.departures.release("c", Stamp(1), purpose).expect("it outlives its connection");
         (node, kept)
     };
 
-    let (node, _kept) = vanished(Purpose::Keep);
+    let (node, _kept) = vanished(ClaimPurpose::Keep);
     assert!(node.is_told() && !node.is_told(), "it has not gone yet");
 
     for has_gone in [true, false] {
-        let (node, kept) = vanished(Purpose::Keep);
+        let (node, kept) = vanished(ClaimPurpose::Keep);
         let (state, other) = (
-            kept.state(&mut SessionPart::default(), &[], Portion::Whole, false).expect("it is not over"),
+            kept.state(&mut SessionPart::default(), &[], SessionPortion::Whole, false)
+                .expect("it is not over"),
             Watched::new(),
         );
         assert!(!node.is_told(), "it is on its way");
@@ -416,12 +426,13 @@ fn a_delayed_will_moves_with_its_session_unless_its_client_connects() {
         assert_eq!((node.is_told(), other.is_told()), (!has_gone, has_gone));
     }
 
-    let (node, kept) = vanished(Purpose::Keep);
-    kept.state(&mut SessionPart::default(), &[], Portion::StaleSession, false).expect("it is not over");
+    let (node, kept) = vanished(ClaimPurpose::Keep);
+    kept.state(&mut SessionPart::default(), &[], SessionPortion::StaleSession, false)
+        .expect("it is not over");
     kept.forget();
     assert!(!node.is_told(), "its client has another one");
 
-    let (node, kept) = vanished(Purpose::Resume);
+    let (node, kept) = vanished(ClaimPurpose::Resume);
     kept.keep();
     assert!(!node.is_told(), "its client has connected elsewhere");
 }
@@ -431,12 +442,13 @@ fn a_delayed_will_moves_with_its_session_unless_its_client_connects() {
 fn a_session_does_not_expire_while_it_is_handed_over() {
     let broker = broker();
     connect(&broker, false, 100);
-    let kept = broker.departures.release("c", Stamp(1), Purpose::Resume).expect("it outlives its connection");
+    let kept =
+        broker.departures.release("c", Stamp(1), ClaimPurpose::Resume).expect("it outlives its connection");
     let later = Instant::now() + Duration::from_secs(200);
     broker.handle_tick(later);
     assert!(broker.sessions.find("c").is_some());
     kept.keep();
-    broker.departures.release("c", Stamp(1), Purpose::Resume).expect("it is still there").keep();
+    broker.departures.release("c", Stamp(1), ClaimPurpose::Resume).expect("it is still there").keep();
     broker.handle_tick(later + 2 * super::endings::DEPARTING);
     assert!(broker.sessions.find("c").is_none(), "however often it is offered");
 }
@@ -482,13 +494,14 @@ fn a_session_that_returns_still_notes_what_it_has_had() {
     let (former, broker) = (broker(), broker());
     let mut client = connect(&former, false, 100);
     handle(&former, &mut client, subscribe());
-    let ending = Ending { publish_will: false, expiry_secs: None, cause: "test" };
+    let ending = ConnectionEnding { publish_will: false, expiry_secs: None, cause: "test" };
     former.connector.disconnect(&client.client, client.epoch, ending, &mut batch());
     forward(&former);
     let departing =
-        former.departures.release("c", Stamp(1), Purpose::Resume).expect("it outlives its connection");
-    let state =
-        departing.state(&mut SessionPart::default(), &[], Portion::Whole, false).expect("it is not over");
+        former.departures.release("c", Stamp(1), ClaimPurpose::Resume).expect("it outlives its connection");
+    let state = departing
+        .state(&mut SessionPart::default(), &[], SessionPortion::Whole, false)
+        .expect("it is not over");
     let arrive = |claim| {
         let arriving = broker.installer.admit("c", &departing.record()).expect("a record");
         arriving.finish(&state, claim, &[1]).expect("a session")
@@ -513,15 +526,18 @@ fn a_late_receipt_leaves_the_newer_messages_of_a_group_to_other_members() {
     let absent_member = |id| {
         let mut member = connect_as(&broker, id, false, persistent());
         handle(&broker, &mut member, subscribe_to("$share/g/t"));
-        let ending = Ending { publish_will: false, expiry_secs: None, cause: "test" };
+        let ending = ConnectionEnding { publish_will: false, expiry_secs: None, cause: "test" };
         broker.connector.disconnect(&member.client, member.epoch, ending, &mut batch());
         move || member.client.summary().map(|session| session.queued)
     };
     let (staying, moving) = (absent_member("stays"), absent_member("c"));
     let mut publisher = connect_as(&broker, "p", true, PropertySet::EMPTY);
     handle(&broker, &mut publisher, publish(QoS::AtLeastOnce));
-    let leaving = broker.departures.release("c", Stamp(9), Purpose::Resume).expect("it has no connection");
-    leaving.state(&mut SessionPart::default(), &[], Portion::StaleSession, false).expect("it is not over");
+    let leaving =
+        broker.departures.release("c", Stamp(9), ClaimPurpose::Resume).expect("it has no connection");
+    leaving
+        .state(&mut SessionPart::default(), &[], SessionPortion::StaleSession, false)
+        .expect("it is not over");
     leaving.keep();
     handle(&broker, &mut publisher, publish(QoS::AtLeastOnce));
     assert_eq!((staying(), moving()), (Some(0), Some(2)));
@@ -533,15 +549,17 @@ fn a_late_receipt_leaves_the_newer_messages_of_a_group_to_other_members() {
 #[test]
 fn a_session_that_stays_after_all_keeps_its_positions() {
     let (broker, departing) = (broker(), departing("t"));
-    let state =
-        departing.state(&mut SessionPart::default(), &[], Portion::Whole, false).expect("it is not over");
+    let state = departing
+        .state(&mut SessionPart::default(), &[], SessionPortion::Whole, false)
+        .expect("it is not over");
     let arriving = broker.installer.admit("c", &departing.record()).expect("a record");
     drop(arriving.finish(&state, Stamp(7), &[1]).expect("a session"));
     let host = broker.cluster_host();
     let awaited = || host.origins("c").map(|(origins, _)| origins);
     assert_eq!(awaited(), Some(vec![1]));
-    let leaving = broker.departures.release("c", Stamp(9), Purpose::Resume).expect("it has no connection");
-    leaving.state(&mut SessionPart::default(), &[], Portion::Whole, false).expect("it is not over");
+    let leaving =
+        broker.departures.release("c", Stamp(9), ClaimPurpose::Resume).expect("it has no connection");
+    leaving.state(&mut SessionPart::default(), &[], SessionPortion::Whole, false).expect("it is not over");
     assert_eq!(awaited(), None);
     leaving.keep();
     assert_eq!(awaited(), Some(vec![1]));

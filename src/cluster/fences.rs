@@ -190,7 +190,7 @@ impl Fences {
         let token = self.context.number();
         let (asker, mut answer) = oneshot::channel();
         self.open.lock().insert(token, asker);
-        let _asked = Asked { fences: self, token };
+        let _asked = FenceRequestGuard { fences: self, token };
         let question = match to {
             Some((owner, routes)) => HandoverMessage::FenceAfter { token, owner, routes: vec![routes] },
             None => HandoverMessage::Fence { token },
@@ -218,12 +218,12 @@ impl Fences {
 }
 
 /// A guard that removes an unanswered fence request from the table when the asking task stops waiting.
-struct Asked<'a> {
+struct FenceRequestGuard<'a> {
     fences: &'a Fences,
     token: u64,
 }
 
-impl Drop for Asked<'_> {
+impl Drop for FenceRequestGuard<'_> {
     fn drop(&mut self) {
         self.fences.open.lock().remove(&self.token);
     }

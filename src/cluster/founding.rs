@@ -7,7 +7,7 @@ use rumormq_gossip::IncarnationId;
 use super::context::ClusterContext;
 use super::transport::ClusterTransport;
 use super::wire::FOUNDED;
-use crate::backlog::{Exit, LossReason, Publishes, Receiver};
+use crate::backlog::{BacklogReceiver, Exit, LossReason, Publishes};
 use crate::custody::{Founding, MemberAge};
 
 /// The age of this node's cluster.
@@ -61,7 +61,7 @@ impl ClusterAge {
         let founded = founding.founded();
         drop(founding);
         if let Some((count, member)) = missed {
-            let receiver = Receiver::Node(members[member].name.as_str());
+            let receiver = BacklogReceiver::Node(members[member].name.as_str());
             context
                 .blocks()
                 .note_exit(Exit::PossibleLoss(LossReason::Unjoined), receiver, || Publishes::unnamed(count));

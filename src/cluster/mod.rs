@@ -17,7 +17,7 @@
 //! | `fences` | `Fences` | waits for publishes that are on their way |
 //! | `requests` | `Requests` | sends requests to other nodes, and answers theirs |
 //! | `shared` | `SharedCopies` | keeps messages of shared subscriptions until a member has them |
-//! | `paths` | `Paths` | publishes this node's links, and gives each peer its path |
+//! | `paths` | `PeerPaths` | publishes this node's links, and gives each peer its path |
 //! | `sets` | `Sets` | has the data of all nodes: subscribers of this node become elements, and those of other nodes become routes of the trie |
 //! | `forward` | `Streams` | sends publishes to other nodes, and keeps them until these have them |
 //! | `founding` | `ClusterAge` | notices that the node has served outside its cluster |
@@ -80,7 +80,7 @@ use rumormq_gossip::Winner;
 
 pub use config::ClusterConfig;
 pub use connections::Endpoint;
-use connections::Review;
+use connections::SiteReview;
 pub use context::ClusterContext;
 use fences::Fences;
 pub use forward::{SavedStreams, Streams};
@@ -90,7 +90,7 @@ use heirs::Heirs;
 use host::Host;
 pub use host::Retained;
 pub use membership::Peer;
-use paths::Paths;
+use paths::PeerPaths;
 use pins::Pins;
 use readers::Readers;
 use replicas::Replicas;
@@ -112,7 +112,7 @@ pub struct Cluster {
     pub sets: Arc<Sets>,
     /// The links to other nodes, and the means to find these.
     pub transport: Arc<ClusterTransport>,
-    paths: Paths,
+    paths: PeerPaths,
     /// Publishes on their way from and to other nodes.
     pub streams: Arc<Streams>,
     /// Messages of shared subscriptions that no member has acknowledged.
@@ -133,7 +133,7 @@ pub struct Cluster {
     /// Requests between nodes.
     pub requests: Arc<Requests>,
     /// The sites as last reviewed. The lock of the replicated sets is taken under this one.
-    site_review: parking_lot::Mutex<Review>,
+    site_review: parking_lot::Mutex<SiteReview>,
 }
 
 impl Cluster {
@@ -180,7 +180,7 @@ impl Cluster {
                 handovers.clone(),
             ));
             Cluster {
-                paths: Paths::new(context.clone(), transport.clone(), sets.clone()),
+                paths: PeerPaths::new(context.clone(), transport.clone(), sets.clone()),
                 context,
                 transport,
                 age,

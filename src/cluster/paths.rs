@@ -11,8 +11,8 @@ use rumormq_gossip::probe::{Conditions, Way, WayKind};
 use rumormq_gossip::{IncarnationId, MemberState, Node};
 
 use super::context::ClusterContext;
-use super::link_state::{Delay, Graph, LinkEntry, Links, Path, Reading, UNMEASURED, is_slow};
-use super::membership::{Link, Peer, Route};
+use super::link_state::{Delay, Graph, LinkEntries, LinkEntry, LinkReading, Path, UNMEASURED, is_slow};
+use super::membership::{Link, Peer, RelayPath};
 use super::sets::{LINKS, Replication, Sets};
 use super::transport::ClusterTransport;
 use super::wire::origin_of;
@@ -23,22 +23,22 @@ use crate::thin::ThinCollect;
 const HOLD_MAX: Duration = Duration::from_secs(5);
 
 /// The paths to the members of this site.
-pub struct Paths {
+pub struct PeerPaths {
     context: Arc<ClusterContext>,
     transport: Arc<ClusterTransport>,
     sets: Arc<Sets>,
     /// The locks of the replicated sets and of peers are taken under this one.
-    state: Mutex<State>,
+    state: Mutex<PathsState>,
     /// The working paths, as last given to the membership protocol. Only a link's `pings` is locked under this lock.
     ways: Mutex<Vec<(IncarnationId, Way)>>,
 }
 
 #[derive(Default)]
-struct State {
+struct PathsState {
     graph: Graph,
     /// This node's current links. `published` has them as they were last written to the replicated set.
-    own: Links,
-    published: Links,
+    own: LinkEntries,
+    published: LinkEntries,
     published_at: Option<Instant>,
     /// Whether the network was slow, and whether it was recently congested, when the paths were computed.
     kind: (bool, bool),
@@ -48,22 +48,22 @@ struct State {
 }
 
 /// A member of the site, with its state and the path to it.
-type Member = (IncarnationId, Option<MemberState>, Option<Path>);
+type MemberPath = (IncarnationId, Option<MemberState>, Option<Path>);
 
-impl Paths {
+impl PeerPaths {
     pub(super) fn new(
         context: Arc<ClusterContext>,
         transport: Arc<ClusterTransport>,
         sets: Arc<Sets>,
-    ) -> Paths {
-        Paths { context, transport, sets, state: Mutex::default(), ways: Mutex::default() }
+    ) -> PeerPaths {
+        PeerPaths { context, transport, sets, state: Mutex::default(), ways: Mutex::default() }
     }
 
     /// Publishes this node's links, and updates the path to each peer. If a change of the links is held back, returns
     /// when to publish it.
     pub(super) fn review(&self, now: Instant) -> Option<Instant> {
         let (state, network) = (&mut *self.state.lock(), self.transport.conditions());
-        let (mut own, mut links) = (Links::new(), BTreeMap::new());
+        let (mut own, mut links) = (LinkEntries::new(), BTreeMap::new());
         for (link, entry) in self.context.peers.all().iter().filter_map(|peer| self.judge(peer, network, now))
         {
             own.insert(link.origin, entry);
@@ -171,7 +171,7 @@ impl Paths {
             link.test(now);
         }
         let network = peer.gauge.lock().round_trips.conditions(network, link.handshake / 2);
-        let reading = Reading {
+        let reading = LinkReading {
             is_busy: is_slow(network) && link.is_busy(Some(peer), network.is_thin, now),
             id: link.id,
             end: link.origin,
@@ -191,7 +191,7 @@ impl Paths {
     fn take_ways(
         &self,
         me: &IncarnationId,
-        members: &[Member],
+        members: &[MemberPath],
         links: &BTreeMap<u64, Arc<Link>>,
         network: Conditions,
         now: Instant,
@@ -218,7 +218,7 @@ impl Paths {
                 peer.review_route(None, Default::default(), false, now);
                 continue;
             };
-            let route = links.get(&path.first).filter(|_| !path.through.is_empty()).map(|via| Route {
+            let route = links.get(&path.first).filter(|_| !path.through.is_empty()).map(|via| RelayPath {
                 via: via.clone(),
                 head: Arc::new(RoutedHead::new(me.clone(), incarnation_id.clone())),
                 path: path.id,
@@ -256,9 +256,9 @@ impl Paths {
     }
 }
 
-impl State {
+impl PathsState {
     /// Stores this node's current links, and reads the changed links of other nodes. Returns whether any link changed.
-    fn read(&mut self, replication: &mut Replication, own: Links) -> bool {
+    fn read(&mut self, replication: &mut Replication, own: LinkEntries) -> bool {
         let (changed, node) = (std::mem::take(&mut replication.changed_links), &mut replication.node);
         for incarnation_id in &changed {
             let links = node
@@ -303,7 +303,7 @@ impl State {
     }
 
     /// Returns the members of the site, by name and incarnation. Tells the replicated sets which of them are reached.
-    fn members(&mut self, node: &mut Node, now: Instant) -> Vec<Member> {
+    fn members(&mut self, node: &mut Node, now: Instant) -> Vec<MemberPath> {
         let near = node.replicas().filter(|incarnation_id| !node.is_far(incarnation_id));
         let paths: BTreeMap<_, _> =
             near.map(|it| (it.clone(), self.paths.get(&origin_of(it)).cloned())).collect_map();

@@ -16,11 +16,11 @@ use rumormq_gossip::{Incarnation, IncarnationId};
 use super::context::ClusterContext;
 use super::fences::FenceResult;
 use super::forward::Streams;
-use super::host::{Departing, Portion};
+use super::host::{Departing, SessionPortion};
 use super::sets::Sets;
 use super::wire::handover::{HandoverMessage, PINS_MAX};
 use crate::cluster::wakeups::next_slow_round;
-use crate::custody::{NotNeeded, Pin, PinId, SessionPart, StreamPosition};
+use crate::custody::{Pin, PinId, ReleasedPart, SessionPart, SessionStreamPosition};
 use crate::machine::clock;
 use crate::thin::ThinCollect;
 use crate::topic::{SubscriptionFilter, TopicFilter};
@@ -32,7 +32,7 @@ const ASK_EVERY: (Duration, usize) = (Duration::from_secs(1), 10 * PINS_MAX);
 const PAUSE_MAX: Duration = Duration::from_secs(30);
 
 #[derive(Debug, Default)]
-struct Table {
+struct PinsState {
     /// The restored filters of sessions that have moved off this node, while it keeps its own publishes for them.
     own_routes: Vec<TopicFilter>,
     asked: Option<Instant>,
@@ -46,7 +46,7 @@ pub struct Pins {
     context: Arc<ClusterContext>,
     streams: Arc<Streams>,
     sets: Arc<Sets>,
-    table: Mutex<Table>,
+    table: Mutex<PinsState>,
 }
 
 impl Pins {
@@ -123,7 +123,7 @@ impl Pins {
         client: &str,
         session: &dyn Departing,
         fence: FenceResult,
-        portion: Portion,
+        portion: SessionPortion,
         owner: &IncarnationId,
     ) -> Option<(Vec<u8>, Vec<PinId>)> {
         let (present, me, behind) = (self.sets.present_replicas(), self.streams.number(), session.behind());
@@ -132,7 +132,7 @@ impl Pins {
             open.filter_map(|origin| Some((present.get(origin)?, *origin))).collect_map();
         // If the session still lacks messages of this node's own publishers, pin this node's stream to itself, too.
         let kept = self.context.peers.find(self.context.name_of_node()).map_or(0, |it| it.last_forward());
-        let kept = behind.contains(&me).then_some((me, StreamPosition { sequence: kept, from: 0 }));
+        let kept = behind.contains(&me).then_some((me, SessionStreamPosition { sequence: kept, from: 0 }));
         let streams: Vec<_> =
             open.keys().map(|incarnation_id| self.streams.inbound().stream(incarnation_id)).collect();
         let streams: Vec<_> = streams.iter().map(|stream| stream.lock()).collect();
@@ -222,7 +222,7 @@ impl Pins {
 
     /// Tells a session's former owners which origins need no longer keep messages for it. Waits until the session's
     /// progress is stored.
-    pub(in crate::cluster) fn tell_not_needed(self: &Arc<Self>, client: &str, not_needed: Vec<NotNeeded>) {
+    pub(in crate::cluster) fn tell_not_needed(self: &Arc<Self>, client: &str, not_needed: Vec<ReleasedPart>) {
         if not_needed.is_empty() {
             return;
         }
@@ -232,7 +232,7 @@ impl Pins {
             if this.sets.is_owned_elsewhere(&client) {
                 return;
             }
-            for NotNeeded { former, claim, origin } in not_needed {
+            for ReleasedPart { former, claim, origin } in not_needed {
                 // If the former owner misses the message, it asks.
                 this.tell_pins(&former, vec![PinId { client: client.clone(), origin, claim }]);
             }

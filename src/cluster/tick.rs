@@ -27,7 +27,7 @@ const PROGRESS_EVERY: Duration = Duration::from_secs(1);
 
 /// A periodic job of the cluster, with a deadline of its own.
 #[derive(Clone, Copy, Debug)]
-enum Part {
+enum PeriodicJob {
     Sites,
     Life,
     Members,
@@ -40,19 +40,19 @@ enum Part {
 }
 
 /// The parts in the order in which they run, each with its name and its period on an active node.
-const PARTS: [(Part, &str, Option<Duration>); 9] = [
-    (Part::Sites, "sites", None),
-    (Part::Life, "life", None),
-    (Part::Members, "members", None),
-    (Part::Streams, "streams", Some(ROUND)),
-    (Part::Replicas, "copies", Some(ROUND)),
-    (Part::Heirs, "heirs", None),
-    (Part::Handovers, "handovers", None),
-    (Part::Health, "health", Some(wakeups::SLOW_ROUND)),
-    (Part::Progress, "progress", None),
+const PARTS: [(PeriodicJob, &str, Option<Duration>); 9] = [
+    (PeriodicJob::Sites, "sites", None),
+    (PeriodicJob::Life, "life", None),
+    (PeriodicJob::Members, "members", None),
+    (PeriodicJob::Streams, "streams", Some(ROUND)),
+    (PeriodicJob::Replicas, "copies", Some(ROUND)),
+    (PeriodicJob::Heirs, "heirs", None),
+    (PeriodicJob::Handovers, "handovers", None),
+    (PeriodicJob::Health, "health", Some(wakeups::SLOW_ROUND)),
+    (PeriodicJob::Progress, "progress", None),
 ];
 
-struct Driver {
+struct TickDriver {
     cluster: Arc<Cluster>,
     deadlines: [Option<Instant>; PARTS.len()],
     health: HealthWatch,
@@ -66,7 +66,7 @@ struct Driver {
 pub(super) async fn run(cluster: Arc<Cluster>) {
     let (context, now) = (&cluster.context, clock::now());
     let (mut changes, mut activity) = (context.changes.subscribe(), context.activity.watch());
-    let mut driver = Driver {
+    let mut driver = TickDriver {
         cluster: cluster.clone(),
         deadlines: Default::default(),
         health: HealthWatch::default(),
@@ -117,7 +117,7 @@ pub(super) async fn run(cluster: Arc<Cluster>) {
     }
 }
 
-impl Driver {
+impl TickDriver {
     fn handle_round(&mut self, runs_all: bool, is_active: bool, now: Instant) {
         for (at, (part, _, period)) in PARTS.into_iter().enumerate() {
             let (planned, period) = (self.deadlines[at], period.filter(|_| is_active));
@@ -143,54 +143,56 @@ impl Driver {
     }
 
     /// Returns when a part has to run, unless the topology changes before.
-    fn poll_timeout(&self, part: Part, now: Instant) -> Option<Instant> {
+    fn poll_timeout(&self, part: PeriodicJob, now: Instant) -> Option<Instant> {
         let Cluster { context, sets, streams, replicas, handovers, .. } = &*self.cluster;
         match part {
-            Part::Sites => self.cluster.poll_sites_timeout(now),
-            Part::Life => replicas.has_life_to_review().then(|| next_round(now)),
-            Part::Members => sets.poll_members_timeout(now),
-            Part::Streams if sets.has_retained_waiters() => Some(next_round(now)),
-            Part::Streams => streams.poll_timeout(now),
-            Part::Replicas => replicas.poll_timeout(now),
-            Part::Heirs => streams.has_inherited().then(|| next_round(now)),
-            Part::Handovers => handovers.poll_timeout(now),
-            Part::Health => self.health.is_behind().then(|| next_slow_round(now)),
-            Part::Progress => (context.work.awaited() != self.progress.0).then(|| next_slow_round(now)),
+            PeriodicJob::Sites => self.cluster.poll_sites_timeout(now),
+            PeriodicJob::Life => replicas.has_life_to_review().then(|| next_round(now)),
+            PeriodicJob::Members => sets.poll_members_timeout(now),
+            PeriodicJob::Streams if sets.has_retained_waiters() => Some(next_round(now)),
+            PeriodicJob::Streams => streams.poll_timeout(now),
+            PeriodicJob::Replicas => replicas.poll_timeout(now),
+            PeriodicJob::Heirs => streams.has_inherited().then(|| next_round(now)),
+            PeriodicJob::Handovers => handovers.poll_timeout(now),
+            PeriodicJob::Health => self.health.is_behind().then(|| next_slow_round(now)),
+            PeriodicJob::Progress => {
+                (context.work.awaited() != self.progress.0).then(|| next_slow_round(now))
+            }
         }
     }
 
-    fn handle_timeout(&mut self, part: Part, now: Instant) {
+    fn handle_timeout(&mut self, part: PeriodicJob, now: Instant) {
         let Cluster { context, transport, sets, replicas, heirs, readers, handovers, .. } = &*self.cluster;
         match part {
-            Part::Sites => self.cluster.review_sites(now),
-            Part::Life => replicas.review_life(now),
-            Part::Members => {
+            PeriodicJob::Sites => self.cluster.review_sites(now),
+            PeriodicJob::Life => replicas.review_life(now),
+            PeriodicJob::Members => {
                 sets.review_awaited_members(now);
                 sets.review_unknown_members(now);
                 sets.remove_left_peers(now);
                 sets.review_newcomers(now);
             }
-            Part::Streams => self.cluster.review_streams(now),
-            Part::Replicas => replicas.handle_tick(now),
-            Part::Heirs => {
+            PeriodicJob::Streams => self.cluster.review_streams(now),
+            PeriodicJob::Replicas => replicas.handle_tick(now),
+            PeriodicJob::Heirs => {
                 heirs.handle_tick(now);
                 sets.review_heirs();
                 readers.meet_present_origins();
             }
-            Part::Handovers => handovers.handle_tick(now),
-            Part::Health if now >= self.next_health_check => {
+            PeriodicJob::Handovers => handovers.handle_tick(now),
+            PeriodicJob::Health if now >= self.next_health_check => {
                 context.events.note_all(self.health.poll_news(&sets.status(now), now));
                 context.events.sum_up();
                 // With many members, a check takes some time. It may take at most a hundredth of all time.
                 self.next_health_check = now + 100 * clock::since(now);
             }
-            Part::Progress if now >= self.progress.1 && context.work.awaited() != self.progress.0 => {
+            PeriodicJob::Progress if now >= self.progress.1 && context.work.awaited() != self.progress.0 => {
                 self.progress = (context.work.awaited(), wakeups::next(now, PROGRESS_EVERY));
                 for (key, left) in WORK_LEFT.iter().zip(self.progress.0) {
                     transport.announce_within_site(key, left.to_string());
                 }
             }
-            Part::Health | Part::Progress => {}
+            PeriodicJob::Health | PeriodicJob::Progress => {}
         }
     }
 }

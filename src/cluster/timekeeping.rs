@@ -7,12 +7,12 @@ use futures_util::future::join_all;
 use rumormq_gossip::IncarnationId;
 use serde::{Deserialize, Serialize};
 
-use super::requests::{Format, Request, RequestClass};
+use super::requests::{InterNodeRequest, RequestClass, RequestFormat};
 use super::time::{ClockReading, VOTERS_MAX};
 use super::{Cluster, wakeups};
 use crate::backlog::default_at_end;
 use crate::backoff::Backoff;
-use crate::custody::Phase;
+use crate::custody::NodePhase;
 use crate::machine::clock;
 use crate::thin::ThinSort;
 
@@ -31,10 +31,10 @@ struct GetTime {
     has_moved: bool,
 }
 
-impl Request for GetTime {
+impl InterNodeRequest for GetTime {
     type Response = ClockReading;
-    const FORMAT: Format = Format::Postcard(b"H\0");
-    const RESPONSE_FORMAT: Format = Self::FORMAT;
+    const FORMAT: RequestFormat = RequestFormat::Postcard(b"H\0");
+    const RESPONSE_FORMAT: RequestFormat = Self::FORMAT;
     const CLASS: RequestClass = RequestClass::History;
 }
 
@@ -52,7 +52,7 @@ impl Cluster {
         loop {
             // Poll, because the operating system gives no signal when its clock jumps.
             wakeups::sleep(wakeups::SLOW_ROUND).await;
-            let is_contested = time.is_contested() && self.context.phase() == Phase::Serving;
+            let is_contested = time.is_contested() && self.context.phase() == NodePhase::Serving;
             repeats = if is_contested { repeats } else { 0 };
             let pause = if is_contested { CONTESTED.pause(repeats + 1) } else { VOTE_EVERY };
             let Some(has_moved) = time.take_doubt().or((clock::since(voted) >= pause).then_some(false))

@@ -6,7 +6,7 @@ use std::time::{Duration, Instant};
 
 use tokio::sync::{Notify, watch};
 
-use crate::custody::Patience;
+use crate::custody::ProgressDeadline;
 use crate::machine::clock;
 
 /// The time between two runs of a periodic job that has unfinished work.
@@ -16,12 +16,12 @@ pub const SLOW_ROUND: Duration = Duration::from_millis(500);
 
 /// A signal that some state has changed. It does not say how: a task that it wakes reads the state again.
 #[derive(Debug, Default)]
-pub struct Changes {
+pub struct ChangeSignal {
     unseen: Notify,
     subscribers: watch::Sender<()>,
 }
 
-impl Changes {
+impl ChangeSignal {
     /// Wakes the waiting tasks. Call this after the change, or under the lock that guards it.
     pub fn note(&self) {
         self.unseen.notify_one();
@@ -118,7 +118,8 @@ pub async fn while_progressing<K: Ord, L: IntoIterator<Item = (K, u64)>>(
     left: impl Fn() -> L,
     event: impl Future,
 ) -> bool {
-    let (mut patience, mut event) = (Patience::new(clock::now() + stall, stall), std::pin::pin!(event));
+    let (mut patience, mut event) =
+        (ProgressDeadline::new(clock::now() + stall, stall), std::pin::pin!(event));
     while tokio::time::timeout_at(patience.deadline().min(clock::now() + stall / 10).into(), &mut event)
         .await
         .is_err()

@@ -12,8 +12,8 @@ use parking_lot::Mutex;
 use rumormq_gossip::Message;
 use rumormq_gossip::probe::{Conditions, Meter};
 
-use crate::cluster::hop::Control;
-use crate::cluster::link_state::Gauge;
+use crate::cluster::hop::WanControl;
+use crate::cluster::link_state::LinkGauge;
 use crate::cluster::membership::Link;
 use crate::cluster::sites::{SiteName, WanLinkEntry};
 use crate::cluster::wire::relay::RoutedHead;
@@ -39,7 +39,7 @@ pub struct WanLink {
     /// The counters that all successive WAN links to the other site share.
     pub counters: Arc<WanLinkCounters>,
     /// Measures round trips and loss to the other site, and picks TCP or QUIC. No other lock is taken under this one.
-    pub(super) gauge: Arc<Mutex<Gauge>>,
+    pub(super) gauge: Arc<Mutex<LinkGauge>>,
     /// The estimator of queueing in the network, and the bytes sent and received up to the last round-trip sample.
     meter: Mutex<(Meter, u64)>,
     /// The round trip that other nodes were told, in milliseconds. It changes only by large steps.
@@ -75,7 +75,7 @@ impl WanLink {
         id: u64,
         rate: Option<u64>,
         counters: Arc<WanLinkCounters>,
-        gauge: Arc<Mutex<Gauge>>,
+        gauge: Arc<Mutex<LinkGauge>>,
     ) -> WanLink {
         WanLink { link, site, id, rate, counters, gauge, meter: Mutex::default(), told_ms: 0.into() }
     }
@@ -87,14 +87,14 @@ impl WanLink {
 
     /// Sends a message of the replicated sets.
     pub fn send_gossip(&self, message: Message) {
-        self.send_control(Control::Gossip(message));
+        self.send_control(WanControl::Gossip(message));
     }
 
     pub(super) fn ping(&self) {
-        self.send_control(Control::Ping(0, self.round_trip().as_micros() as u64));
+        self.send_control(WanControl::Ping(0, self.round_trip().as_micros() as u64));
     }
 
-    pub(super) fn send_control(&self, control: Control) {
+    pub(super) fn send_control(&self, control: WanControl) {
         self.link.passing.lock().push_control(control);
         self.link.wake.notify_one();
     }

@@ -5,14 +5,14 @@ use std::collections::BTreeSet;
 
 use rumormq_gossip::NodeName;
 
-use super::Answers;
+use super::RoundAnswers;
 use crate::store::KnownPeer;
 use crate::thin::ThinCollect;
 use crate::topic::SubscriptionFilter;
 
 /// A node's answer to the request to take over another node: what it still holds or needs of that node's state.
 #[derive(Clone, Debug, Default)]
-pub struct Holdings {
+pub struct TakeoverAnswer {
     /// Whether the answering node still has to take over a replica, or to hand sessions back. If so, it has not
     /// searched its sessions for `needs`.
     pub is_busy: bool,
@@ -22,9 +22,9 @@ pub struct Holdings {
 
 /// A node's answer to a node that has just started and asks about its own earlier incarnations.
 #[derive(Clone, Debug, Default)]
-pub struct ReturnAnswer {
+pub struct RecoveryAnswer {
     /// What the answering node still holds or needs of the asker's earlier incarnations.
-    pub holdings: Holdings,
+    pub holdings: TakeoverAnswer,
     /// Whether all state of the answering node is replicated, and the asker can get all retained messages.
     pub is_whole: bool,
     /// The nodes that may have a replica of an earlier incarnation of the asker. `None` if the answering node knows no
@@ -55,7 +55,7 @@ pub struct StopAnswer {
 #[derive(Clone, Debug)]
 pub struct NeedsAnswer {
     /// What the answering node still holds or needs of the departed node's state.
-    pub holdings: Holdings,
+    pub holdings: TakeoverAnswer,
     /// The number of other nodes that the answering node can reach.
     pub reaches: usize,
 }
@@ -106,7 +106,7 @@ pub struct KeeperNames {
     pub awaited: Vec<String>,
 }
 
-impl ReturnAnswer {
+impl RecoveryAnswer {
     /// Adds the keepers that one of the asker's earlier incarnations has named in gossip.
     pub fn add_start(&mut self, KeeperNames { present, of_wills, former, awaited }: KeeperNames) {
         self.has_awaited |= !awaited.is_empty();
@@ -115,7 +115,7 @@ impl ReturnAnswer {
     }
 }
 
-impl<A: AsRef<Holdings>> Answers<A> {
+impl<A: AsRef<TakeoverAnswer>> RoundAnswers<A> {
     /// Returns whether any answering node still has to take over a replica, or to hand sessions back.
     pub fn is_busy(&self) -> bool {
         self.all().any(|answer| answer.as_ref().is_busy)
@@ -133,7 +133,7 @@ impl<A: AsRef<Holdings>> Answers<A> {
     }
 }
 
-impl Answers<NeedsAnswer> {
+impl RoundAnswers<NeedsAnswer> {
     /// Returns the origins whose messages sessions still need. Returns `None` if that is uncertain: a member has not
     /// answered, is busy with a takeover, or reaches more nodes than were asked.
     pub fn sure_needs(&self) -> Option<BTreeSet<u64>> {
@@ -142,7 +142,7 @@ impl Answers<NeedsAnswer> {
     }
 }
 
-impl Answers<ReturnAnswer> {
+impl RoundAnswers<RecoveryAnswer> {
     /// Returns the origins whose message streams to this node sessions still need. Returns `None` if that is uncertain:
     /// a node is busy or has not answered, a member that was `needing` streams earlier is unreachable, or a member with
     /// needs reaches fewer nodes than this node and so may not know all origins.
@@ -153,20 +153,20 @@ impl Answers<ReturnAnswer> {
     }
 }
 
-impl AsRef<Holdings> for Holdings {
-    fn as_ref(&self) -> &Holdings {
+impl AsRef<TakeoverAnswer> for TakeoverAnswer {
+    fn as_ref(&self) -> &TakeoverAnswer {
         self
     }
 }
 
-impl AsRef<Holdings> for ReturnAnswer {
-    fn as_ref(&self) -> &Holdings {
+impl AsRef<TakeoverAnswer> for RecoveryAnswer {
+    fn as_ref(&self) -> &TakeoverAnswer {
         &self.holdings
     }
 }
 
-impl AsRef<Holdings> for NeedsAnswer {
-    fn as_ref(&self) -> &Holdings {
+impl AsRef<TakeoverAnswer> for NeedsAnswer {
+    fn as_ref(&self) -> &TakeoverAnswer {
         &self.holdings
     }
 }

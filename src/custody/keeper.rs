@@ -12,7 +12,7 @@ use std::time::{Duration, Instant};
 
 use rumormq_gossip::{Incarnation, IncarnationId};
 
-use super::{FoundState, KeptCopy, Outdated, ReplicaId, ReplicaStage};
+use super::{Outdated, ReplicaId, ReplicaStage, ReplicaSummary, StateOnDisk};
 
 /// When a node has been unreachable for this long, its keeper delivers the messages that it had for other nodes.
 const STREAMS_AFTER: Duration = Duration::from_secs(2);
@@ -34,9 +34,9 @@ pub struct Keeper {
 
 /// What a keeper currently observes of a node whose replica it holds.
 #[derive(Clone, Debug)]
-pub struct Sighting {
+pub struct KeeperObservation {
     /// Whether this node is the one that has to act on the replica.
-    pub duty: Duty,
+    pub duty: KeeperDuty,
     /// The incarnation of the replicated node that can be reached now, if any.
     pub present: Option<IncarnationId>,
     /// Whether the incarnation that sent the replica is responding.
@@ -51,7 +51,7 @@ pub struct Sighting {
 
 /// A node's responsibility for a replica that it holds.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Duty {
+pub enum KeeperDuty {
     /// This node is responsible for the replica, and takes it over if the replicated node is lost.
     Answers,
     /// This node is responsible for the replica, but may itself be isolated by a partition. So it does not treat a
@@ -133,7 +133,12 @@ impl Keeper {
     }
 
     /// Returns the steps that are due for a replica. Call this periodically.
-    pub fn handle_sighting(&mut self, replica: &KeptCopy, seen: &Sighting, now: Instant) -> Vec<KeeperStep> {
+    pub fn handle_sighting(
+        &mut self,
+        replica: &ReplicaSummary,
+        seen: &KeeperObservation,
+        now: Instant,
+    ) -> Vec<KeeperStep> {
         let (head, mut steps) = (&replica.head, Vec::new());
         let is_in_use = head.stage < ReplicaStage::Retired;
         let is_replaced = seen.whole > Some(head.series);
@@ -142,9 +147,9 @@ impl Keeper {
         }
         match seen.duty {
             _ if is_in_use && is_replaced => steps.push(KeeperStep::Retire),
-            Duty::Owns => steps.push(KeeperStep::Forget),
-            Duty::Stores => _ = self.watches.remove(&replica.id),
-            Duty::Answers | Duty::Waits => {
+            KeeperDuty::Owns => steps.push(KeeperStep::Forget),
+            KeeperDuty::Stores => _ = self.watches.remove(&replica.id),
+            KeeperDuty::Answers | KeeperDuty::Waits => {
                 let watch = self.watches.entry(replica.id).or_default();
                 watch.note_presence(seen, now);
                 watch.talk(replica, seen, &mut steps, now);
@@ -156,7 +161,7 @@ impl Keeper {
         }
         let goes = steps.iter().any(|step| matches!(step, KeeperStep::Retire | KeeperStep::Forget));
         assert!(
-            !goes || is_replaced || !replica.is_untaken() || seen.duty == Duty::Owns,
+            !goes || is_replaced || !replica.is_untaken() || seen.duty == KeeperDuty::Owns,
             "a copy goes whose content no other place has"
         );
         steps
@@ -166,9 +171,9 @@ impl Keeper {
     /// Each incarnation is compared only once.
     pub fn handle_disk(
         &mut self,
-        replica: &KeptCopy,
+        replica: &ReplicaSummary,
         start: Incarnation,
-        disk: &FoundState,
+        disk: &StateOnDisk,
     ) -> Vec<KeeperStep> {
         if self.watches.entry(replica.id).or_default().outdates.is_some_and(|(judged, _)| judged >= start) {
             return Vec::new();
@@ -198,14 +203,19 @@ impl Keeper {
     ///
     /// `passes_on` means that this node is stopping, and leaves its replicas to its own keeper. It may have no keeper,
     /// so only the restarted replicated node is spared the wait: that node still has to find a keeper.
-    pub fn handle_given_up(&mut self, replica: &KeptCopy, asker: &IncarnationId, passes_on: bool) -> bool {
+    pub fn handle_given_up(
+        &mut self,
+        replica: &ReplicaSummary,
+        asker: &IncarnationId,
+        passes_on: bool,
+    ) -> bool {
         self.watches.entry(replica.id).or_default().is_wanted = true;
         replica.is_untaken() && !(passes_on && asker.name == replica.head.of.name)
     }
 
     /// Notes that the incarnation `start` has finished recovering its predecessors' state. Returns whether their routes
     /// may be removed now. Sessions in the replicas `replicas` need those routes until they are taken over.
-    pub fn handle_settled(&mut self, start: &IncarnationId, replicas: &[KeptCopy]) -> bool {
+    pub fn handle_settled(&mut self, start: &IncarnationId, replicas: &[ReplicaSummary]) -> bool {
         let waits = need_routes(replicas, start);
         self.settled_early.extend(waits.then(|| start.clone()));
         !waits
@@ -213,7 +223,7 @@ impl Keeper {
 
     /// Stops watching replicas that are no longer among `replicas`. Returns the incarnations that have finished recovery,
     /// and whose predecessors' routes no replica needs any more.
-    pub fn handle_replicas(&mut self, replicas: &[KeptCopy]) -> Vec<IncarnationId> {
+    pub fn handle_replicas(&mut self, replicas: &[ReplicaSummary]) -> Vec<IncarnationId> {
         self.watches.retain(|id, _| replicas.iter().any(|replica| replica.id == *id));
         self.settled_early.extract_if(.., |start| !need_routes(replicas, start)).collect()
     }
@@ -225,8 +235,8 @@ impl Keeper {
 }
 
 impl Watch {
-    fn note_presence(&mut self, seen: &Sighting, now: Instant) {
-        let is_lost = !seen.answers && (seen.duty == Duty::Answers || self.is_wanted);
+    fn note_presence(&mut self, seen: &KeeperObservation, now: Instant) {
+        let is_lost = !seen.answers && (seen.duty == KeeperDuty::Answers || self.is_wanted);
         self.unreachable_since = (!seen.answers).then(|| self.unreachable_since.unwrap_or(now));
         self.lost_since = is_lost.then(|| self.lost_since.unwrap_or(now));
         if seen.answers {
@@ -235,7 +245,13 @@ impl Watch {
     }
 
     /// Adds the steps that send messages about a replica to the running incarnation of the replicated node.
-    fn talk(&mut self, replica: &KeptCopy, seen: &Sighting, steps: &mut Vec<KeeperStep>, now: Instant) {
+    fn talk(
+        &mut self,
+        replica: &ReplicaSummary,
+        seen: &KeeperObservation,
+        steps: &mut Vec<KeeperStep>,
+        now: Instant,
+    ) {
         let is_due =
             |last: Option<Instant>| last.is_none_or(|at| now >= at + TELL_EVERY + 2 * seen.round_trip);
         let Some(present) = seen.present.clone().filter(|_| is_due(self.told_at)) else { return };
@@ -259,7 +275,13 @@ impl Watch {
 
     /// Adds the steps that are due on behalf of an unreachable node: delivering its messages, publishing its wills, and
     /// taking over its sessions.
-    fn stand_in(&mut self, replica: &KeptCopy, seen: &Sighting, steps: &mut Vec<KeeperStep>, now: Instant) {
+    fn stand_in(
+        &mut self,
+        replica: &ReplicaSummary,
+        seen: &KeeperObservation,
+        steps: &mut Vec<KeeperStep>,
+        now: Instant,
+    ) {
         // A restarted node may have the state on its disk, so it does not count as lost until the disk was compared.
         let is_back = seen.present.as_ref().is_some_and(|present| *present != replica.head.of);
         let is_undecided = is_back && self.outdates.is_none() && !self.is_wanted;
@@ -276,7 +298,13 @@ impl Watch {
         }
     }
 
-    fn is_done(&self, replica: &KeptCopy, seen: &Sighting, forget_after: Duration, now: Instant) -> bool {
+    fn is_done(
+        &self,
+        replica: &ReplicaSummary,
+        seen: &KeeperObservation,
+        forget_after: Duration,
+        now: Instant,
+    ) -> bool {
         // A node that the operator has forgotten may only be behind a partition, and must learn of published wills.
         let is_gone =
             seen.has_left && !replica.has_published || passed(self.unreachable_since, now) >= forget_after;
@@ -285,7 +313,7 @@ impl Watch {
 }
 
 /// Returns whether one of the replicas is of a predecessor of `start`, and needs its routes until it is taken over.
-fn need_routes(replicas: &[KeptCopy], start: &IncarnationId) -> bool {
+fn need_routes(replicas: &[ReplicaSummary], start: &IncarnationId) -> bool {
     let mut heads = replicas.iter().filter(|replica| replica.is_untaken()).map(|replica| &replica.head);
     heads.any(|head| head.of.name == start.name && head.of < *start && head.parent.is_none())
 }

@@ -2,7 +2,7 @@
 //!
 //! A node keeps serving while its keeper is unreachable. If the node is lost before it has another replica, the keeper
 //! restores sessions that look complete but lack the newer messages. So all nodes say what they know of that
-//! incarnation, and the strongest [`StartEvidence`] counts.
+//! incarnation, and the strongest [`IncarnationEvidence`] counts.
 
 use rumormq_gossip::Incarnation;
 use serde::{Deserialize, Serialize};
@@ -11,11 +11,11 @@ use crate::backlog::LossReason;
 
 /// What one or more nodes know about an ended incarnation. It decides whether a possible loss is reported.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct StartEvidence {
+pub struct IncarnationEvidence {
     /// The serial number of the incarnation's last replica, and why that replica stopped receiving changes.
     pub replica: Option<(u64, ReplicaEnd)>,
     /// How the incarnation has ended.
-    pub end: StartEnd,
+    pub end: IncarnationEnd,
     /// Whether the incarnation is still in the replicated sets: no successor has recovered its state or reported it
     /// lost.
     pub is_unsettled: bool,
@@ -25,7 +25,7 @@ pub struct StartEvidence {
 
 /// How an incarnation has ended, as other nodes saw it. If nodes disagree, the later variant wins.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-pub enum StartEnd {
+pub enum IncarnationEnd {
     /// Only nodes with cluster protocol 7 saw the incarnation end, and that protocol does not say how it ended.
     #[default]
     Untold,
@@ -74,9 +74,9 @@ pub enum ReplicaEnd {
     NodeWentOn,
 }
 
-impl StartEvidence {
+impl IncarnationEvidence {
     /// Adds the knowledge of another node.
-    pub fn merge(&mut self, other: StartEvidence) {
+    pub fn merge(&mut self, other: IncarnationEvidence) {
         (self.replica, self.end) = (self.replica.max(other.replica), self.end.max(other.end));
         self.is_unsettled |= other.is_unsettled;
         self.inventory = std::mem::take(&mut self.inventory).max(other.inventory);
@@ -87,16 +87,16 @@ impl StartEvidence {
     pub fn possible_loss(&self, disk: DiskEnd) -> Option<LossReason> {
         let is_replicated = self.replica.is_some_and(|(_, end)| end == ReplicaEnd::NodeSilent);
         match (disk, self.end) {
-            (DiskEnd::Whole, _) | (_, StartEnd::Empty) => None,
+            (DiskEnd::Whole, _) | (_, IncarnationEnd::Empty) => None,
             // The node stopped cleanly, but its disk does not show that. So the disk is outdated, and only a replica
             // helps.
-            (_, StartEnd::Stopped) => (!is_replicated).then_some(LossReason::Session),
+            (_, IncarnationEnd::Stopped) => (!is_replicated).then_some(LossReason::Session),
             (DiskEnd::Running, _) => None,
             (DiskEnd::PowerCut(had_replica), _) => {
                 (!is_replicated || !had_replica).then_some(LossReason::Power)
             }
             (DiskEnd::Missing, _) if !is_replicated => Some(LossReason::Session),
-            (DiskEnd::Missing, end) => (end == StartEnd::Silent).then_some(LossReason::Isolated),
+            (DiskEnd::Missing, end) => (end == IncarnationEnd::Silent).then_some(LossReason::Isolated),
         }
     }
 }
@@ -104,14 +104,14 @@ impl StartEvidence {
 #[cfg(test)]
 mod tests {
     use super::DiskEnd::*;
+    use super::IncarnationEnd::*;
     use super::ReplicaEnd::*;
-    use super::StartEnd::*;
     use super::*;
 
-    fn loss(replicas: &[(u64, ReplicaEnd)], end: StartEnd, disk: DiskEnd) -> Option<LossReason> {
-        let mut all = StartEvidence { end, ..StartEvidence::default() };
+    fn loss(replicas: &[(u64, ReplicaEnd)], end: IncarnationEnd, disk: DiskEnd) -> Option<LossReason> {
+        let mut all = IncarnationEvidence { end, ..IncarnationEvidence::default() };
         replicas.iter().for_each(|replica| {
-            all.merge(StartEvidence { replica: Some(*replica), ..StartEvidence::default() })
+            all.merge(IncarnationEvidence { replica: Some(*replica), ..IncarnationEvidence::default() })
         });
         all.possible_loss(disk)
     }

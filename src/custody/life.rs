@@ -1,12 +1,12 @@
 //! The lifecycle of one incarnation of a node, from reading its disk to its stop.
 //!
-//! | [`Phase`] | lasts until |
+//! | [`NodePhase`] | lasts until |
 //! |---|---|
 //! | `Restored` | the keepers have said what they took over from their replicas |
 //! | `Starting` | all replicas are complete again or make no progress, and the members' gossip has arrived |
 //! | `Serving` | the node is told to stop or to leave |
 //!
-//! The recovery of earlier incarnations' state ([`Return`]) runs beside these phases, because a node serves clients
+//! The recovery of earlier incarnations' state ([`RecoveryRounds`]) runs beside these phases, because a node serves clients
 //! even while a keeper is unreachable. Origins keep the messages for the sessions on that keeper in their streams to
 //! this node. So the wait is gossiped for the next incarnation to find, and the routes of the lost incarnation have to
 //! outlive the nodes that know them.
@@ -16,13 +16,13 @@ use std::time::{Duration, Instant};
 
 use rumormq_gossip::{IncarnationId, NodeName};
 
-use super::returning::{Return, ReturnStep, Round};
-use super::{Accounted, Answers, Outdated, Patience, ReturnAnswer, Settlement};
+use super::returning::{RecoveryRound, RecoveryRounds, RecoveryStep};
+use super::{Outdated, ProgressDeadline, RecoveredIncarnations, RecoveryAnswer, RecoveryStage, RoundAnswers};
 use crate::thin::ThinCollect;
 
 /// The lifecycle phase of a running node. Phases only follow each other in this order.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Phase {
+pub enum NodePhase {
     /// The node has found state on its disk, and still has to learn what keepers have taken over from their replicas.
     Restored,
     /// The node may lack routes. It accepts no client, and publishes no will and no delayed message.
@@ -36,12 +36,12 @@ pub enum Phase {
 /// The state machine for one incarnation: it decides when clients are accepted, and when the recovery of earlier
 /// incarnations is finished. Carry out the steps that a call returns before the next call that returns steps.
 #[derive(Debug)]
-pub struct Life {
-    times: LifeTimes,
-    phase: Phase,
-    admission: Admission,
+pub struct NodeLifecycle {
+    times: LifecycleTimeouts,
+    phase: NodePhase,
+    admission: StartupWait,
     /// The rounds of questions to peers about earlier incarnations. `None` until this node has reached another node.
-    rounds: Option<Return>,
+    rounds: Option<RecoveryRounds>,
     /// `Some` during a round of questions to peers. The flag is the value of `is_outdated` when the round began.
     round: Option<bool>,
     /// Whether no session needs the messages any more that origins kept for this node's earlier incarnations.
@@ -61,7 +61,7 @@ pub struct Life {
 
 /// The timeouts of a node's startup and recovery.
 #[derive(Clone, Copy, Debug)]
-pub struct LifeTimes {
+pub struct LifecycleTimeouts {
     /// The longest wait for replicas that make no progress.
     pub join_grace: Duration,
     /// The longest time for which a starting node waits for the other members' gossip.
@@ -72,11 +72,11 @@ pub struct LifeTimes {
 
 /// What a starting node is waiting for before it accepts clients.
 #[derive(Debug)]
-enum Admission {
+enum StartupWait {
     /// The node waits for the replicated state of its peers.
     Sync,
     /// The node waits until all replicas are complete, so that another node can safely be stopped.
-    Replicas(Patience<(NodeName, usize)>),
+    Replicas(ProgressDeadline<(NodeName, usize)>),
     /// The node waits for the other members' gossip, at most until this deadline.
     Announcements(Instant),
     /// The wait is over. `was_emptied` says that the node's disk was empty, but a keeper had an earlier incarnation.
@@ -85,14 +85,14 @@ enum Admission {
 
 /// What a restarted node observes locally after a round of questions to its peers about its earlier incarnations.
 #[derive(Clone, Debug, Default)]
-pub struct Outlook {
+pub struct RecoveryView {
     /// The number of other nodes that this node can reach.
     pub reached: usize,
     /// The origins that were reachable in the round of questions, and the origins that are unreachable.
     pub origins: (BTreeSet<u64>, BTreeSet<u64>),
     /// The members, also those that are unreachable.
     pub members: BTreeSet<NodeName>,
-    /// The unreachable members and [named keepers](Life::named_keepers). The flag says whether this node's replicas may
+    /// The unreachable members and [named keepers](NodeLifecycle::named_keepers). The flag says whether this node's replicas may
     /// be placed in that node's site.
     pub absent: BTreeMap<NodeName, bool>,
     /// Whether a session is on its way from or to this node.
@@ -112,7 +112,7 @@ pub struct Outlook {
 
 /// An action that the node has to carry out for its startup or its recovery.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum LifeStep {
+pub enum LifecycleStep {
     /// Gossips which unreachable keepers this node is waiting for. The flag is set when the wait has just begun.
     AwaitKeepers(BTreeSet<NodeName>, bool),
     /// Adds or removes the route for all topics.
@@ -126,7 +126,7 @@ pub enum LifeStep {
     DropRestoredShares,
     /// Reports as lost the earlier incarnations that are not among these recovered ones. The flag says whether any node
     /// knows of an earlier incarnation.
-    Account(Accounted, bool),
+    Account(RecoveredIncarnations, bool),
     /// Tells all nodes that the routes and claims of the earlier incarnations may go.
     Settle,
     /// Lets all origins, except the listed ones, delete the forwarded messages that they kept for this node's recovery.
@@ -140,18 +140,19 @@ pub enum LifeStep {
     KeepForEarlier,
 }
 
-impl Phase {
+impl NodePhase {
     /// All phases, in order.
-    pub const ALL: [Phase; 4] = [Phase::Restored, Phase::Starting, Phase::Serving, Phase::Stopping];
+    pub const ALL: [NodePhase; 4] =
+        [NodePhase::Restored, NodePhase::Starting, NodePhase::Serving, NodePhase::Stopping];
 }
 
-impl Life {
+impl NodeLifecycle {
     /// Begins the life of a node that has not read its disk yet.
-    pub fn new(times: LifeTimes) -> Life {
-        Life {
+    pub fn new(times: LifecycleTimeouts) -> NodeLifecycle {
+        NodeLifecycle {
             times,
-            phase: Phase::Starting,
-            admission: Admission::Sync,
+            phase: NodePhase::Starting,
+            admission: StartupWait::Sync,
             rounds: None,
             round: None,
             is_released: false,
@@ -166,28 +167,28 @@ impl Life {
 
     /// Notes that the node has found a state on its disk.
     pub fn handle_restored(&mut self) {
-        assert!(matches!(self.admission, Admission::Sync), "the disk is read after the node has joined");
-        (self.phase, self.is_restored) = (Phase::Restored, true);
+        assert!(matches!(self.admission, StartupWait::Sync), "the disk is read after the node has joined");
+        (self.phase, self.is_restored) = (NodePhase::Restored, true);
     }
 
     /// Notes that the node has the state of its peers, if it reaches any.
     pub fn handle_synced(&mut self, reaches_any: bool, now: Instant) {
-        let LifeTimes { join_grace, announcements, .. } = self.times;
-        self.rounds = reaches_any.then(|| Return::new(now));
+        let LifecycleTimeouts { join_grace, announcements, .. } = self.times;
+        self.rounds = reaches_any.then(|| RecoveryRounds::new(now));
         self.admission = match reaches_any {
-            true => Admission::Replicas(Patience::new(now + join_grace, join_grace)),
-            false => Admission::Announcements(now + announcements),
+            true => StartupWait::Replicas(ProgressDeadline::new(now + join_grace, join_grace)),
+            false => StartupWait::Announcements(now + announcements),
         };
     }
 
     /// Handles how much replication work is `left` in the site while this node starts. If the work has stalled, the
     /// node stops waiting for it, and a warning step is returned.
-    pub fn handle_work(&mut self, left: Vec<((NodeName, usize), u64)>, now: Instant) -> Vec<LifeStep> {
-        if let Admission::Replicas(patience) = &mut self.admission
+    pub fn handle_work(&mut self, left: Vec<((NodeName, usize), u64)>, now: Instant) -> Vec<LifecycleStep> {
+        if let StartupWait::Replicas(patience) = &mut self.admission
             && !patience.lasts(left, now)
         {
-            self.admission = Admission::Announcements(now + self.times.announcements);
-            return vec![LifeStep::WarnOfReplicas];
+            self.admission = StartupWait::Announcements(now + self.times.announcements);
+            return vec![LifecycleStep::WarnOfReplicas];
         }
         Vec::new()
     }
@@ -199,30 +200,34 @@ impl Life {
         are_missing: bool,
         has_peers: bool,
         now: Instant,
-    ) -> Vec<LifeStep> {
-        if !matches!(self.admission, Admission::Announcements(deadline) if !are_missing || now >= deadline) {
+    ) -> Vec<LifecycleStep> {
+        if !matches!(self.admission, StartupWait::Announcements(deadline) if !are_missing || now >= deadline)
+        {
             return Vec::new();
         }
-        self.admission = Admission::Over { was_emptied: !self.is_restored && !self.taken.is_empty() };
-        self.phase = self.phase.max(Phase::Serving);
-        let keeps = has_peers && self.settlement() != Settlement::Done;
-        [LifeStep::KeepForUnknown].into_iter().chain(keeps.then_some(LifeStep::KeepForEarlier)).collect()
+        self.admission = StartupWait::Over { was_emptied: !self.is_restored && !self.taken.is_empty() };
+        self.phase = self.phase.max(NodePhase::Serving);
+        let keeps = has_peers && self.settlement() != RecoveryStage::Done;
+        [LifecycleStep::KeepForUnknown]
+            .into_iter()
+            .chain(keeps.then_some(LifecycleStep::KeepForEarlier))
+            .collect()
     }
 
     /// Notes that a peer is reachable. A node that started alone now begins to ask about its earlier incarnations.
     pub fn handle_peer(&mut self, now: Instant) {
-        if !matches!(self.admission, Admission::Sync) {
-            self.rounds.get_or_insert_with(|| Return::new(now));
+        if !matches!(self.admission, StartupWait::Sync) {
+            self.rounds.get_or_insert_with(|| RecoveryRounds::new(now));
         }
     }
 
     /// Restarts recovery, because the node has only now met its real, older cluster. Sessions of its earlier
     /// incarnations may still turn up, and that cluster may have unreachable members that the node has never heard of.
-    pub fn handle_late_join(&mut self, now: Instant) -> Vec<LifeStep> {
-        if self.settlement() == Settlement::Done {
-            (self.rounds, self.round, self.is_released) = (Some(Return::new(now)), None, false);
+    pub fn handle_late_join(&mut self, now: Instant) -> Vec<LifecycleStep> {
+        if self.settlement() == RecoveryStage::Done {
+            (self.rounds, self.round, self.is_released) = (Some(RecoveryRounds::new(now)), None, false);
         }
-        vec![LifeStep::KeepForEarlier]
+        vec![LifecycleStep::KeepForEarlier]
     }
 
     /// Notes that a keeper has taken over the replica of the incarnation `start`, and which data on disk that
@@ -234,14 +239,14 @@ impl Life {
 
     /// Notes that the cluster may forget the routes of a lost incarnation, because another node has started or this
     /// node is ending. If this node still waits for that incarnation's keeper, it adds a route for all topics instead.
-    pub fn handle_routes_in_doubt(&mut self) -> Vec<LifeStep> {
+    pub fn handle_routes_in_doubt(&mut self) -> Vec<LifecycleStep> {
         let adds = self.awaits_keeper() && !std::mem::replace(&mut self.has_wide_route, true);
-        Vec::from_iter(adds.then_some(LifeStep::RouteAllTopics(true)))
+        Vec::from_iter(adds.then_some(LifecycleStep::RouteAllTopics(true)))
     }
 
     /// Notes that the node stops or leaves.
     pub fn handle_stop(&mut self) {
-        self.phase = Phase::Stopping;
+        self.phase = NodePhase::Stopping;
     }
 
     /// Begins a round of questions to peers about earlier incarnations, if one is needed. Returns whether it has begun.
@@ -257,11 +262,12 @@ impl Life {
     /// due.
     pub fn handle_round(
         &mut self,
-        answers: &Answers<ReturnAnswer>,
-        outlook: Outlook,
+        answers: &RoundAnswers<RecoveryAnswer>,
+        outlook: RecoveryView,
         now: Instant,
-    ) -> Vec<LifeStep> {
-        let (was_asking, awaits_replicas) = (self.settlement() == Settlement::Asking, self.awaits_replicas());
+    ) -> Vec<LifecycleStep> {
+        let (was_asking, awaits_replicas) =
+            (self.settlement() == RecoveryStage::Asking, self.awaits_replicas());
         let Some((rounds, was_outdated)) = self.rounds.as_mut().zip(self.round.take()) else {
             return Vec::new();
         };
@@ -280,7 +286,7 @@ impl Life {
         round.is_quiet &= !(awaits_replicas && outlook.has_moves);
         let (due, has_earlier_start) = (rounds.handle_round(round, now), rounds.has_earlier_start());
         assert!(
-            !due.contains(&ReturnStep::Settle) || unheard.is_empty() && !answers.is_busy(),
+            !due.contains(&RecoveryStep::Settle) || unheard.is_empty() && !answers.is_busy(),
             "the routes of an earlier start go while a copy of it may be untaken"
         );
         let mut steps = Vec::new();
@@ -289,34 +295,34 @@ impl Life {
         }
         for step in due {
             match step {
-                ReturnStep::Resume => self.resume(was_asking, was_outdated, &mut steps),
-                ReturnStep::Settle => self.settle(&outlook, has_earlier_start, &mut steps, now),
-                ReturnStep::Admit if awaits_replicas && !outlook.owes_forwards => {
-                    self.admission = Admission::Announcements(now + self.times.announcements);
+                RecoveryStep::Resume => self.resume(was_asking, was_outdated, &mut steps),
+                RecoveryStep::Settle => self.settle(&outlook, has_earlier_start, &mut steps, now),
+                RecoveryStep::Admit if awaits_replicas && !outlook.owes_forwards => {
+                    self.admission = StartupWait::Announcements(now + self.times.announcements);
                 }
-                ReturnStep::Release(needs) if !outlook.lacks_routes => {
+                RecoveryStep::Release(needs) if !outlook.lacks_routes => {
                     self.is_released = needs.is_empty();
-                    steps.push(LifeStep::Release(needs));
+                    steps.push(LifecycleStep::Release(needs));
                 }
-                ReturnStep::Admit | ReturnStep::Release(_) => {}
+                RecoveryStep::Admit | RecoveryStep::Release(_) => {}
             }
         }
-        let accounts = steps.iter().any(|step| matches!(step, LifeStep::Account(..)));
+        let accounts = steps.iter().any(|step| matches!(step, LifecycleStep::Account(..)));
         assert_eq!(
             accounts,
-            was_asking && self.settlement() == Settlement::Done,
+            was_asking && self.settlement() == RecoveryStage::Done,
             "a start ends neither found nor announced"
         );
         steps
     }
 
-    pub fn phase(&self) -> Phase {
+    pub fn phase(&self) -> NodePhase {
         self.phase
     }
 
     /// Returns how far the node is with recovering the state of its earlier incarnations.
-    pub fn settlement(&self) -> Settlement {
-        self.rounds.as_ref().map_or(Settlement::Alone, Return::settlement)
+    pub fn settlement(&self) -> RecoveryStage {
+        self.rounds.as_ref().map_or(RecoveryStage::Alone, RecoveryRounds::settlement)
     }
 
     /// Returns whether the node has found a state on its disk.
@@ -327,7 +333,7 @@ impl Life {
     /// Returns whether the node started with an empty disk although a keeper had an earlier incarnation. Returns `None`
     /// until the node serves clients.
     pub fn was_emptied(&self) -> Option<bool> {
-        if let Admission::Over { was_emptied } = self.admission { Some(was_emptied) } else { None }
+        if let StartupWait::Over { was_emptied } = self.admission { Some(was_emptied) } else { None }
     }
 
     /// Returns whether the node has just found that its earlier sessions are lost.
@@ -341,74 +347,85 @@ impl Life {
     }
 
     /// Returns the keepers that these answers or earlier ones have named.
-    pub fn named_keepers(&self, answers: &Answers<ReturnAnswer>) -> BTreeSet<NodeName> {
+    pub fn named_keepers(&self, answers: &RoundAnswers<RecoveryAnswer>) -> BTreeSet<NodeName> {
         let new = answers.all().flat_map(|answer| answer.keepers.iter().flatten());
-        self.rounds.iter().flat_map(Return::keepers).chain(new).cloned().collect_set()
+        self.rounds.iter().flat_map(RecoveryRounds::keepers).chain(new).cloned().collect_set()
     }
 
     /// Returns the members whose sessions, at their last answer, still needed messages that were addressed to this
     /// node.
     pub fn needing(&self) -> BTreeSet<NodeName> {
-        self.rounds.as_ref().map(Return::needing).unwrap_or_default()
+        self.rounds.as_ref().map(RecoveryRounds::needing).unwrap_or_default()
     }
 
     /// Returns the name of the recovery's state, for logs.
     pub fn state(&self) -> &'static str {
-        self.rounds.as_ref().map_or("alone", Return::state)
+        self.rounds.as_ref().map_or("alone", RecoveryRounds::state)
     }
 
     fn awaits_replicas(&self) -> bool {
-        matches!(self.admission, Admission::Replicas(_))
+        matches!(self.admission, StartupWait::Replicas(_))
     }
 
     /// Waits for these unreachable keepers if the disk cannot have all sessions: it was empty, or an earlier
     /// incarnation was already waiting for a keeper (`has_awaited`).
-    fn await_keepers(&mut self, keepers: BTreeSet<NodeName>, has_awaited: bool, steps: &mut Vec<LifeStep>) {
+    fn await_keepers(
+        &mut self,
+        keepers: BTreeSet<NodeName>,
+        has_awaited: bool,
+        steps: &mut Vec<LifecycleStep>,
+    ) {
         if has_awaited || !self.is_restored {
             let begins = std::mem::replace(&mut self.awaited, keepers.clone()).is_empty();
-            steps.push(LifeStep::AwaitKeepers(keepers, begins));
+            steps.push(LifecycleStep::AwaitKeepers(keepers, begins));
         }
         if has_awaited {
             steps.extend(self.handle_routes_in_doubt());
         }
     }
 
-    fn resume(&mut self, is_asking: bool, is_outdated: bool, steps: &mut Vec<LifeStep>) {
-        steps.extend((self.is_restored && is_asking).then_some(LifeStep::AnnounceResumed));
+    fn resume(&mut self, is_asking: bool, is_outdated: bool, steps: &mut Vec<LifecycleStep>) {
+        steps.extend((self.is_restored && is_asking).then_some(LifecycleStep::AnnounceResumed));
         if is_outdated {
             self.is_outdated = false;
-            steps.push(LifeStep::EndRestoredSessions);
+            steps.push(LifecycleStep::EndRestoredSessions);
         }
-        if self.phase == Phase::Restored {
-            self.phase = Phase::Starting;
-            steps.push(LifeStep::DropRestoredShares);
+        if self.phase == NodePhase::Restored {
+            self.phase = NodePhase::Starting;
+            steps.push(LifecycleStep::DropRestoredShares);
         }
     }
 
     fn settle(
         &mut self,
-        outlook: &Outlook,
+        outlook: &RecoveryView,
         has_earlier_start: bool,
-        steps: &mut Vec<LifeStep>,
+        steps: &mut Vec<LifecycleStep>,
         now: Instant,
     ) {
         let taken = if outlook.replicates_sessions { self.taken.clone() } else { BTreeSet::new() };
-        let found = Accounted { is_restored: self.is_restored, stored: outlook.stored.clone(), taken };
+        let found =
+            RecoveredIncarnations { is_restored: self.is_restored, stored: outlook.stored.clone(), taken };
         if has_earlier_start && found.is_empty() {
             self.lost_at.get_or_insert(now);
         }
-        steps.push(LifeStep::Account(found, has_earlier_start));
-        steps.extend(std::mem::take(&mut self.has_wide_route).then_some(LifeStep::RouteAllTopics(false)));
+        steps.push(LifecycleStep::Account(found, has_earlier_start));
+        steps
+            .extend(std::mem::take(&mut self.has_wide_route).then_some(LifecycleStep::RouteAllTopics(false)));
         if !std::mem::take(&mut self.awaited).is_empty() {
-            steps.push(LifeStep::AwaitKeepers(BTreeSet::new(), false));
+            steps.push(LifecycleStep::AwaitKeepers(BTreeSet::new(), false));
         }
-        steps.push(LifeStep::Settle);
+        steps.push(LifecycleStep::Settle);
     }
 }
 
-fn round_of(answers: &Answers<ReturnAnswer>, outlook: &Outlook, awaits_keeper: bool) -> Round {
+fn round_of(
+    answers: &RoundAnswers<RecoveryAnswer>,
+    outlook: &RecoveryView,
+    awaits_keeper: bool,
+) -> RecoveryRound {
     let idle = answers.others.iter().filter(|(_, it)| !it.holdings.is_busy);
-    Round {
+    RecoveryRound {
         is_quiet: answers.is_quiet(&outlook.origins.0),
         is_whole: answers.are_complete() && answers.all().all(|it| it.is_whole),
         reached: outlook.reached,

@@ -16,18 +16,18 @@
 //!
 //! | part | belongs to | decides |
 //! |---|---|---|
-//! | [`Positions`] | a session | in which streams it is behind, and which publishes it takes |
-//! | [`Reader`] | a node, for each origin | whom it asks for which sessions, and when |
+//! | [`SessionPositions`] | a session | in which streams it is behind, and which publishes it takes |
+//! | [`OriginReader`] | a node, for each origin | whom it asks for which sessions, and when |
 //! | [`Floors`] | a node | what origins have to keep of their streams to it |
 //! | [`Successors`] | a node | when no session anywhere needs a stream, and when all heirs of one are known |
-//! | [`Life`] | an incarnation | when it accepts clients, and when earlier incarnations are recovered |
-//! | [`Rounds`] | a node that asks others | when it asks, whom it asks again, and when it has the [`Answers`] |
+//! | [`NodeLifecycle`] | an incarnation | when it accepts clients, and when earlier incarnations are recovered |
+//! | [`Rounds`] | a node that asks others | when it asks, whom it asks again, and when it has the [`RoundAnswers`] |
 //! | [`Stopping`], [`Takeover`] | a node that stops; one that leaves or is forgotten | when it may go |
-//! | [`Pulse`], [`Waking`] | a process | whether it was suspended, and when it reads from its clients again |
+//! | [`SuspensionDetector`], [`WaitAfterSuspension`] | a process | whether it was suspended, and when it reads from its clients again |
 //! | [`Keeper`] | a node | what becomes of the replicas that it has of other nodes |
 //! | [`Founding`] | a node | whether it has served clients outside its cluster |
 //! | [`ReplicaEvidence`] | a node that is lost | whether its replica had all of its state |
-//! | [`Patience`] | a node that starts or stops | how long it waits for routes and replicas |
+//! | [`ProgressDeadline`] | a node that starts or stops | how long it waits for routes and replicas |
 //! | [`saver`] | a node | how far the batches of changes are written, on the keeper and on disk, and what is sent or written next |
 //! | [`open_turns`] | a node | how long a delivery may wait for its subscriber's acknowledgement before it is saved |
 //! | [`id_reserve`] | a session | which packet identifiers it may use without a save |
@@ -58,24 +58,28 @@ pub mod unsettled;
 mod waking;
 
 pub use answers::{
-    ClaimsAnswer, Forgotten, HeirsAnswer, Holdings, KeeperNames, LossesAnswer, NeededBlocks, NeedsAnswer,
-    ReturnAnswer, StopAnswer,
+    ClaimsAnswer, Forgotten, HeirsAnswer, KeeperNames, LossesAnswer, NeededBlocks, NeedsAnswer,
+    RecoveryAnswer, StopAnswer, TakeoverAnswer,
 };
 pub use floors::{Floors, Pin, PinId};
 pub use founding::{Founding, LateJoin, MemberAge};
-pub use keeper::{Duty, Keeper, KeeperStep, Sighting};
-pub use last_replica::{DiskEnd, ReplicaEnd, ReplicaEvidence, StartEnd, StartEvidence};
-pub use life::{Life, LifeStep, LifeTimes, Outlook, Phase};
+pub use keeper::{Keeper, KeeperDuty, KeeperObservation, KeeperStep};
+pub use last_replica::{DiskEnd, IncarnationEnd, IncarnationEvidence, ReplicaEnd, ReplicaEvidence};
+pub use life::{LifecycleStep, LifecycleTimeouts, NodeLifecycle, NodePhase, RecoveryView};
 pub use parting::{Stopping, Takeover};
-pub use patience::Patience;
-pub use positions::{NotNeeded, OwnStream, Positions, SessionPart, StreamPosition, Verdict};
-pub use read::{Read, ReadEntry, ReadStream, Reply};
-pub use reader::{Action, Progress, Reader, Sources, Step};
-pub use replica::{Accounted, FoundState, KeptCopy, Outdated, ReplicaHead, ReplicaId, ReplicaStage};
-pub use returning::Settlement;
-pub use rounds::{Answers, Pace, RoundStep, Rounds, Way};
+pub use patience::ProgressDeadline;
+pub use positions::{
+    ArrivalVerdict, OwnStream, ReleasedPart, SessionPart, SessionPositions, SessionStreamPosition,
+};
+pub use read::{Read, ReadEntry, ReadStream, StreamReadReply};
+pub use reader::{OriginReader, PendingRead, ReaderAction, ReplyEffect, StreamSources};
+pub use replica::{
+    Outdated, RecoveredIncarnations, ReplicaHead, ReplicaId, ReplicaStage, ReplicaSummary, StateOnDisk,
+};
+pub use returning::RecoveryStage;
+pub use rounds::{QuestionPath, RoundAnswers, RoundPace, RoundStep, Rounds};
 pub use successors::Successors;
-pub use waking::{Pulse, Standstill, Waking};
+pub use waking::{Standstill, SuspensionDetector, WaitAfterSuspension};
 
 /// How many successive rounds of questions to all nodes must find nothing before that counts as proof. One is not
 /// enough: a session or backlog that moves during a round may appear in no answer.

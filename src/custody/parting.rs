@@ -5,7 +5,7 @@ use std::time::{Duration, Instant};
 
 use rumormq_gossip::NodeName;
 
-use super::{Answers, Holdings, Patience, QUIET_ROUNDS, StopAnswer};
+use super::{ProgressDeadline, QUIET_ROUNDS, RoundAnswers, StopAnswer, TakeoverAnswer};
 
 /// A stopping node waits until the other nodes' replicas are complete again, but gives up after this long without
 /// progress.
@@ -16,7 +16,7 @@ const RETURN_MAX: Duration = Duration::from_secs(15);
 
 /// The wait of a stopping node until the other nodes have replicated all their state without it.
 #[derive(Debug)]
-pub struct Stopping<K>([Patience<K>; 2]);
+pub struct Stopping<K>([ProgressDeadline<K>; 2]);
 
 /// Tracks the takeover of a node that will not come back. That node's routes stay until its former sessions have
 /// received all messages that were addressed to it.
@@ -28,14 +28,14 @@ pub struct Takeover {
 
 impl<K: Ord + Clone> Stopping<K> {
     pub fn new(now: Instant) -> Stopping<K> {
-        Stopping([RETURN_MAX, WHOLE_MAX].map(|time| Patience::new(now + time, time)))
+        Stopping([RETURN_MAX, WHOLE_MAX].map(|time| ProgressDeadline::new(now + time, time)))
     }
 
     /// Handles a round of answers from the other nodes, and the replication work that is `left`. Returns whether the
     /// stopping node may exit.
     pub fn handle_round(
         &mut self,
-        answers: &Answers<StopAnswer>,
+        answers: &RoundAnswers<StopAnswer>,
         left: &[(K, u64)],
         reaches_all: bool,
         now: Instant,
@@ -53,7 +53,7 @@ impl Takeover {
     /// the reachable origins. Each of `keepers` may have a replica, so it must be among the nodes that answered.
     pub fn handle_round(
         &mut self,
-        answers: &Answers<Holdings>,
+        answers: &RoundAnswers<TakeoverAnswer>,
         reached: &BTreeSet<u64>,
         keepers: &BTreeSet<NodeName>,
     ) {

@@ -5,7 +5,7 @@ use std::time::{Duration, Instant};
 
 /// A deadline that is extended whenever one of the awaited pieces of work makes progress. `K` identifies a piece.
 #[derive(Debug)]
-pub struct Patience<K> {
+pub struct ProgressDeadline<K> {
     deadline: Instant,
     stall: Duration,
     /// The smallest remaining amount seen for each piece of work. Only a new minimum is progress, so work that keeps
@@ -13,10 +13,10 @@ pub struct Patience<K> {
     least: BTreeMap<K, u64>,
 }
 
-impl<K: Ord> Patience<K> {
+impl<K: Ord> ProgressDeadline<K> {
     /// Creates a wait that lasts until `deadline`, and for `stall` after any progress.
-    pub fn new(deadline: Instant, stall: Duration) -> Patience<K> {
-        Patience { deadline, stall, least: BTreeMap::new() }
+    pub fn new(deadline: Instant, stall: Duration) -> ProgressDeadline<K> {
+        ProgressDeadline { deadline, stall, least: BTreeMap::new() }
     }
 
     /// Takes the remaining amount of each piece of work, and extends the deadline on progress. Returns whether to keep
@@ -45,7 +45,7 @@ mod tests {
     fn only_work_that_gets_further_than_before_extends_the_wait() {
         let began = Instant::now();
         let at = |seconds| began + Duration::from_secs(seconds);
-        let mut patience = Patience::new(at(10), Duration::from_secs(5));
+        let mut patience = ProgressDeadline::new(at(10), Duration::from_secs(5));
         let steps = [(1, 'a', 90), (9, 'a', 50), (13, 'b', 900), (17, 'a', 90), (18, 'a', 60)];
         let lasts = steps.map(|(seconds, piece, left)| patience.lasts([(piece, left)], at(seconds)));
         assert_eq!(lasts, [true, true, true, true, false]);

@@ -37,12 +37,12 @@ pub struct SessionPart {
     /// The filters of the session's non-shared subscriptions on the node `former`.
     pub filters: Vec<TopicFilter>,
     /// For each origin ([`PublishId::origin`]), how far the session has received its message stream.
-    pub after: BTreeMap<u64, StreamPosition>,
+    pub after: BTreeMap<u64, SessionStreamPosition>,
 }
 
 /// How far a session has received a stream: the numbered messages from one origin to one node.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct StreamPosition {
+pub struct SessionStreamPosition {
     /// The session has had everything up to this position in the stream.
     pub sequence: u64,
     /// The session has also received all publishes with a lower publish number than this, wherever they are in the
@@ -61,7 +61,7 @@ pub struct OwnStream<'a> {
 
 /// Says that a session has finished reading what one origin sent to one of its owners, so that need not be kept for it.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct NotNeeded {
+pub struct ReleasedPart {
     /// The node to which the messages were addressed, as in [`SessionPart::former`].
     pub former: String,
     /// The claim under which the messages were kept, as in [`SessionPart::claim`].
@@ -71,7 +71,7 @@ pub struct NotNeeded {
 
 /// A session's decision about a publish that its origin has sent to the session's node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Verdict {
+pub enum ArrivalVerdict {
     /// The session accepts the publish now.
     Takes,
     /// The session ignores the publish: it has already received it, or reads it from the stream to a former owner.
@@ -82,11 +82,11 @@ pub enum Verdict {
 
 /// Tracks, for each origin, which messages a moved session has already received, and which it still has to read.
 #[derive(Debug, Default)]
-pub struct Positions {
+pub struct SessionPositions {
     parts: Vec<SessionPart>,
     /// For each origin, the number below which publishes that arrive at this node are not for the session.
     had: BTreeMap<u64, u64>,
-    recent: BTreeMap<u64, Recent>,
+    recent: BTreeMap<u64, SkippedMessages>,
     /// The origin whose reply with missed messages is being applied. It is cleared if the session learns of further
     /// missed messages, because the reply does not cover those.
     reading: Option<u64>,
@@ -94,7 +94,7 @@ pub struct Positions {
 
 /// The newest messages of an origin that a session skipped while it was reading older ones, with their publish numbers.
 #[derive(Debug, Default)]
-struct Recent {
+struct SkippedMessages {
     messages: VecDeque<(u64, QueuedMessage)>,
     bytes: usize,
     /// The buffer has every skipped message from this publish number on. Older ones were evicted.
@@ -121,7 +121,7 @@ impl SessionPart {
     }
 }
 
-impl Positions {
+impl SessionPositions {
     // Queries.
 
     /// Returns whether the session needs no tracking: it has no missed messages to read, and no duplicates to ignore.
@@ -153,15 +153,15 @@ impl Positions {
 
     /// Decides whether the session accepts an arriving publish, ignores it as a duplicate, or skips it to read it
     /// later.
-    pub fn judge(&self, publish: PublishId) -> Verdict {
+    pub fn judge(&self, publish: PublishId) -> ArrivalVerdict {
         match self.had.get(&publish.origin) {
-            Some(had) if publish.number < *had => Verdict::Has,
-            _ if self.is_behind(publish.origin) => Verdict::PassesOver,
-            _ => Verdict::Takes,
+            Some(had) if publish.number < *had => ArrivalVerdict::Has,
+            _ if self.is_behind(publish.origin) => ArrivalVerdict::PassesOver,
+            _ => ArrivalVerdict::Takes,
         }
     }
 
-    /// Buffers a message that the session skips while it reads older ones. Call [`Positions::note_passed`] next.
+    /// Buffers a message that the session skips while it reads older ones. Call [`SessionPositions::note_passed`] next.
     pub fn remember(&mut self, publish: PublishId, message: QueuedMessage) {
         let recent = self.recent.entry(publish.origin).or_default();
         recent.bytes += message.size();
@@ -191,7 +191,7 @@ impl Positions {
         if self.parts.iter().filter(is_own).any(|part| part.has(origin, place, topic)) {
             return None;
         }
-        let position = StreamPosition { sequence: own.sequence.saturating_sub(1), from: number };
+        let position = SessionStreamPosition { sequence: own.sequence.saturating_sub(1), from: number };
         let (claim, after) = (PASSED_OVER | (origin ^ number), BTreeMap::from([(origin, position)]));
         self.parts.push(SessionPart { former: own.node.to_owned(), claim, filters: matching(), after });
         Some(claim)
@@ -204,7 +204,7 @@ impl Positions {
         if !self.is_behind(origin) {
             return Vec::new();
         }
-        let position = StreamPosition { sequence: own.sequence, from: self.had(origin) };
+        let position = SessionStreamPosition { sequence: own.sequence, from: self.had(origin) };
         let mut streams =
             vec![ReadStream { to: own.node.to_owned(), position, filters: filters.into_iter().collect() }];
         for part in &self.parts {
@@ -280,11 +280,11 @@ impl Positions {
 
     /// Finishes reading an origin's missed messages. Returns the buffered messages that have overtaken the last reply,
     /// and the stream parts that need no longer be kept for this session.
-    pub fn catch_up(&mut self, origin: u64) -> (Vec<QueuedMessage>, Vec<NotNeeded>) {
+    pub fn catch_up(&mut self, origin: u64) -> (Vec<QueuedMessage>, Vec<ReleasedPart>) {
         let (had, recent) = (self.had(origin), self.recent.remove(&origin).unwrap_or_default());
         let overtaken = recent.messages.into_iter().filter(|(number, _)| *number >= had);
         let read = self.parts.iter_mut().filter_map(|part| {
-            part.after.remove(&origin).map(|_| NotNeeded {
+            part.after.remove(&origin).map(|_| ReleasedPart {
                 former: part.former.clone(),
                 claim: part.claim,
                 origin,
@@ -361,7 +361,7 @@ impl Positions {
         (self.parts.iter().cloned().chain(own).collect(), had.into_iter().collect())
     }
 
-    /// Merges the result of [`Positions::export`] into these positions. If both have the same part, the higher position
+    /// Merges the result of [`SessionPositions::export`] into these positions. If both have the same part, the higher position
     /// wins.
     pub fn import(&mut self, parts: Vec<SessionPart>, had: Vec<(u64, u64)>) {
         had.into_iter().for_each(|(origin, number)| self.raise(origin, number));
@@ -382,7 +382,7 @@ impl Positions {
     /// Takes over the record of skipped publishes from `former`, the version of the session that this one replaces on
     /// its node. Those publishes will not arrive again, so they still have to be read. If this version `descends` from
     /// `former`, the publishes that it has already received are excluded.
-    pub fn keep_passed_over(&mut self, former: Positions, descends: bool) {
+    pub fn keep_passed_over(&mut self, former: SessionPositions, descends: bool) {
         let mut parts = former.parts;
         parts.retain(|part| SessionPart::is_passed_over(part.claim));
         for (origin, position) in parts.iter_mut().filter(|_| descends).flat_map(|part| &mut part.after) {
@@ -412,9 +412,10 @@ mod tests {
             former: "n".to_owned(),
             claim: 1,
             filters: Vec::new(),
-            after: BTreeMap::from([(7, StreamPosition { sequence, from })]),
+            after: BTreeMap::from([(7, SessionStreamPosition { sequence, from })]),
         };
-        let (mut merged, mut next, mut own) = (Positions::default(), Positions::default(), part(20, 40));
+        let (mut merged, mut next, mut own) =
+            (SessionPositions::default(), SessionPositions::default(), part(20, 40));
         merged.import(vec![part(10, 15)], vec![(7, 30)]);
         let (parts, had) = merged.export(&mut own, &[]);
         next.import(parts, had);

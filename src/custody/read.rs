@@ -7,7 +7,7 @@ use std::collections::BTreeSet;
 
 use serde::{Deserialize, Serialize};
 
-use super::StreamPosition;
+use super::SessionStreamPosition;
 use crate::topic::TopicFilter;
 
 /// When the topic filters in a request for missed messages exceed this many bytes, no further session's filters are
@@ -33,14 +33,14 @@ pub struct ReadStream {
     /// The name of the stream's destination.
     pub to: String,
     /// The position after which entries are wanted.
-    pub position: StreamPosition,
+    pub position: SessionStreamPosition,
     /// An entry is wanted if one of these matches its topic.
     pub filters: BTreeSet<TopicFilter>,
 }
 
 /// The answer to a [`Read`].
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Reply<M> {
+pub struct StreamReadReply<M> {
     /// The publishes, in the order of their numbers.
     pub entries: Vec<ReadEntry<M>>,
     /// If set, no later reply has a publish with a lower number than this. Only the origin itself can guarantee that.
@@ -52,7 +52,7 @@ pub struct Reply<M> {
     pub last: u64,
 }
 
-/// A publish in a [`Reply`].
+/// A publish in a [`StreamReadReply`].
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ReadEntry<M> {
     /// The origin's number for the publish.
@@ -94,7 +94,11 @@ impl Read {
 
 impl ReadStream {
     /// Widens the request so that it also covers `position` and `filters`.
-    pub(super) fn add(&mut self, position: StreamPosition, filters: impl IntoIterator<Item = TopicFilter>) {
+    pub(super) fn add(
+        &mut self,
+        position: SessionStreamPosition,
+        filters: impl IntoIterator<Item = TopicFilter>,
+    ) {
         self.position.sequence = self.position.sequence.min(position.sequence);
         self.position.from = self.position.from.min(position.from);
         self.filters.extend(filters);
@@ -108,14 +112,14 @@ impl ReadStream {
     }
 }
 
-impl<M> Reply<M> {
+impl<M> StreamReadReply<M> {
     /// Converts the messages. Those for which `convert` returns `None` are left out.
-    pub fn filter_map<N>(self, mut convert: impl FnMut(u64, M) -> Option<N>) -> Reply<N> {
-        let Reply { entries, complete_below, is_end, last } = self;
+    pub fn filter_map<N>(self, mut convert: impl FnMut(u64, M) -> Option<N>) -> StreamReadReply<N> {
+        let StreamReadReply { entries, complete_below, is_end, last } = self;
         let entries = entries.into_iter().filter_map(|ReadEntry { number, places, message }| {
             Some(ReadEntry { number, places, message: convert(number, message)? })
         });
-        Reply { entries: entries.collect(), complete_below, is_end, last }
+        StreamReadReply { entries: entries.collect(), complete_below, is_end, last }
     }
 }
 
@@ -133,7 +137,7 @@ mod tests {
 
     fn wants(sequence: u64, filters: impl IntoIterator<Item = String>) -> Vec<ReadStream> {
         let filters = filters.into_iter().map(|it| TopicFilter::parse(&it).expect("a filter")).collect();
-        vec![ReadStream { to: "x".into(), position: StreamPosition { sequence, from: 0 }, filters }]
+        vec![ReadStream { to: "x".into(), position: SessionStreamPosition { sequence, from: 0 }, filters }]
     }
 
     #[test]

@@ -1,4 +1,4 @@
-//! The sessions of a [`Reader`](super::Reader), indexed by client and by progress, so that no operation scans all of
+//! The sessions of a [`Reader`](super::OriginReader), indexed by client and by progress, so that no operation scans all of
 //! them.
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -8,13 +8,13 @@ use std::sync::Arc;
 /// The sessions that read one origin's missed messages, indexed by client and by progress.
 #[derive(Debug, Default)]
 pub struct ReaderSessions {
-    by_client: BTreeMap<Arc<str>, Member>,
-    by_member: BTreeSet<(Member, Arc<str>)>,
+    by_client: BTreeMap<Arc<str>, CatchUpStage>,
+    by_member: BTreeSet<(CatchUpStage, Arc<str>)>,
 }
 
 /// How far a session is with reading the messages that it has missed from one origin.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Member {
+pub enum CatchUpStage {
     /// The session has to read from the node with this index among those that have the messages, then from the later
     /// ones.
     Behind(usize),
@@ -23,9 +23,9 @@ pub enum Member {
     Ahead(u64),
 }
 
-impl Member {
+impl CatchUpStage {
     /// All values.
-    pub const ALL: RangeInclusive<Member> = Member::Behind(0)..=Member::Ahead(u64::MAX);
+    pub const ALL: RangeInclusive<CatchUpStage> = CatchUpStage::Behind(0)..=CatchUpStage::Ahead(u64::MAX);
 }
 
 impl ReaderSessions {
@@ -33,11 +33,11 @@ impl ReaderSessions {
         self.by_client.is_empty()
     }
 
-    pub fn get(&self, client: &str) -> Option<Member> {
+    pub fn get(&self, client: &str) -> Option<CatchUpStage> {
         self.by_client.get(client).copied()
     }
 
-    pub fn insert(&mut self, client: &str, member: Member) {
+    pub fn insert(&mut self, client: &str, member: CatchUpStage) {
         self.remove(client);
         let client = Arc::<str>::from(client);
         self.by_member.insert((member, client.clone()));
@@ -52,13 +52,13 @@ impl ReaderSessions {
     }
 
     /// Returns the clients whose sessions' reading progress is in this range.
-    pub fn within(&self, range: RangeInclusive<Member>) -> impl Iterator<Item = Box<str>> {
+    pub fn within(&self, range: RangeInclusive<CatchUpStage>) -> impl Iterator<Item = Box<str>> {
         let from = self.by_member.range((*range.start(), Arc::default())..);
         from.take_while(move |(member, _)| range.contains(member)).map(|(_, client)| Box::from(&**client))
     }
 
     /// Removes and returns up to `max` clients whose reading progress is in `range`. Returns `None` if there are none.
-    pub fn take(&mut self, range: RangeInclusive<Member>, max: usize) -> Option<Vec<Box<str>>> {
+    pub fn take(&mut self, range: RangeInclusive<CatchUpStage>, max: usize) -> Option<Vec<Box<str>>> {
         let clients: Vec<_> = self.within(range).take(max).collect();
         clients.iter().for_each(|client| self.remove(client));
         (!clients.is_empty()).then_some(clients)

@@ -51,7 +51,7 @@ pub enum ReplicaStage {
 
 /// A summary of a replica that this node holds as a keeper.
 #[derive(Clone, Debug)]
-pub struct KeptCopy {
+pub struct ReplicaSummary {
     pub id: ReplicaId,
     /// The metadata that is stored with the replica.
     pub head: ReplicaHead,
@@ -75,7 +75,7 @@ pub struct KeptCopy {
 
 /// What a starting node has found on its disk from its earlier incarnations.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct FoundState {
+pub struct StateOnDisk {
     /// Whether the disk had any saved state.
     pub is_restored: bool,
     /// For each earlier incarnation, the number of its last batch of changes that is on the disk.
@@ -98,7 +98,7 @@ pub enum Outdated {
 
 /// The earlier incarnations of a node whose sessions were recovered, from the node's disk or from a replica.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Accounted {
+pub struct RecoveredIncarnations {
     /// Whether the node has found saved state on its disk. An incarnation that stored nothing is not listed on the
     /// disk.
     pub is_restored: bool,
@@ -108,7 +108,7 @@ pub struct Accounted {
     pub taken: BTreeSet<IncarnationId>,
 }
 
-impl Accounted {
+impl RecoveredIncarnations {
     /// Returns whether the state of the earlier incarnation `start` is lost: neither the disk nor a replica had it.
     pub fn lacks(&self, start: &IncarnationId) -> bool {
         Some(start) > self.stored.as_ref() && !self.taken.contains(start)
@@ -116,7 +116,7 @@ impl Accounted {
 
     /// Returns whether the disk has a newer incarnation than `start`, but `start` itself was never recovered. The newer
     /// incarnation began without that state, and ended before it had recovered it or reported it lost.
-    pub fn skips(&self, start: &IncarnationId, disk: &FoundState) -> bool {
+    pub fn skips(&self, start: &IncarnationId, disk: &StateOnDisk) -> bool {
         Some(start) < self.stored.as_ref() && disk.batch_of(start).is_none() && !self.taken.contains(start)
     }
 
@@ -126,7 +126,7 @@ impl Accounted {
     }
 }
 
-impl KeptCopy {
+impl ReplicaSummary {
     /// Returns whether the replica is neither taken over nor retired, so it may hold data that exists nowhere else.
     pub fn is_untaken(&self) -> bool {
         self.head.stage < ReplicaStage::Taken
@@ -139,7 +139,7 @@ impl KeptCopy {
     }
 }
 
-impl FoundState {
+impl StateOnDisk {
     /// Returns the number of the last batch of changes that the disk has from the incarnation `start`.
     pub fn batch_of(&self, start: &IncarnationId) -> Option<u64> {
         self.batches.iter().find(|(of, _)| of == start).map(|(_, batch)| *batch)

@@ -5,11 +5,11 @@
 //! node. So a session that is only in a replica misses nothing. Only answers end that wait, never a timeout. A round is
 //! *quiet* if all nodes answer, and none has recovery work left.
 //!
-//! | [`Settlement`] | until | then |
+//! | [`RecoveryStage`] | until | then |
 //! |---|---|---|
 //! | `Alone` | it reaches another node | `Asking` |
-//! | `Asking` | two successive rounds are quiet, and no possible keeper is down | [`ReturnStep::Settle`], `Done` |
-//! | `Done` | no session needs a stream to it any more | [`ReturnStep::Release`] after each quiet round |
+//! | `Asking` | two successive rounds are quiet, and no possible keeper is down | [`RecoveryStep::Settle`], `Done` |
+//! | `Done` | no session needs a stream to it any more | [`RecoveryStep::Release`] after each quiet round |
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::{Duration, Instant};
@@ -28,7 +28,7 @@ const STRANDED_MAX: Duration = Duration::from_secs(100);
 
 /// How far a node is with recovering the state of its earlier incarnations.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Settlement {
+pub enum RecoveryStage {
     /// The node has not reached any other node yet.
     Alone,
     /// The node is asking its peers about its earlier incarnations.
@@ -39,8 +39,8 @@ pub enum Settlement {
 
 /// The state of the rounds in which a restarted node asks its peers what became of its earlier incarnations.
 #[derive(Debug)]
-pub struct Return {
-    settlement: Settlement,
+pub struct RecoveryRounds {
+    settlement: RecoveryStage,
     /// When the node began to ask, or last waited for a keeper.
     since: Instant,
     began: Instant,
@@ -61,7 +61,7 @@ pub struct Return {
 
 /// The result of a round of questions, with this node's own state after it.
 #[derive(Clone, Debug, Default)]
-pub struct Round {
+pub struct RecoveryRound {
     /// Whether all nodes have answered, none is busy, and no session is on its way or waits for an origin that can be
     /// reached.
     pub is_quiet: bool,
@@ -79,7 +79,7 @@ pub struct Round {
     pub members: BTreeSet<NodeName>,
     /// The origins that cannot be reached.
     pub unreachable: BTreeSet<u64>,
-    /// Whether an unreachable member [may have a replica](Return::may_have_replica) of an earlier incarnation.
+    /// Whether an unreachable member [may have a replica](RecoveryRounds::may_have_replica) of an earlier incarnation.
     pub awaits_keeper: bool,
     /// Whether a session here belongs to a node that does not answer. It may be one from the disk.
     pub has_stranded: bool,
@@ -87,7 +87,7 @@ pub struct Round {
 
 /// An action that is due in the recovery of a restarted node.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum ReturnStep {
+pub enum RecoveryStep {
     /// Resumes the remaining state from the disk, now that the keepers have said what they took over from their
     /// replicas.
     Resume,
@@ -100,10 +100,10 @@ pub enum ReturnStep {
     Release(BTreeSet<u64>),
 }
 
-impl Return {
-    pub fn new(now: Instant) -> Return {
-        Return {
-            settlement: Settlement::Asking,
+impl RecoveryRounds {
+    pub fn new(now: Instant) -> RecoveryRounds {
+        RecoveryRounds {
+            settlement: RecoveryStage::Asking,
             since: now,
             began: now,
             heard: BTreeMap::new(),
@@ -129,7 +129,7 @@ impl Return {
     }
 
     /// Returns how far the recovery of earlier incarnations is.
-    pub fn settlement(&self) -> Settlement {
+    pub fn settlement(&self) -> RecoveryStage {
         self.settlement
     }
 
@@ -160,8 +160,8 @@ impl Return {
             && self.heard.get(member) != Some(&false)
     }
 
-    /// Handles a round, after [`Return::handle_answers`]. Returns what is to be done, in order.
-    pub fn handle_round(&mut self, round: Round, now: Instant) -> Vec<ReturnStep> {
+    /// Handles a round, after [`RecoveryRounds::handle_answers`]. Returns what is to be done, in order.
+    pub fn handle_round(&mut self, round: RecoveryRound, now: Instant) -> Vec<RecoveryStep> {
         // A session that moves, or whose node restarts, is in no answer. So an origin stays needed while it is
         // unreachable.
         self.needs.retain(|origin| round.unreachable.contains(origin));
@@ -175,24 +175,25 @@ impl Return {
         // Two rounds are needed: entries that a peer has adopted before one answer have arrived here by its next
         // answer.
         self.whole = count(self.whole, round.is_whole);
-        if round.awaits_keeper && self.settlement == Settlement::Asking {
+        if round.awaits_keeper && self.settlement == RecoveryStage::Asking {
             self.since = now;
         }
         if self.quiet < QUIET_ROUNDS {
             return Vec::new();
         }
-        let mut steps = vec![ReturnStep::Resume];
+        let mut steps = vec![RecoveryStep::Resume];
         // The keeper may be among the nodes that only a peer has met so far. A round that reaches nobody tells nothing.
         let has_met_all =
             round.reached > 0 && (round.reached >= round.peers_reach || now >= self.began + MET_WITHIN);
 
-        if self.settlement == Settlement::Asking && has_met_all && !round.awaits_keeper {
-            self.settlement = Settlement::Done;
-            steps.push(ReturnStep::Settle);
+        if self.settlement == RecoveryStage::Asking && has_met_all && !round.awaits_keeper {
+            self.settlement = RecoveryStage::Done;
+            steps.push(RecoveryStep::Settle);
         }
-        steps.extend((self.whole == QUIET_ROUNDS).then_some(ReturnStep::Admit));
-        if self.settlement == Settlement::Done && (!round.has_stranded || now >= self.since + STRANDED_MAX) {
-            steps.push(ReturnStep::Release(self.needs.clone()));
+        steps.extend((self.whole == QUIET_ROUNDS).then_some(RecoveryStep::Admit));
+        if self.settlement == RecoveryStage::Done && (!round.has_stranded || now >= self.since + STRANDED_MAX)
+        {
+            steps.push(RecoveryStep::Release(self.needs.clone()));
         }
         steps
     }
@@ -200,8 +201,8 @@ impl Return {
     /// Returns the name of the state, for logs.
     pub fn state(&self) -> &'static str {
         match self.settlement {
-            Settlement::Done if self.needs.is_empty() => "settled",
-            Settlement::Done => "needed",
+            RecoveryStage::Done if self.needs.is_empty() => "settled",
+            RecoveryStage::Done => "needed",
             _ if self.quiet == QUIET_ROUNDS => "awaiting",
             _ => "asking",
         }
@@ -210,23 +211,29 @@ impl Return {
 
 #[cfg(test)]
 mod tests {
-    use super::ReturnStep::*;
+    use super::RecoveryStep::*;
     use super::*;
 
     const WEEK: Duration = Duration::from_secs(7 * 86_400);
 
-    fn quiet() -> Round {
-        Round { is_quiet: true, is_whole: true, reached: 2, peers_reach: 2, ..Round::default() }
+    fn quiet() -> RecoveryRound {
+        RecoveryRound {
+            is_quiet: true,
+            is_whole: true,
+            reached: 2,
+            peers_reach: 2,
+            ..RecoveryRound::default()
+        }
     }
 
-    fn released(origins: &[u64]) -> ReturnStep {
+    fn released(origins: &[u64]) -> RecoveryStep {
         Release(origins.iter().copied().collect())
     }
 
     #[test]
     fn rounds_that_reach_nobody_settle_nothing() {
-        let (now, alone) = (Instant::now(), Round { reached: 0, peers_reach: 0, ..quiet() });
-        let mut rounds = Return::new(now);
+        let (now, alone) = (Instant::now(), RecoveryRound { reached: 0, peers_reach: 0, ..quiet() });
+        let mut rounds = RecoveryRounds::new(now);
         for round in [quiet(), alone.clone(), alone] {
             assert!(!rounds.handle_round(round, now + WEEK).contains(&Settle));
         }
@@ -235,8 +242,8 @@ mod tests {
     #[test]
     fn two_quiet_rounds_with_the_same_nodes_settle_it() {
         let now = Instant::now();
-        let mut rounds = Return::new(now);
-        for round in [quiet(), Round::default(), Round { reached: 1, ..quiet() }, quiet()] {
+        let mut rounds = RecoveryRounds::new(now);
+        for round in [quiet(), RecoveryRound::default(), RecoveryRound { reached: 1, ..quiet() }, quiet()] {
             assert_eq!(rounds.handle_round(round, now), []);
         }
         assert_eq!(rounds.handle_round(quiet(), now), [Resume, Settle, Admit, released(&[])]);
@@ -246,11 +253,11 @@ mod tests {
     #[test]
     fn no_time_settles_it_while_a_keeper_is_busy_or_away() {
         let (now, keeper) = (Instant::now(), NodeName::parse("k@h").expect("a name"));
-        let mut rounds = Return::new(now);
+        let mut rounds = RecoveryRounds::new(now);
         rounds.handle_answers([(keeper.clone(), true)].into(), Some([keeper.clone()].into()));
-        assert_eq!(rounds.handle_round(Round { is_quiet: false, ..quiet() }, now + WEEK), []);
+        assert_eq!(rounds.handle_round(RecoveryRound { is_quiet: false, ..quiet() }, now + WEEK), []);
         assert!(rounds.may_have_replica(&keeper, false));
-        let unreachable = || Round { awaits_keeper: true, ..quiet() };
+        let unreachable = || RecoveryRound { awaits_keeper: true, ..quiet() };
         rounds.handle_round(unreachable(), now + WEEK);
         assert_eq!(rounds.handle_round(unreachable(), now + 2 * WEEK), [Resume, Admit]);
         rounds.handle_answers([(keeper.clone(), false)].into(), None);
@@ -260,15 +267,15 @@ mod tests {
     #[test]
     fn the_need_of_a_silent_member_lasts_until_it_answers_or_has_left() {
         let (now, member) = (Instant::now(), NodeName::parse("m@h").expect("a name"));
-        let silent = Round { members: [member.clone()].into(), ..quiet() };
-        let telling = |needs: BTreeSet<u64>| Round {
+        let silent = RecoveryRound { members: [member.clone()].into(), ..quiet() };
+        let telling = |needs: BTreeSet<u64>| RecoveryRound {
             told: [(member.clone(), needs.clone())].into(),
             needs,
             ..silent.clone()
         };
         for last in [telling([].into()), quiet()] {
-            let mut rounds = Return::new(now);
-            rounds.handle_round(Round { unreachable: [7].into(), ..telling([7].into()) }, now);
+            let mut rounds = RecoveryRounds::new(now);
+            rounds.handle_round(RecoveryRound { unreachable: [7].into(), ..telling([7].into()) }, now);
             assert_eq!(rounds.handle_round(silent.clone(), now + WEEK).last(), Some(&released(&[7])));
             assert_eq!(rounds.handle_round(last, now + WEEK).last(), Some(&released(&[])));
         }
@@ -277,9 +284,9 @@ mod tests {
     #[test]
     fn a_need_outlasts_its_answer_while_the_origin_is_away() {
         let now = Instant::now();
-        let mut rounds = Return::new(now);
-        rounds.handle_round(Round { needs: [7].into(), unreachable: [7].into(), ..quiet() }, now);
-        let steps = rounds.handle_round(Round { unreachable: [7].into(), ..quiet() }, now);
+        let mut rounds = RecoveryRounds::new(now);
+        rounds.handle_round(RecoveryRound { needs: [7].into(), unreachable: [7].into(), ..quiet() }, now);
+        let steps = rounds.handle_round(RecoveryRound { unreachable: [7].into(), ..quiet() }, now);
         assert_eq!(steps.last(), Some(&released(&[7])));
         assert_eq!(rounds.handle_round(quiet(), now).last(), Some(&released(&[])));
     }

@@ -18,12 +18,12 @@ const CHECK_EVERY: Duration = Duration::from_millis(20);
 /// The shortest and the longest pause between two rounds of questions. Within these bounds, the pause is an eighth of
 /// the time since the last relevant change.
 #[derive(Clone, Debug)]
-pub struct Pace(RangeInclusive<Duration>);
+pub struct RoundPace(RangeInclusive<Duration>);
 
 /// Schedules repeated questions to other nodes, and collects their answers of type `A`.
 #[derive(Debug)]
 pub struct Rounds<A> {
-    pace: Pace,
+    pace: RoundPace,
     /// The time that is added to each pause between rounds while the network is congested.
     pub congestion_pause: Duration,
     news_at: Instant,
@@ -35,7 +35,7 @@ pub struct Rounds<A> {
 #[derive(Debug)]
 struct OpenQuestion<A> {
     /// The nodes that were asked, each with the way that the question took.
-    asked: BTreeMap<IncarnationId, Way>,
+    asked: BTreeMap<IncarnationId, QuestionPath>,
     answers: BTreeMap<IncarnationId, A>,
     deadline: Instant,
     repeat: (Instant, Duration),
@@ -43,7 +43,7 @@ struct OpenQuestion<A> {
 
 /// How a question travels to another node. It decides whether the question has to be repeated.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Way {
+pub enum QuestionPath {
     /// A direct link, identified by numbers that change when it is replaced. A link loses messages only when it is
     /// replaced.
     Link(u64, u64),
@@ -61,12 +61,12 @@ pub enum RoundStep<A> {
     /// Waits for an answer, at most until then.
     Wait(Instant),
     /// The question is finished: all responsive nodes have answered, or the deadline has passed.
-    Done(Answers<A>),
+    Done(RoundAnswers<A>),
 }
 
 /// The answers to one question.
 #[derive(Clone, Debug)]
-pub struct Answers<A> {
+pub struct RoundAnswers<A> {
     /// The nodes that were asked.
     pub asked: Vec<IncarnationId>,
     /// The answers of the other nodes, by node.
@@ -75,11 +75,11 @@ pub struct Answers<A> {
     pub own: Option<A>,
 }
 
-impl Pace {
+impl RoundPace {
     /// Short pauses, for questions that a node's startup, its stop or an operator waits for.
-    pub const PROMPT: Pace = Pace(Duration::from_millis(10)..=Duration::from_secs(1));
+    pub const PROMPT: RoundPace = RoundPace(Duration::from_millis(10)..=Duration::from_secs(1));
     /// Long pauses, for questions that only serve to free space.
-    pub const SLOW: Pace = Pace(Duration::from_millis(500)..=Duration::from_secs(60));
+    pub const SLOW: RoundPace = RoundPace(Duration::from_millis(500)..=Duration::from_secs(60));
 
     /// Returns the longest time from one question to the next.
     pub fn period(&self, round_trip: Duration) -> Duration {
@@ -89,7 +89,7 @@ impl Pace {
 
 impl<A> Rounds<A> {
     /// Creates rounds, of which the first is due at once.
-    pub fn new(pace: Pace, now: Instant) -> Rounds<A> {
+    pub fn new(pace: RoundPace, now: Instant) -> Rounds<A> {
         Rounds { pace, congestion_pause: Duration::ZERO, news_at: now, active_at: None, open: None }
     }
 
@@ -112,7 +112,12 @@ impl<A> Rounds<A> {
     }
 
     /// Notes that a question was sent to the `asked` nodes, and starts the timers for its repetition and its deadline.
-    pub fn handle_asked(&mut self, asked: BTreeMap<IncarnationId, Way>, round_trip: Duration, now: Instant) {
+    pub fn handle_asked(
+        &mut self,
+        asked: BTreeMap<IncarnationId, QuestionPath>,
+        round_trip: Duration,
+        now: Instant,
+    ) {
         let (deadline, again) = (now + ANSWER_MAX + 4 * round_trip, REPEAT_AFTER + 2 * round_trip);
         let open = OpenQuestion { asked, answers: BTreeMap::new(), deadline, repeat: (now + again, again) };
         assert!(self.open.replace(open).is_none(), "two questions are open");
@@ -126,14 +131,20 @@ impl<A> Rounds<A> {
     }
 
     /// Returns the next step for the open question.
-    pub fn poll_question(&mut self, way_to: impl Fn(&IncarnationId) -> Way, now: Instant) -> RoundStep<A> {
+    pub fn poll_question(
+        &mut self,
+        way_to: impl Fn(&IncarnationId) -> QuestionPath,
+        now: Instant,
+    ) -> RoundStep<A> {
         let mut open = self.open.take().expect("a question is open");
         let missing = open.asked.iter().filter(|(node, _)| !open.answers.contains_key(node));
-        let mut awaited =
-            missing.map(|(node, way)| (node, *way, way_to(node))).filter(|it| it.2 != Way::Silent).peekable();
+        let mut awaited = missing
+            .map(|(node, way)| (node, *way, way_to(node)))
+            .filter(|it| it.2 != QuestionPath::Silent)
+            .peekable();
         if awaited.peek().is_none() || now >= open.deadline {
             self.active_at = Some(now);
-            return RoundStep::Done(Answers {
+            return RoundStep::Done(RoundAnswers {
                 asked: open.asked.into_keys().collect(),
                 others: open.answers,
                 own: None,
@@ -144,7 +155,8 @@ impl<A> Rounds<A> {
             RoundStep::Wait(now + CHECK_EVERY)
         } else {
             open.repeat = (now + 2 * again, 2 * again);
-            let doubted = awaited.filter(|(_, first, present)| *first == Way::Indirect || first != present);
+            let doubted =
+                awaited.filter(|(_, first, present)| *first == QuestionPath::Indirect || first != present);
             RoundStep::Repeat(doubted.map(|(node, ..)| node.clone()).collect())
         };
         self.open = Some(open);
@@ -152,7 +164,7 @@ impl<A> Rounds<A> {
     }
 }
 
-impl<A> Answers<A> {
+impl<A> RoundAnswers<A> {
     /// Returns all answers, also this node's own.
     pub fn all(&self) -> impl Iterator<Item = &A> {
         self.others.values().chain(&self.own)
@@ -170,9 +182,9 @@ impl<A> Answers<A> {
     }
 
     /// Converts each answer.
-    pub fn map<B>(self, convert: impl Fn(A) -> B) -> Answers<B> {
+    pub fn map<B>(self, convert: impl Fn(A) -> B) -> RoundAnswers<B> {
         let others = self.others.into_iter().map(|(from, answer)| (from, convert(answer))).collect();
-        Answers { asked: self.asked, others, own: self.own.map(convert) }
+        RoundAnswers { asked: self.asked, others, own: self.own.map(convert) }
     }
 }
 
@@ -186,7 +198,7 @@ mod tests {
     fn pauses_grow_until_there_is_news() {
         let began = Instant::now();
         let (mut rounds, at) =
-            (Rounds::<()>::new(Pace::PROMPT, began), |ms| began + Duration::from_millis(ms));
+            (Rounds::<()>::new(RoundPace::PROMPT, began), |ms| began + Duration::from_millis(ms));
         for (begins, next) in [(0, 10), (800, 900), (60_000, 61_000)] {
             assert_eq!(
                 [rounds.poll_pause(at(begins)), rounds.poll_pause(at(begins))],
@@ -202,13 +214,13 @@ mod tests {
         let node = |name| IncarnationId { name: NodeName::parse(name).unwrap(), incarnation: Incarnation(1) };
         let ([same, replaced, far], now) = (["a@h", "b@h", "c@h"].map(node), Instant::now());
         let mut ways = BTreeMap::from([
-            (same, Way::Link(1, 0)),
-            (replaced.clone(), Way::Link(2, 0)),
-            (far.clone(), Way::Indirect),
+            (same, QuestionPath::Link(1, 0)),
+            (replaced.clone(), QuestionPath::Link(2, 0)),
+            (far.clone(), QuestionPath::Indirect),
         ]);
-        let mut rounds = Rounds::new(Pace::PROMPT, now);
+        let mut rounds = Rounds::new(RoundPace::PROMPT, now);
         rounds.handle_asked(ways.clone(), Duration::ZERO, now);
-        ways.insert(replaced.clone(), Way::Link(3, 0));
+        ways.insert(replaced.clone(), QuestionPath::Link(3, 0));
         let step = rounds.poll_question(|node| ways[node], now + REPEAT_AFTER);
         assert!(matches!(step, RoundStep::Repeat(nodes) if nodes == [replaced.clone(), far.clone()]));
         [replaced, far, node("stranger@h")].into_iter().for_each(|from| rounds.handle_answer(from, ()));

@@ -9,7 +9,7 @@ use std::time::{Duration, Instant};
 
 use rumormq_gossip::{IncarnationId, NodeName, Stamp};
 
-use super::{Answers, ClaimsAnswer};
+use super::{ClaimsAnswer, RoundAnswers};
 
 /// The shortest suspension of this process after which a peer may count the node as silent, and continue its sessions
 /// from the replica.
@@ -19,7 +19,7 @@ const WAIT_MAX: Duration = Duration::from_secs(5);
 
 /// Detects that the process was suspended, by a gap between periodic beats.
 #[derive(Debug, Default)]
-pub struct Pulse {
+pub struct SuspensionDetector {
     /// The time of the last beat. `None` if the node reached no peer at that beat.
     last: Option<Instant>,
     peers: BTreeSet<NodeName>,
@@ -27,7 +27,7 @@ pub struct Pulse {
 
 /// The wait of a node that was suspended: it learns its peers' session claims before it reads from clients again.
 #[derive(Debug)]
-pub struct Waking {
+pub struct WaitAfterSuspension {
     deadline: Instant,
     /// The peers that have not answered yet.
     awaited: BTreeSet<NodeName>,
@@ -67,15 +67,15 @@ impl Standstill {
     }
 }
 
-impl Pulse {
+impl SuspensionDetector {
     /// Handles a periodic beat, with the reachable peers. If the gap since the last beat shows that the process was
     /// suspended, returns the wait for those peers' claims.
-    pub fn handle_beat(&mut self, peers: BTreeSet<NodeName>, now: Instant) -> Option<Waking> {
+    pub fn handle_beat(&mut self, peers: BTreeSet<NodeName>, now: Instant) -> Option<WaitAfterSuspension> {
         let last = std::mem::replace(&mut self.last, (!peers.is_empty()).then_some(now));
         let awaited = std::mem::replace(&mut self.peers, peers);
         let standstill = now.saturating_duration_since(last?);
         // Links survive a short suspension, so peers answer at once, and a short deadline is enough.
-        (standstill > STANDSTILL).then(|| Waking {
+        (standstill > STANDSTILL).then(|| WaitAfterSuspension {
             deadline: now + standstill.min(WAIT_MAX),
             awaited,
             claims: BTreeMap::new(),
@@ -94,14 +94,14 @@ impl Pulse {
     }
 }
 
-impl Waking {
+impl WaitAfterSuspension {
     /// Returns whether a peer that was reachable before this process was suspended has not answered since.
     pub fn misses(&self, peer: &NodeName) -> bool {
         self.awaited.contains(peer)
     }
 
     /// Notes which peers have answered after the suspension, and up to which change this node needs their claims.
-    pub fn handle_round(&mut self, answers: Answers<ClaimsAnswer>) {
+    pub fn handle_round(&mut self, answers: RoundAnswers<ClaimsAnswer>) {
         let new = answers.asked.into_iter().filter(|peer| !self.claims.contains_key(peer));
         self.awaited.extend(new.map(|peer| peer.name));
         for (peer, answer) in answers.others.into_iter().filter(|(_, answer)| answer.reaches_asker) {

@@ -3,7 +3,7 @@
 use std::fmt;
 
 use crate::broker::DisconnectReason;
-use crate::broker::connection::End;
+use crate::broker::connection::PacketCloseReason;
 use crate::codec::DecodeError;
 use crate::codec::packet::{ProtocolVersion, ReasonCode};
 
@@ -16,7 +16,7 @@ pub(super) enum Stop {
     Lost,
     Undecodable(DecodeError),
     Refused(ConnectRefusal),
-    End(End),
+    End(PacketCloseReason),
 }
 
 /// The contents of a CONNACK that refuses a client.
@@ -36,13 +36,15 @@ impl Stop {
     /// Returns the cause, for programs that watch clients connect and disconnect.
     pub fn cause(&self) -> &'static str {
         match self {
-            Stop::End(End::Disconnected(ending)) => ending.cause,
-            Stop::End(End::Violation(ReasonCode::KeepAliveTimeout)) => crate::broker::Ending::KEEP_ALIVE,
-            Stop::End(End::Violation(
+            Stop::End(PacketCloseReason::Disconnected(ending)) => ending.cause,
+            Stop::End(PacketCloseReason::Violation(ReasonCode::KeepAliveTimeout)) => {
+                crate::broker::ConnectionEnding::KEEP_ALIVE
+            }
+            Stop::End(PacketCloseReason::Violation(
                 ReasonCode::ServerShuttingDown | ReasonCode::UseAnotherServer | ReasonCode::ServerMoved,
             )) => "shutdown",
-            Stop::End(End::Violation(ReasonCode::AdministrativeAction)) => "kicked",
-            Stop::End(End::Violation(_)) => "protocol_error",
+            Stop::End(PacketCloseReason::Violation(ReasonCode::AdministrativeAction)) => "kicked",
+            Stop::End(PacketCloseReason::Violation(_)) => "protocol_error",
             Stop::Undecodable(_) => "malformed_packet",
             Stop::Wait | Stop::Lost | Stop::Refused(_) => "tcp_closed",
         }
@@ -52,8 +54,10 @@ impl Stop {
     pub fn reason(&self) -> Option<ReasonCode> {
         match self {
             Stop::Undecodable(error) => Some(error.reason_code()),
-            Stop::End(End::Violation(reason)) => Some(*reason),
-            Stop::Wait | Stop::Lost | Stop::Refused(_) | Stop::End(End::Disconnected(_)) => None,
+            Stop::End(PacketCloseReason::Violation(reason)) => Some(*reason),
+            Stop::Wait | Stop::Lost | Stop::Refused(_) | Stop::End(PacketCloseReason::Disconnected(_)) => {
+                None
+            }
         }
     }
 
@@ -76,10 +80,10 @@ impl Stop {
     /// Returns the reason why the connection ends, for metrics and logs.
     pub fn disconnect_reason(&self) -> DisconnectReason {
         match self {
-            Stop::End(End::Disconnected(_)) => DisconnectReason::ByClient,
+            Stop::End(PacketCloseReason::Disconnected(_)) => DisconnectReason::ByClient,
             Stop::Refused(_) => DisconnectReason::Refused,
             Stop::Wait | Stop::Lost => DisconnectReason::ConnectionClosed,
-            Stop::Undecodable(_) | Stop::End(End::Violation(_)) => {
+            Stop::Undecodable(_) | Stop::End(PacketCloseReason::Violation(_)) => {
                 DisconnectReason::of_code(self.reason().unwrap_or(ReasonCode::ProtocolError))
             }
         }

@@ -20,7 +20,7 @@ use tokio::task::AbortHandle;
 use crate::admin::view::{BackupList, BackupPage};
 use crate::admin::{Guard, MemberPageError, MemberPageRequest};
 use crate::cluster::Cluster;
-use crate::cluster::requests::{Format, Request, Unanswered};
+use crate::cluster::requests::{InterNodeRequest, RequestFormat, Unanswered};
 use crate::machine::{clock, spawn};
 use crate::text_file::Kind;
 
@@ -49,10 +49,10 @@ pub(super) struct PieceQuestion {
     bytes: usize,
 }
 
-impl Request for PieceQuestion {
+impl InterNodeRequest for PieceQuestion {
     type Response = PieceAnswer;
-    const FORMAT: Format = Format::Fields("transfer");
-    const RESPONSE_FORMAT: Format = Format::Postcard(&[]);
+    const FORMAT: RequestFormat = RequestFormat::Fields("transfer");
+    const RESPONSE_FORMAT: RequestFormat = RequestFormat::Postcard(&[]);
 }
 
 #[derive(Debug, PartialEq, Serialize, Deserialize)]

@@ -2,7 +2,7 @@
 
 use std::fs;
 
-use crate::backlog::Budget;
+use crate::backlog::BacklogBudget;
 use crate::config::Config;
 use crate::store::StateFile;
 
@@ -14,7 +14,7 @@ const ASSUMED_FREE: u64 = 8 << 30;
 const NO_LIMIT: u64 = 1 << 50;
 
 /// Returns the budgets of the configuration. That of the disk is `None` if it depends on the volume.
-pub(super) fn of(config: &Config) -> Budget {
+pub(super) fn of(config: &Config) -> BacklogBudget {
     let set = |bytes: usize| (bytes > 0).then_some(bytes);
     let limit = || {
         least(memory_limits().chain([config.limits.rates.max_memory as u64])).unwrap_or_else(|| {
@@ -22,7 +22,7 @@ pub(super) fn of(config: &Config) -> Budget {
             ASSUMED_MEMORY
         })
     };
-    Budget {
+    BacklogBudget {
         memory: set(config.backlog_memory).unwrap_or_else(|| limit() / 4),
         disk: set(config.backlog_disk),
         overflow: config.backlog_overflow,
@@ -31,7 +31,7 @@ pub(super) fn of(config: &Config) -> Budget {
 
 /// Returns the budgets with one for the disk: half of what would be free without this node's state, unless it is set.
 /// `last` is the budget of the last run.
-pub(super) fn with_disk(budget: Budget, state: &StateFile, last: Option<u64>) -> Budget {
+pub(super) fn with_disk(budget: BacklogBudget, state: &StateFile, last: Option<u64>) -> BacklogBudget {
     let assume = || {
         if budget.disk.is_none() {
             tracing::warn!(
@@ -43,7 +43,7 @@ pub(super) fn with_disk(budget: Budget, state: &StateFile, last: Option<u64>) ->
     let (free, own) = (state.free_bytes().unwrap_or_else(assume), state.size());
     // A volume that others have filled since the last start is no reason to drop what is on it.
     let half = ((free + own) / 2).max((own + own / 4 + (16 << 20)).min(last.unwrap_or(u64::MAX)));
-    Budget { disk: budget.disk.or(Some(usize::try_from(half).unwrap_or(usize::MAX))), ..budget }
+    BacklogBudget { disk: budget.disk.or(Some(usize::try_from(half).unwrap_or(usize::MAX))), ..budget }
 }
 
 /// Returns the least of the numbers that are limits of memory.

@@ -15,7 +15,7 @@ use crate::broker::client::Client;
 use crate::broker::{Broker, Whereabouts};
 use crate::cluster::Cluster;
 use crate::cluster::handover::DrainTarget;
-use crate::cluster::observe::Work;
+use crate::cluster::observe::LongWorkKind;
 use crate::machine::clock;
 
 /// How long a drained node stays, so that its progress can still be read.
@@ -87,7 +87,7 @@ impl DrainDriver {
     fn note(&self, progress: DrainProgress) {
         let left =
             if progress.stage == DrainStage::Moving { progress.clients + progress.sessions } else { 0 };
-        self.cluster.context.work.note(Work::Drain, left, clock::now());
+        self.cluster.context.work.note(LongWorkKind::Drain, left, clock::now());
         self.departure.note(progress);
     }
 

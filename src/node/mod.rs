@@ -48,7 +48,7 @@ use crate::broker::client::Close;
 use crate::broker::{Broker, Limits, Load};
 pub use crate::broker::{Published, Unpublished};
 use crate::cluster::link::{LinkTls, LinkTlsError};
-use crate::cluster::observe::{EventSubject, News};
+use crate::cluster::observe::{EventSubject, NewClusterEvent};
 use crate::cluster::replicas::ReplicaScope;
 use crate::cluster::sites::{SiteConfig, SiteGreeting};
 use crate::cluster::stream::ForwardLimits;
@@ -708,7 +708,11 @@ fn own_hosts(name: &NodeName, advertised: Option<&HostPort>) -> Vec<String> {
 
 /// Adds an action of the node itself to its events.
 fn note(cluster: &Cluster, text: &str) {
-    cluster.context.events.note(News { subject: EventSubject::Node, node: None, text: text.to_owned() });
+    cluster.context.events.note(NewClusterEvent {
+        subject: EventSubject::Node,
+        node: None,
+        text: text.to_owned(),
+    });
 }
 
 async fn tick(broker: Arc<Broker>, audit: Arc<AuditWriter>) {

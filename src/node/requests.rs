@@ -12,11 +12,11 @@ use crate::admin::view::{
     Missing, QueueActedView, QueueAction, RecordedHistoryView, SinkActedView, SinkAction, SinksView,
     SitesView,
 };
-use crate::cluster::requests::Format::{self, Json, Name};
-use crate::cluster::requests::{Request, Responses};
+use crate::cluster::requests::RequestFormat::{self, Json, Name};
+use crate::cluster::requests::{InterNodeRequest, Responses};
 
 /// A request that the [`Inspector`] answers.
-pub(super) trait NodeRequest: Request + Clone {
+pub(super) trait NodeRequest: InterNodeRequest + Clone {
     /// Returns this node's response. It blocks.
     fn answer(&self, inspector: &Inspector) -> Self::Response;
 }
@@ -37,9 +37,9 @@ macro_rules! requests {
             requests!(@struct $name $($($fields)+)?);
 
             $(#[$about])*
-            impl Request for $name {
+            impl InterNodeRequest for $name {
                 type Response = $response;
-                const FORMAT: Format = $format;
+                const FORMAT: RequestFormat = $format;
             }
 
             impl NodeRequest for $name {

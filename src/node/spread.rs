@@ -10,7 +10,7 @@ use rumormq_gossip::NodeName;
 
 use crate::broker::client::Client;
 use crate::broker::{Broker, Whereabouts};
-use crate::cluster::observe::Work;
+use crate::cluster::observe::LongWorkKind;
 use crate::cluster::{Cluster, wakeups};
 use crate::machine::clock;
 
@@ -73,13 +73,13 @@ async fn spread(broker: &Broker, cluster: &Cluster, sessions: Vec<Arc<Client>>) 
         before = plan.len();
         let mut unmoved = Vec::new();
         while !plan.is_empty() {
-            cluster.context.work.note(Work::Spread, plan.len() + unmoved.len(), clock::now());
+            cluster.context.work.note(LongWorkKind::Spread, plan.len() + unmoved.len(), clock::now());
             unmoved
                 .extend(offer(broker, cluster, plan.split_off(plan.len().saturating_sub(OFFERS_MAX))).await);
         }
         plan = unmoved;
     }
-    cluster.context.work.note(Work::Spread, 0, clock::now());
+    cluster.context.work.note(LongWorkKind::Spread, 0, clock::now());
 }
 
 /// Offers each session to its node, unless that takes none any more. Returns those that were offered and are still here.

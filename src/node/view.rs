@@ -37,7 +37,7 @@ use crate::admin::{
 };
 use crate::broker::{BansFull, Broker, Kick, NotPublished, Published, Unpublished, UserRefused};
 use crate::cluster::observe::{EventSubject, Newest, Occurrence};
-use crate::cluster::requests::Outgoing;
+use crate::cluster::requests::EncodedRequest;
 use crate::cluster::sets::SETS;
 use crate::cluster::sets::is_shown;
 use crate::cluster::{AccessWatermark, Cluster, ClusterStatus};
@@ -395,7 +395,8 @@ impl NodeView for View {
     fn ask_members(&self, question: Vec<u8>) -> Later<Answers> {
         let cluster = self.cluster.clone();
         Box::pin(async move {
-            let answers = cluster.requests.ask_encoded(Outgoing::of_operator(question), &|_| true).await;
+            let answers =
+                cluster.requests.ask_encoded(EncodedRequest::of_operator(question), &|_| true).await;
             answers
                 .into_iter()
                 .map(|(node, answer)| (node.to_string(), answer.map_err(|why| why.to_string())))

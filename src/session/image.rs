@@ -14,7 +14,7 @@ use super::reading::PortablePositions;
 use super::window::Window;
 use super::{InFlight, Session, SessionLimits};
 use crate::backlog::Publishes;
-use crate::backlog::{Blocks, Item, PublishSet, Run, interleave};
+use crate::backlog::{BacklogItem, Blocks, PublishSet, Run, interleave};
 use crate::codec::packet::{PacketId, QoS};
 use crate::custody::SessionPart;
 use crate::machine::clock::Clocks;
@@ -117,7 +117,7 @@ impl Session {
     }
 
     /// Returns the session for its next owner. This node goes on forwarding the client's publishes. For `own` and `reached`, see
-    /// [`Positions::export`](crate::custody::Positions::export).
+    /// [`Positions::export`](crate::custody::SessionPositions::export).
     pub fn export(&self, own: &mut SessionPart, reached: &[(u64, u64)]) -> MessageImage {
         let mut image = self.image();
         image.progress.unreleased = self.received();
@@ -325,14 +325,16 @@ impl MessageImage {
 
     /// Returns the messages that the client may not have, oldest first, each with its number or 0. Those that were sent
     /// and not acknowledged are among them.
-    pub fn into_undelivered(self, now: Instant) -> impl Iterator<Item = (u64, Item<QueuedMessage>)> {
+    pub fn into_undelivered(self, now: Instant) -> impl Iterator<Item = (u64, BacklogItem<QueuedMessage>)> {
         let held = self.progress.held.into_iter().filter_map(move |it| it.into_queued(&AcceptLocal, now));
         let loose = self.messages.into_iter().map(|(number, queued)| queued.saved_as(number));
         let numbered = interleave(loose, self.runs).filter_map(move |item| match &item {
-            Item::Loose(queued) => Some((queued.saved, item)),
-            Item::Stub(stub) => (stub.number >= self.progress.queue_from).then_some((stub.number, item)),
+            BacklogItem::Loose(queued) => Some((queued.saved, item)),
+            BacklogItem::Stub(stub) => {
+                (stub.number >= self.progress.queue_from).then_some((stub.number, item))
+            }
         });
-        numbered.chain(held.map(|queued| (0, Item::Loose(queued))))
+        numbered.chain(held.map(|queued| (0, BacklogItem::Loose(queued))))
     }
 }
 

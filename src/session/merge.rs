@@ -5,7 +5,7 @@ use std::collections::{HashMap, HashSet, VecDeque};
 use super::Session;
 use super::image::MessageImage;
 use super::version::{Dot, Version};
-use crate::backlog::{Entry, Item, Run};
+use crate::backlog::{BacklogEntry, BacklogItem, Run};
 use crate::message::{PublishId, QueuedMessage};
 
 impl Session {
@@ -44,17 +44,18 @@ impl Session {
         self.number_messages();
         let Some(first) = self.first_out_of_order() else { return };
         let queue = self.queue.allocate();
-        let tail: Vec<Item<QueuedMessage>> = queue.backlog.split_off(first).collect();
+        let tail: Vec<BacklogItem<QueuedMessage>> = queue.backlog.split_off(first).collect();
         queue.note_removed(
-            tail.iter().filter_map(|item| if let Item::Loose(queued) = item { Some(queued) } else { None }),
+            tail.iter()
+                .filter_map(|item| if let BacklogItem::Loose(queued) = item { Some(queued) } else { None }),
         );
-        let name = |item: &Item<QueuedMessage>| match item {
-            Item::Loose(queued) => name_of(queued),
-            Item::Stub(stub) => stub.publish,
+        let name = |item: &BacklogItem<QueuedMessage>| match item {
+            BacklogItem::Loose(queued) => name_of(queued),
+            BacklogItem::Stub(stub) => stub.publish,
         };
         // Each origin keeps its places in the queue.
         let places: Vec<Option<u64>> = tail.iter().map(|item| name(item).map(|it| it.origin)).collect();
-        let mut by_origin: HashMap<Option<u64>, VecDeque<Item<QueuedMessage>>> = HashMap::new();
+        let mut by_origin: HashMap<Option<u64>, VecDeque<BacklogItem<QueuedMessage>>> = HashMap::new();
         tail.into_iter()
             .zip(&places)
             .for_each(|(item, origin)| by_origin.entry(*origin).or_default().push_back(item));

@@ -4,7 +4,7 @@ use std::sync::Arc;
 use std::time::Instant;
 
 use super::Session;
-use crate::backlog::{Backlog, Blocks, ClockSteps, Item, Publishes, Run, Stub, UNLIMITED};
+use crate::backlog::{Backlog, BacklogItem, Blocks, ClockSteps, MessageStub, Publishes, Run, UNLIMITED};
 use crate::machine::clock::Clocks;
 use crate::message::QueuedMessage;
 
@@ -101,7 +101,7 @@ impl Session {
     pub fn doubt_runs(&mut self) {
         if let Some(queue) = self.queue.if_allocated() {
             queue.backlog.unload(|_| true);
-            let doubt = |stub: &mut Stub| {
+            let doubt = |stub: &mut MessageStub| {
                 stub.is_doubtful = true;
                 true
             };
@@ -140,17 +140,17 @@ impl Session {
 
     /// Appends messages from a backup, whatever the limits say, and sends the first.
     pub fn append_imported(&mut self, messages: impl Iterator<Item = QueuedMessage>, now: Instant) {
-        self.push_items(messages.map(Item::Loose));
+        self.push_items(messages.map(BacklogItem::Loose));
         self.pump(now);
     }
 
     /// Appends messages under new numbers.
-    pub(super) fn push_items(&mut self, items: impl Iterator<Item = Item<QueuedMessage>>) {
+    pub(super) fn push_items(&mut self, items: impl Iterator<Item = BacklogItem<QueuedMessage>>) {
         let mut items = items.peekable();
         while let Some(item) = items.next() {
             let first = match item {
-                Item::Stub(first) => first,
-                Item::Loose(queued) => {
+                BacklogItem::Stub(first) => first,
+                BacklogItem::Loose(queued) => {
                     self.queue.allocate().push(queued.saved_as(0));
                     continue;
                 }
@@ -163,14 +163,14 @@ impl Session {
     }
 
     /// Appends messages from the runs of a stale session, unless this one has had them.
-    pub fn absorb_stubs(&mut self, mut stubs: Vec<Stub>) {
+    pub fn absorb_stubs(&mut self, mut stubs: Vec<MessageStub>) {
         stubs.retain_mut(|stub| {
             let is_new = stub.publish.is_none_or(|publish| !self.has_had(publish));
             self.note(stub.publish);
             stub.is_doubtful = true;
             is_new
         });
-        self.push_items(stubs.into_iter().map(Item::Stub));
+        self.push_items(stubs.into_iter().map(BacklogItem::Stub));
     }
 
     /// Returns the number of the oldest queued message, if it has one.

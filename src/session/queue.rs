@@ -5,7 +5,7 @@ use std::ops::Deref;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use crate::backlog::{Backlog, Entry, Fetcher, How, Stub};
+use crate::backlog::{Backlog, BacklogEntry, EncodedDelivery, Fetcher, MessageStub};
 use crate::codec::packet::QoS;
 use crate::machine::clock::Clocks;
 use crate::message::{Message, PublishId, QueuedMessage};
@@ -121,7 +121,7 @@ impl Queue {
     }
 }
 
-impl Entry for QueuedMessage {
+impl BacklogEntry for QueuedMessage {
     const IDLE_CAPACITY: usize = 64;
 
     #[inline]
@@ -143,13 +143,13 @@ impl Entry for QueuedMessage {
         self.token.is_none().then_some(&self.message)
     }
 
-    fn describe(&self) -> (Option<PublishId>, How, Option<Instant>) {
-        let how = postcard::to_extend(&(self.qos, self.retain, self.identifiers()), How::new())
+    fn describe(&self) -> (Option<PublishId>, EncodedDelivery, Option<Instant>) {
+        let how = postcard::to_extend(&(self.qos, self.retain, self.identifiers()), EncodedDelivery::new())
             .expect("numbers can be encoded");
         (self.message.publish, how, self.message.taken_at)
     }
 
-    fn load(stub: &Stub, message: Message, _clocks: Clocks) -> Option<QueuedMessage> {
+    fn load(stub: &MessageStub, message: Message, _clocks: Clocks) -> Option<QueuedMessage> {
         let (qos, retain, identifiers): (QoS, bool, Vec<NonZeroU32>) =
             postcard::from_bytes(&stub.how).ok()?;
         let mut queued = QueuedMessage::new(Arc::new(message.named(stub.publish)), qos, retain, &identifiers);

@@ -1,4 +1,4 @@
-//! A session and its [positions](Positions): the messages that it passes over while it is behind, and those that it reads.
+//! A session and its [positions](SessionPositions): the messages that it passes over while it is behind, and those that it reads.
 
 use std::collections::BTreeSet;
 use std::time::Instant;
@@ -9,7 +9,7 @@ use super::frames::Frames;
 use super::{Delivered, Delivery, Session};
 use crate::backlog::PublishSet;
 use crate::codec::packet::QoS;
-use crate::custody::{NotNeeded, Positions, SessionPart, Verdict};
+use crate::custody::{ArrivalVerdict, ReleasedPart, SessionPart, SessionPositions};
 use crate::message::{PublishId, QueuedMessage};
 
 /// The way by which a message arrives.
@@ -48,12 +48,12 @@ impl PortablePositions {
 
 impl Session {
     /// Returns the positions, unless the session is with its node in all streams.
-    pub fn positions(&self) -> Option<&Positions> {
+    pub fn positions(&self) -> Option<&SessionPositions> {
         self.elsewhere.as_ref().map(|it| &it.positions).filter(|positions| !positions.is_empty())
     }
 
     /// Calls `change` with the positions, if there are any.
-    pub fn with_positions<T>(&mut self, change: impl FnOnce(&mut Positions) -> T) -> Option<T> {
+    pub fn with_positions<T>(&mut self, change: impl FnOnce(&mut SessionPositions) -> T) -> Option<T> {
         let changed =
             self.elsewhere.as_mut().map(|it| &mut it.positions).filter(|it| !it.is_empty()).map(change);
         self.tidy_elsewhere();
@@ -78,10 +78,10 @@ impl Session {
         match (source, self.judge(publish), qos) {
             _ if self.has_had(publish) => Some(Delivered::Known),
             // A copy with QoS 0 waits for nothing, and nothing is read for it.
-            (MessageSource::Route, Verdict::Has, _) | (MessageSource::Reader, _, QoS::AtMostOnce) => {
+            (MessageSource::Route, ArrivalVerdict::Has, _) | (MessageSource::Reader, _, QoS::AtMostOnce) => {
                 Some(Delivered::Known)
             }
-            (MessageSource::Route, Verdict::PassesOver, QoS::AtLeastOnce | QoS::ExactlyOnce) => {
+            (MessageSource::Route, ArrivalVerdict::PassesOver, QoS::AtLeastOnce | QoS::ExactlyOnce) => {
                 let queued =
                     QueuedMessage::new(frames.message().clone(), qos, delivery.retain, delivery.identifiers);
                 self.with_positions(|positions| positions.remember(publish, queued));
@@ -93,7 +93,7 @@ impl Session {
 
     /// Ends the reading in an origin, and queues the messages that have overtaken the last reply. Returns the parts that
     /// are not needed any more.
-    pub fn catch_up(&mut self, origin: u64, now: Instant) -> Vec<NotNeeded> {
+    pub fn catch_up(&mut self, origin: u64, now: Instant) -> Vec<ReleasedPart> {
         let (overtaken, not_needed) = self.with_positions(|it| it.catch_up(origin)).unwrap_or_default();
         overtaken.into_iter().for_each(|queued| self.push_unless_had(queued));
         self.pump(now);
@@ -106,16 +106,16 @@ impl Session {
     pub fn absorb(&mut self, mut other: Session, claim: u64) {
         let known = self.publishes();
         let is_read = |session: &Session, publish: PublishId| {
-            let mut parts = session.positions().into_iter().flat_map(Positions::parts);
+            let mut parts = session.positions().into_iter().flat_map(SessionPositions::parts);
             parts.any(|part| part.claim == claim && part.after.contains_key(&publish.origin))
         };
         for queued in other.take_queued_if(|_| true) {
             // A message for a shared subscription went to this session only, even if its other subscriptions match it
             // as well.
             let publish = queued.message.publish.filter(|_| queued.token.is_none());
-            if publish
-                .is_none_or(|it| !known.contains(it) && self.judge(it) != Verdict::Has && !is_read(self, it))
-            {
+            if publish.is_none_or(|it| {
+                !known.contains(it) && self.judge(it) != ArrivalVerdict::Has && !is_read(self, it)
+            }) {
                 self.push_unless_had(queued);
             }
         }
@@ -144,9 +144,9 @@ impl Session {
         });
     }
 
-    /// Returns the positions for the next owner. See [`Positions::export`].
+    /// Returns the positions for the next owner. See [`SessionPositions::export`].
     pub fn export_positions(&self, own: &mut SessionPart, reached: &[(u64, u64)]) -> PortablePositions {
-        let (parts, had) = self.positions().unwrap_or(&Positions::default()).export(own, reached);
+        let (parts, had) = self.positions().unwrap_or(&SessionPositions::default()).export(own, reached);
         PortablePositions { parts, had, seen: Vec::new(), avoids_ids: self.window.leaps() }
     }
 
@@ -187,7 +187,7 @@ impl Session {
         self.tidy_elsewhere();
     }
 
-    /// Takes over what the holding `former` has passed over. See [`Positions::keep_passed_over`].
+    /// Takes over what the holding `former` has passed over. See [`SessionPositions::keep_passed_over`].
     pub fn keep_passed_over(&mut self, former: &mut Session, descends: bool) {
         if let Some(former) = former.with_positions(std::mem::take) {
             self.elsewhere.get_or_insert_default().positions.keep_passed_over(former, descends);
@@ -210,7 +210,7 @@ impl Session {
         }
     }
 
-    fn judge(&self, publish: PublishId) -> Verdict {
-        self.positions().map_or(Verdict::Takes, |positions| positions.judge(publish))
+    fn judge(&self, publish: PublishId) -> ArrivalVerdict {
+        self.positions().map_or(ArrivalVerdict::Takes, |positions| positions.judge(publish))
     }
 }

@@ -11,13 +11,13 @@ use super::Session;
 use super::seen_publishes::SeenPublishes;
 use crate::backlog::{PublishSet, Run};
 use crate::codec::packet::{PacketId, ReasonCode};
-use crate::custody::Positions;
+use crate::custody::SessionPositions;
 use crate::message::PublishId;
 
 /// The state of a session that has been on other nodes. Most sessions have none.
 #[derive(Debug, Default)]
 pub(super) struct Elsewhere {
-    pub positions: Positions,
+    pub positions: SessionPositions,
     /// The publishes that the session has had. They are noted while they may come a second time.
     seen: Option<SeenPublishes>,
     /// The identifiers under which a twin has sent QoS 2 publishes. PUBREL is sent, and PUBCOMP is awaited.

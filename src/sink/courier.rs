@@ -13,7 +13,7 @@ use super::delivery::{BATCH_BYTES, Sink};
 use super::writing::{Attempt, Away, Blame, Failure, Purpose};
 use super::{SinkConfig, Sinks};
 use crate::broker::StoredRow;
-use crate::cluster::requests::{Format, Request, RequestClass, Unanswered};
+use crate::cluster::requests::{InterNodeRequest, RequestClass, RequestFormat, Unanswered};
 use crate::machine::clock;
 use crate::rules::Row;
 use crate::sensitive::Sensitive;
@@ -37,10 +37,10 @@ pub(super) struct WriteRows {
     patience: Duration,
 }
 
-impl Request for WriteRows {
+impl InterNodeRequest for WriteRows {
     type Response = Option<Answer>;
-    const FORMAT: Format = Format::Postcard(&[]);
-    const RESPONSE_FORMAT: Format = Format::Postcard(&[]);
+    const FORMAT: RequestFormat = RequestFormat::Postcard(&[]);
+    const RESPONSE_FORMAT: RequestFormat = RequestFormat::Postcard(&[]);
     const CLASS: RequestClass = RequestClass::Rows;
 
     fn patience(&self) -> Duration {

@@ -9,7 +9,7 @@ use tokio::sync::{mpsc, oneshot};
 use super::REVIEW_EVERY;
 use super::delivery::{BATCH_BYTES, Sink};
 use super::targets::republish::message;
-use crate::backlog::{EndReason, Exit, LossReason, Publishes, Receiver};
+use crate::backlog::{BacklogReceiver, EndReason, Exit, LossReason, Publishes};
 use crate::broker::StoredRow;
 use crate::codec::packet::QoS;
 use crate::rules::{Row, Value};
@@ -114,7 +114,8 @@ impl Sink {
         let publishable = |row: Row| {
             let payload = self.letter(&row, usize::MAX).to_json().or_else(|_| {
                 if hands_over {
-                    let (exit, receiver) = (Exit::Loss(LossReason::Limit), Receiver::Group(&self.keys.dead));
+                    let (exit, receiver) =
+                        (Exit::Loss(LossReason::Limit), BacklogReceiver::Group(&self.keys.dead));
                     self.broker.context.blocks.note_exit(exit, receiver, || Publishes::unnamed(1));
                 }
                 self.letter(&row, 0).to_json()

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use super::*;
-use crate::bridge::suspects::Cause;
+use crate::bridge::suspects::DisconnectCause;
 use crate::codec::encoded;
 use crate::codec::packet::{Ack, Properties, Publish};
 use crate::topic::Topic;
@@ -14,7 +14,7 @@ const ROUND_TRIP: Duration = Duration::from_millis(20);
 struct World {
     /// The unacknowledged messages of the session, by packet identifier.
     session: BTreeMap<u16, (String, bool)>,
-    suspects: Suspects,
+    suspects: SuspectedPackets,
     now: Instant,
     /// The payloads that the broker has accepted, with their retain flags.
     arrived: Vec<(String, bool)>,
@@ -28,13 +28,18 @@ const STEADY: Lifetime = (usize::MAX, Duration::from_secs(5));
 impl World {
     fn with(payloads: &[&str], retain: bool) -> World {
         let session = (1..).zip(payloads.iter().map(|payload| ((*payload).to_owned(), retain))).collect();
-        let (suspects, now) = (Suspects::default(), Instant::now());
+        let (suspects, now) = (SuspectedPackets::default(), Instant::now());
         World { session, suspects, now, arrived: Vec::new(), set_aside: Vec::new() }
     }
 
     /// Runs one connection. A broker that hangs up loses the answers that it has not sent yet.
-    fn connect(&mut self, (mut bytes, time): Lifetime, cause: Cause, refuses: impl Fn(&Publish<'_>) -> bool) {
-        let mut gate = Gate::new(VERSION, GateWindow { messages: 20, bytes: 1 << 20 }, self.now);
+    fn connect(
+        &mut self,
+        (mut bytes, time): Lifetime,
+        cause: DisconnectCause,
+        refuses: impl Fn(&Publish<'_>) -> bool,
+    ) {
+        let mut gate = OutboundGate::new(VERSION, GateWindow { messages: 20, bytes: 1 << 20 }, self.now);
         for (id, (payload, retain)) in &self.session {
             let publish = Publish {
                 dup: false,
@@ -76,7 +81,7 @@ impl World {
         self.suspects.handle_break(gate.at_break(self.now), cause, self.now);
     }
 
-    fn take_events(&mut self, gate: &mut Gate) {
+    fn take_events(&mut self, gate: &mut OutboundGate) {
         for (subject, outcome) in gate.events.drain(..).filter(|(_, outcome)| *outcome != GateOutcome::Held) {
             let (payload, _) = self.session.remove(&subject.packet_id.unwrap().get()).unwrap();
             self.set_aside.extend((outcome == GateOutcome::SetAside).then_some(payload));
@@ -84,7 +89,7 @@ impl World {
     }
 
     /// Connects until the session is empty. Returns the number of connections.
-    fn drain(&mut self, cause: Cause, refuses: impl Fn(&Publish<'_>) -> bool) -> usize {
+    fn drain(&mut self, cause: DisconnectCause, refuses: impl Fn(&Publish<'_>) -> bool) -> usize {
         let drained = (1..500).find(|_| {
             self.connect(STEADY, cause, &refuses);
             self.session.is_empty()
@@ -97,7 +102,7 @@ impl World {
     }
 }
 
-const CLOSED: Cause = Cause::HangUp(None);
+const CLOSED: DisconnectCause = DisconnectCause::HangUp(None);
 
 fn is_bad(publish: &Publish<'_>) -> bool {
     publish.payload.starts_with(b"bad")
@@ -122,7 +127,7 @@ fn many_bad_messages_in_a_row_block_nothing() {
 #[test]
 fn a_reason_code_that_blames_the_message_is_believed() {
     let mut world = World::with(&["bad", "1"], false);
-    assert_eq!(world.drain(Cause::HangUp(Some(ReasonCode::PacketTooLarge)), is_bad), 4);
+    assert_eq!(world.drain(DisconnectCause::HangUp(Some(ReasonCode::PacketTooLarge)), is_bad), 4);
     assert_eq!((world.payloads(), world.set_aside.len()), (vec!["1"], 1));
 }
 
@@ -135,7 +140,7 @@ fn messages_go_without_a_retain_flag_that_the_broker_hangs_up_on() {
 
 #[test]
 fn a_broker_that_takes_no_message_for_a_while_loses_none() {
-    for cause in [CLOSED, Cause::Other, Cause::HangUp(Some(ReasonCode::QuotaExceeded))] {
+    for cause in [CLOSED, DisconnectCause::Other, DisconnectCause::HangUp(Some(ReasonCode::QuotaExceeded))] {
         let mut world = World::with(&["1", "2", "3"], false);
         (0..200).for_each(|_| world.connect(STEADY, cause, |_| true));
         world.now += Duration::from_secs(600);

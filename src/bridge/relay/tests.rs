@@ -7,7 +7,7 @@ use crate::topic::TopicFilter;
 const V311: ProtocolVersion = ProtocolVersion::V311;
 const V500: ProtocolVersion = ProtocolVersion::V500;
 
-const HERE: Here = Here { max_packet_size: 300, retain: true, maximum_qos: QoS::ExactlyOnce };
+const HERE: LocalLimits = LocalLimits { max_packet_size: 300, retain: true, maximum_qos: QoS::ExactlyOnce };
 
 impl BridgeRelay {
     fn local(&mut self, frame: &[u8], now: Instant) -> Result<(), RelayError> {
@@ -23,7 +23,7 @@ fn relay(version: ProtocolVersion, cluster: Option<&str>) -> BridgeRelay {
     relay_to(HERE, version, cluster)
 }
 
-fn relay_to(here: Here, version: ProtocolVersion, cluster: Option<&str>) -> BridgeRelay {
+fn relay_to(here: LocalLimits, version: ProtocolVersion, cluster: Option<&str>) -> BridgeRelay {
     let topics = [(&BridgeTopic {
         filter: TopicFilter::parse("t/#").unwrap(),
         out: true,
@@ -198,7 +198,7 @@ fn a_disconnect_or_malformed_packet_ends_the_relay() {
 
 #[test]
 fn a_message_is_only_retained_if_the_broker_supports_it() {
-    let mut relay = relay_to(Here { retain: false, ..HERE }, V311, None);
+    let mut relay = relay_to(LocalLimits { retain: false, ..HERE }, V311, None);
     let message = publish(QoS::AtMostOnce, "r/t/1", &[]);
     relay.remote(&bytes(&Packet::Publish(message), V311), Instant::now()).unwrap();
     let here = Publish { retain: false, ..publish(QoS::AtMostOnce, "t/1", &[(BRIDGE_MARK, ">here")]) };

@@ -4,7 +4,7 @@ use std::io;
 use std::time::Duration;
 
 use super::{BridgeLane, RunError};
-use crate::bridge::greeting::{Accepted, goodbye, mark};
+use crate::bridge::greeting::{ConnAckLimits, goodbye, mark};
 use crate::bridge::state_topic;
 use crate::broker::{BRIDGE_MARK, KEEP_ORDER};
 use crate::codec::packet::{Connect, Packet, PropertySet, ProtocolVersion, QoS, ReasonCode};
@@ -21,7 +21,7 @@ const SESSION_SECS: u32 = 7 * 24 * 3600;
 impl BridgeLane {
     /// Opens the connection to the other broker, up to CONNACK. The bit in a 3.1.1 CONNECT that identifies a bridge is
     /// left out only if the broker is known to reject it, because the broker then echoes the bridge's own messages.
-    pub(super) async fn connect_remote(&mut self) -> Result<(PacketStream, Accepted), RunError> {
+    pub(super) async fn connect_remote(&mut self) -> Result<(PacketStream, ConnAckLimits), RunError> {
         self.remote.read_again(&self.config, &self.options).await;
         if !std::mem::take(&mut self.lacks_bridge_bit) {
             let mut is_tried_without = false;
@@ -45,11 +45,11 @@ impl BridgeLane {
         Ok(opened)
     }
 
-    async fn attempt(&self, wants_bit: bool) -> Result<(PacketStream, Accepted), RunError> {
+    async fn attempt(&self, wants_bit: bool) -> Result<(PacketStream, ConnAckLimits), RunError> {
         tokio::time::timeout(CONNECT_MAX, self.open(wants_bit)).await.unwrap_or(Err(RunError::Silent))
     }
 
-    async fn open(&self, wants_bit: bool) -> Result<(PacketStream, Accepted), RunError> {
+    async fn open(&self, wants_bit: bool) -> Result<(PacketStream, ConnAckLimits), RunError> {
         let limits = self.node.broker.context.limits();
         let version = self.version().await.map_err(RunError::Unreachable)?;
         let stream =
@@ -99,7 +99,7 @@ impl BridgeLane {
             reason => return Err(RunError::Refused(reason)),
         }
         let mut accepted =
-            Accepted::of(&connack, version, self.config.keep_alive, limits.session.max_inflight);
+            ConnAckLimits::of(&connack, version, self.config.keep_alive, limits.session.max_inflight);
         if self.mappings.iter().any(|topic| topic.out && topic.qos == QoS::ExactlyOnce) {
             accepted.expect_exactly_once();
         }
@@ -156,7 +156,7 @@ impl BridgeLane {
 }
 
 /// Sends DISCONNECT on a connection that was opened only to test whether the broker is up.
-async fn say_goodbye((mut remote, accepted): (PacketStream, Accepted)) {
+async fn say_goodbye((mut remote, accepted): (PacketStream, ConnAckLimits)) {
     remote.output.extend_from_slice(&goodbye(accepted.peer.version));
     // A lost DISCONNECT is harmless: the will only says that the bridge is disconnected, which is true.
     let _ = tokio::time::timeout(QUESTION_MAX, remote.progress(false)).await;

@@ -10,9 +10,9 @@ use super::{BridgeLane, RunError};
 use crate::access::edge::EdgeTopics;
 use crate::access::lane::Lane;
 use crate::bridge::config::{BridgeConfig, BridgeTopic};
-use crate::bridge::gate::Gate;
-use crate::bridge::greeting::Accepted;
-use crate::bridge::retained::Near;
+use crate::bridge::gate::OutboundGate;
+use crate::bridge::greeting::ConnAckLimits;
+use crate::bridge::retained::LocalRetained;
 use crate::bridge::topics::TopicMapping;
 use crate::broker::{EDGE_CERTIFICATES, EDGE_CONTROL, EDGE_URGENT};
 use crate::codec;
@@ -97,7 +97,7 @@ impl BridgeLane {
         &mut self,
         uplink: &mut Uplink,
         states: LaneStates,
-    ) -> Result<(PacketStream, Accepted), RunError> {
+    ) -> Result<(PacketStream, ConnAckLimits), RunError> {
         let (limits, lane) = (self.node.broker.context.limits(), self.topics.lane);
         let diverts = states.urgent_granted == Some(true);
         // A reconnect to the same address gets a shorter timeout: the hub's node there may hang, and the speed of the
@@ -138,7 +138,7 @@ impl BridgeLane {
             Lane::Ordinary => {}
         }
         let mut accepted =
-            Accepted::of(&connack, ProtocolVersion::V500, KEEP_ALIVE, limits.session.max_inflight);
+            ConnAckLimits::of(&connack, ProtocolVersion::V500, KEEP_ALIVE, limits.session.max_inflight);
         (accepted.peer.is_hub, accepted.peer.is_rumormq) = (true, true);
         accepted.peer.refuses_certificates =
             connack.properties.user_properties.iter().all(|(name, _)| *name != EDGE_CERTIFICATES);
@@ -157,7 +157,7 @@ impl Batcher {
     }
 
     /// Returns until when to delay a small write of `gate.to_remote`. After `None`, the caller must write it now.
-    pub fn hold(&mut self, gate: &Gate, now: Instant) -> Option<Instant> {
+    pub fn hold(&mut self, gate: &OutboundGate, now: Instant) -> Option<Instant> {
         if gate.to_remote.is_empty() || gate.to_remote.len() + gate.waiting_bytes() >= UNSENT_MAX {
             return None;
         }

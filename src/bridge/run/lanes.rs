@@ -17,7 +17,7 @@ use tokio::task::JoinSet;
 use super::{BridgeLane, RunError, hub, random};
 use crate::access::lane::Lane;
 use crate::backoff::Backoff;
-use crate::bridge::Node;
+use crate::bridge::BridgeContext;
 use crate::bridge::config::{BridgeConfig, BridgeOptions, OptionsByBridge};
 use crate::bridge::remote::RemoteError;
 use crate::bridge::topics::TopicMapping;
@@ -34,7 +34,7 @@ const RETRY: Backoff = Backoff::from_millis(250, 30_000);
 const DIVIDE_EVERY: Duration = Duration::from_millis(100);
 
 /// A bridge of this node.
-pub struct Bridge {
+pub struct BridgeTask {
     ordinary: BridgeLane,
     urgent: Option<BridgeLane>,
     /// Set if the other broker is the hub of this edge.
@@ -47,13 +47,13 @@ pub struct Bridge {
 pub(super) struct LanePlan {
     pub topics: Vec<TopicMapping>,
     urgent_filters: Vec<TopicFilter>,
-    ordinary: LaneShare,
-    pub urgent: LaneShare,
+    ordinary: LaneFilters,
+    pub urgent: LaneFilters,
 }
 
 /// The urgent or the ordinary subscriptions of a bridge: `outward` on this node, and `inward` at the other broker.
 #[derive(Default)]
-pub(super) struct LaneShare {
+pub(super) struct LaneFilters {
     pub outward: Vec<(String, QoS)>,
     pub inward: Vec<(String, QoS)>,
 }
@@ -70,19 +70,23 @@ pub(super) struct LaneStates {
     pub has_ended: bool,
 }
 
-impl Bridge {
+impl BridgeTask {
     /// Creates a bridge that is not connected yet.
-    pub fn new(config: BridgeConfig, options: &OptionsByBridge, node: Node) -> Result<Bridge, RemoteError> {
+    pub fn new(
+        config: BridgeConfig,
+        options: &OptionsByBridge,
+        node: BridgeContext,
+    ) -> Result<BridgeTask, RemoteError> {
         let options: BridgeOptions = options.get(&config.name).cloned().unwrap_or_default();
         let ordinary = BridgeLane::ordinary(config, options, node)?;
-        Ok(Bridge { ordinary, urgent: None, uplink: None, dividing: JoinSet::new() })
+        Ok(BridgeTask { ordinary, urgent: None, uplink: None, dividing: JoinSet::new() })
     }
 
     /// Creates the bridge of an edge.
-    pub fn to_hub(uplink: Uplink, node: Node) -> Result<Bridge, RemoteError> {
+    pub fn to_hub(uplink: Uplink, node: BridgeContext) -> Result<BridgeTask, RemoteError> {
         node.broker.topics.claims.replace(uplink.topics().borrow().up.clone());
-        let bridge = Bridge::new(hub::config(&uplink), &OptionsByBridge::new(), node)?;
-        Ok(Bridge { uplink: Some(uplink), ..bridge })
+        let bridge = BridgeTask::new(hub::config(&uplink), &OptionsByBridge::new(), node)?;
+        Ok(BridgeTask { uplink: Some(uplink), ..bridge })
     }
 
     /// Returns the name of the bridge.
@@ -194,7 +198,7 @@ impl Bridge {
     /// Connects for urgent and ordinary topics, and forwards until either connection fails. Returns which, and the
     /// error.
     async fn connect_and_relay(&mut self) -> (Lane, RunError) {
-        let Bridge { ordinary, urgent, uplink, .. } = self;
+        let BridgeTask { ordinary, urgent, uplink, .. } = self;
         let mut opened = None;
         if let Some(urgent) = urgent {
             match urgent.connect(uplink.as_mut(), LaneStates::default()).await {
@@ -244,7 +248,7 @@ impl Bridge {
 impl LanePlan {
     /// Divides `topics` into urgent and ordinary subscriptions. An incoming filter is urgent as a whole or not at all.
     pub fn new(topics: Vec<TopicMapping>, urgent_filters: Vec<TopicFilter>) -> LanePlan {
-        let (mut ordinary, mut urgent) = (LaneShare::default(), LaneShare::default());
+        let (mut ordinary, mut urgent) = (LaneFilters::default(), LaneFilters::default());
         for topic in &topics {
             let local = TopicFilter::parse(&topic.local.filter).ok();
             let parts = urgent_filters.iter().filter_map(|filter| filter.intersection(local.as_ref()?));

@@ -8,7 +8,7 @@ const VERSION: ProtocolVersion = ProtocolVersion::V500;
 const KEPT: fn(&AckVerdict) -> bool = |verdict| matches!(verdict, AckVerdict::Kept { .. });
 
 struct World {
-    window: SendWindow,
+    window: BridgeSendWindow,
     now: Instant,
 }
 
@@ -26,7 +26,7 @@ impl World {
     /// Creates a window that has sent the messages 1 to `count`.
     fn with(capacity: usize, qos: QoS, count: u16) -> World {
         let now = Instant::now();
-        let mut world = World { window: SendWindow::new(capacity, 1, now), now };
+        let mut world = World { window: BridgeSendWindow::new(capacity, 1, now), now };
         (1..=count).for_each(|id| world.gets(Packet::Publish(message(id, qos))));
         assert_eq!(world.sent().len(), usize::from(count));
         world

@@ -3,14 +3,14 @@
 use std::sync::Arc;
 
 use super::Permissions;
-use super::authorizer::Decision;
+use super::authorizer::AuthzDecision;
 use crate::access::Identity;
 use crate::access::acl::{Acl, Refusal};
 use crate::access::actions::Actions;
 use crate::access::edge::edge_name;
 use crate::access::rules::Rules;
 use crate::broker::client::{Attachment, Client, ClientState};
-use crate::broker::naming::{Remembered, TopicMemo, is_own_bridge_state};
+use crate::broker::naming::{MemoValue, TopicMemo, is_own_bridge_state};
 use crate::broker::record::SessionRecord;
 use crate::codec::packet::QoS;
 use crate::topic::{Topic, TopicFilter};
@@ -40,7 +40,7 @@ pub(crate) enum Operation<'a> {
     Receive(Topic<'a>, &'a SessionRecord),
 }
 
-impl Remembered for Actions {}
+impl MemoValue for Actions {}
 
 impl AclCache {
     /// Returns the rules for a connection of this client, or `None` if everything is allowed.
@@ -64,12 +64,12 @@ impl AclCache {
         id: &str,
         topic: Topic<'_>,
         publish: Actions,
-    ) -> Decision {
+    ) -> AuthzDecision {
         if self.may_publish(id, topic, publish) {
-            return Decision::Allow;
+            return AuthzDecision::Allow;
         }
         let checked = permissions.check(&self.identity, id, Operation::Publish(topic, publish));
-        checked.map_or_else(Decision::Deny, |()| Decision::Allow)
+        checked.map_or_else(AuthzDecision::Deny, |()| AuthzDecision::Allow)
     }
 
     /// Returns whether the client may publish to the topic with the QoS and retain flag in `publish`.

@@ -5,7 +5,7 @@ use std::net::SocketAddr;
 use std::sync::atomic::Ordering;
 
 use super::Permissions;
-use super::refused::Refused;
+use super::refused::ConnectRefused;
 use crate::access::edge::edge_name;
 use crate::access::jwt::looks_like_token;
 use crate::access::method::{AuthStep, Exchange};
@@ -19,7 +19,7 @@ use crate::sensitive::Sensitive;
 
 /// The identity that a client has proved.
 #[derive(Debug)]
-pub(crate) struct Proof {
+pub(crate) struct ProvedIdentity {
     pub identity: Identity,
     /// The final data of the Authentication Method for the client, if there is a method.
     pub said: Option<Vec<u8>>,
@@ -28,7 +28,7 @@ pub(crate) struct Proof {
 /// The first result of the authentication of a CONNECT.
 pub(crate) enum Authentication {
     /// The client's identity is known.
-    Proved(Proof),
+    Proved(ProvedIdentity),
     /// The client has to answer this challenge with an AUTH packet.
     Asking(Box<dyn Exchange>, Vec<u8>),
     /// The client's password is being checked.
@@ -40,7 +40,7 @@ pub(crate) enum AuthAnswer {
     /// The method needs more. This data goes to the client in an AUTH packet.
     Ask(Vec<u8>),
     /// The client has proved its identity.
-    Proved(Proof),
+    Proved(ProvedIdentity),
 }
 
 impl Permissions {
@@ -50,13 +50,13 @@ impl Permissions {
         connect: &Connect<'_>,
         certificate: Option<&str>,
         attachment: &Attachment,
-    ) -> Result<Authentication, Refused> {
+    ) -> Result<Authentication, ConnectRefused> {
         let peer = attachment.peer;
         if edge_name(connect.client_id).is_some() {
             let rights =
                 self.tables.admit_edge(connect).ok_or_else(|| self.deny(Denial::Edge, connect, peer))?;
             let identity = Identity::user(rights.user.into());
-            return Ok(Authentication::Proved(Proof { identity, said: None }));
+            return Ok(Authentication::Proved(ProvedIdentity { identity, said: None }));
         }
         let access = self.access().on(attachment.listener.as_deref());
         if let Some(name) = connect.properties.authentication_method {
@@ -75,7 +75,7 @@ impl Permissions {
         let client_id = connect.client_id;
         let credentials = Credentials { client_id, username, password, certificate, peer: peer_ip };
         match access.check(credentials) {
-            Verdict::Known(identity) => Ok(Authentication::Proved(Proof { identity, said: None })),
+            Verdict::Known(identity) => Ok(Authentication::Proved(ProvedIdentity { identity, said: None })),
             Verdict::Denied(denial) => Err(self.deny(denial, connect, peer)),
             Verdict::Hashing(verification) => Ok(Authentication::Hashing(verification)),
         }
@@ -88,7 +88,7 @@ impl Permissions {
         id: &str,
         connect: &Connect<'_>,
         attachment: &Attachment,
-    ) -> Result<Identity, Refused> {
+    ) -> Result<Identity, ConnectRefused> {
         // The grant alone decides about an edge, on any listener.
         if edge_name(id).is_some() {
             return Ok(identity.clone());
@@ -106,13 +106,17 @@ impl Permissions {
     }
 
     /// Returns the identifier of a client's session: `own_id`, qualified by the client's mountpoint where that applies.
-    pub(crate) fn whole_id<'a>(&self, identity: &Identity, own_id: &'a str) -> Result<Cow<'a, str>, Refused> {
+    pub(crate) fn whole_id<'a>(
+        &self,
+        identity: &Identity,
+        own_id: &'a str,
+    ) -> Result<Cow<'a, str>, ConnectRefused> {
         let id = self.access().whole_id(identity, own_id);
         // Backups and bans hold identifiers of at most 65,535 bytes, the longest MQTT string.
         if id.len() <= usize::from(u16::MAX) {
             Ok(id)
         } else {
-            Err(Refused(ReasonCode::ClientIdentifierNotValid))
+            Err(ConnectRefused(ReasonCode::ClientIdentifierNotValid))
         }
     }
 
@@ -122,7 +126,12 @@ impl Permissions {
     }
 
     /// Logs and counts a client that is refused. The reason code does not reveal which users exist.
-    pub(crate) fn deny(&self, denial: Denial, connect: &Connect<'_>, peer: Option<SocketAddr>) -> Refused {
+    pub(crate) fn deny(
+        &self,
+        denial: Denial,
+        connect: &Connect<'_>,
+        peer: Option<SocketAddr>,
+    ) -> ConnectRefused {
         let denial = match denial {
             Denial::WrongPassword | Denial::Proof | Denial::Edge
                 if self.lacks_users.load(Ordering::Relaxed) =>
@@ -153,7 +162,7 @@ impl Permissions {
                 denial.advice()
             );
         }
-        Refused(match connect.properties.authentication_method {
+        ConnectRefused(match connect.properties.authentication_method {
             Some(_) if matches!(denial, Denial::Token(_)) => ReasonCode::NotAuthorized,
             _ => reason_code(denial),
         })
@@ -164,7 +173,9 @@ impl Permissions {
 pub(crate) fn answer(exchange: &mut dyn Exchange, data: Option<&[u8]>) -> Result<AuthAnswer, Denial> {
     match exchange.step(data) {
         AuthStep::Continue(data) => Ok(AuthAnswer::Ask(data)),
-        AuthStep::Done(identity, said) => Ok(AuthAnswer::Proved(Proof { identity, said: Some(said) })),
+        AuthStep::Done(identity, said) => {
+            Ok(AuthAnswer::Proved(ProvedIdentity { identity, said: Some(said) }))
+        }
         AuthStep::Refused(denial) => Err(denial),
     }
 }

@@ -28,7 +28,7 @@ pub(crate) struct Authorizer {
 
 /// The topic or filter of an action.
 #[derive(Clone, Copy)]
-pub(crate) struct Target<'a> {
+pub(crate) struct AuthzTarget<'a> {
     /// The topic or filter as the client wrote it. The authorization service (`acl_url`) is asked about this form.
     pub written: &'a str,
     /// The topic of a publish after mountpoint and rewrite rules, once that is known. Access rules apply to this form.
@@ -37,7 +37,7 @@ pub(crate) struct Target<'a> {
 
 /// The answer of [`Authorizer::authorize`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Decision {
+pub(crate) enum AuthzDecision {
     Allow,
     Deny(Refusal),
     /// The authorization service (`acl_url`) has to be [asked](Authorizer::request) first.
@@ -60,10 +60,11 @@ impl Authorizer {
         permissions: &Permissions,
         client: &Client,
         action: Action,
-        target: Target<'_>,
-    ) -> Decision {
+        target: AuthzTarget<'_>,
+    ) -> AuthzDecision {
         if let Some(callout) = &self.callout
-            && let decision @ (Decision::Deny(_) | Decision::Wait) = callout.decide(action, target.written)
+            && let decision @ (AuthzDecision::Deny(_) | AuthzDecision::Wait) =
+                callout.decide(action, target.written)
         {
             return decision;
         }
@@ -72,7 +73,7 @@ impl Authorizer {
         }
         match (&mut self.acl, target.resolved) {
             (Some(acl), Some(topic)) => acl.decide(permissions, client.own_id(), topic, action.actions()),
-            _ => Decision::Allow,
+            _ => AuthzDecision::Allow,
         }
     }
 

@@ -10,7 +10,7 @@ use std::time::Instant;
 
 use super::Permissions;
 use super::acl_denials::log_denied;
-use super::authorizer::Decision;
+use super::authorizer::AuthzDecision;
 use crate::access::Identity;
 use crate::access::acl::Refusal;
 use crate::access::actions::Actions;
@@ -34,7 +34,7 @@ pub(super) struct AuthzCallout {
     is_mounted: bool,
     /// The cached verdicts, by topic or filter.
     known: HashMap<Box<str>, CachedVerdicts>,
-    answers: Option<Answers>,
+    answers: Option<PendingVerdicts>,
     /// Whether the service has just answered, so that the next packet is the one that has waited for it.
     is_answered: bool,
     /// When the current packet was read. `None` if it has waited for verdicts, which then apply even if they expired.
@@ -42,7 +42,7 @@ pub(super) struct AuthzCallout {
 }
 
 /// The future of the authorization service's verdicts about one packet. `None` stands for a failed request.
-type Answers = Pin<Box<dyn Future<Output = Vec<(Box<str>, Action, Option<ServiceVerdict>)>> + Send>>;
+type PendingVerdicts = Pin<Box<dyn Future<Output = Vec<(Box<str>, Action, Option<ServiceVerdict>)>> + Send>>;
 
 /// The verdicts about a topic or filter.
 struct CachedVerdicts {
@@ -89,17 +89,17 @@ impl AuthzCallout {
 
     /// Decides about an action of the current packet by the cached verdicts. If the request to the service has failed
     /// and there is no earlier verdict, the action is denied.
-    pub fn decide(&self, action: Action, topic: &str) -> Decision {
+    pub fn decide(&self, action: Action, topic: &str) -> AuthzDecision {
         let is_publish = matches!(action, Action::Publish { .. });
         if is_publish && !self.is_mounted && is_own_bridge_state(topic, &self.actor.client_id) {
-            return Decision::Allow;
+            return AuthzDecision::Allow;
         }
         let (known, actions) = (self.known.get(topic), action.actions());
         let is_fresh = |now| known.is_some_and(|known| now < known.until && known.asked.overlaps(actions));
         match known {
-            _ if !self.packet_time.is_none_or(is_fresh) => Decision::Wait,
-            Some(known) if known.allowed.overlaps(actions) => Decision::Allow,
-            _ => Decision::Deny(Refusal::Service),
+            _ if !self.packet_time.is_none_or(is_fresh) => AuthzDecision::Wait,
+            Some(known) if known.allowed.overlaps(actions) => AuthzDecision::Allow,
+            _ => AuthzDecision::Deny(Refusal::Service),
         }
     }
 
@@ -111,13 +111,13 @@ impl AuthzCallout {
         now: Instant,
     ) -> bool {
         self.packet_time = (!std::mem::take(&mut self.is_answered)).then_some(now);
-        if actions.clone().all(|(action, topic)| self.decide(action, topic) != Decision::Wait) {
+        if actions.clone().all(|(action, topic)| self.decide(action, topic) != AuthzDecision::Wait) {
             return false;
         }
         if self.known.len() > KNOWN_MAX {
             self.known.clear();
         }
-        let unknown = actions.filter(|(action, topic)| self.decide(*action, topic) == Decision::Wait);
+        let unknown = actions.filter(|(action, topic)| self.decide(*action, topic) == AuthzDecision::Wait);
         let unknown: Vec<(Box<str>, Action)> =
             unknown.map(|(action, topic)| (topic.into(), action)).collect();
         let (service, actor) = (self.service.clone(), self.actor.clone());
@@ -191,7 +191,7 @@ impl Permissions {
         let will = connect.will.as_ref()?;
         let callout = AuthzCallout::new(self, connect.client_id, identity, Some(attachment))?;
         let action = Action::Publish { qos: will.qos as u8, retain: will.retain };
-        if callout.decide(action, will.topic.as_str()) == Decision::Allow {
+        if callout.decide(action, will.topic.as_str()) == AuthzDecision::Allow {
             return None;
         }
         let AuthzCallout { service, actor, .. } = callout;

@@ -4,7 +4,7 @@ use std::net::SocketAddr;
 use std::sync::Arc;
 
 use super::Permissions;
-use super::refused::Refused;
+use super::refused::ConnectRefused;
 use crate::access::bans::BanTarget;
 use crate::access::client_id::split_id;
 use crate::access::{Denial, Identity};
@@ -20,7 +20,7 @@ impl Permissions {
         id: &str,
         identity: &Identity,
         peer: Option<SocketAddr>,
-    ) -> Result<(), Refused> {
+    ) -> Result<(), ConnectRefused> {
         let bans = &self.tables.bans;
         let address = peer.map(|peer| peer.ip());
         let is_banned = !bans.is_empty()

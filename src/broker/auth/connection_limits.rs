@@ -6,7 +6,7 @@ use std::net::SocketAddr;
 use parking_lot::Mutex;
 
 use super::Permissions;
-use super::refused::Refused;
+use super::refused::ConnectRefused;
 use crate::access::{Denial, Identity};
 use crate::codec::packet::Connect;
 use crate::machine::clock;
@@ -32,7 +32,7 @@ impl Permissions {
         id: &str,
         identity: &Identity,
         peer: Option<SocketAddr>,
-    ) -> Result<(), Refused> {
+    ) -> Result<(), ConnectRefused> {
         match self.connection_limit(identity).zip(self.context.cluster()) {
             Some(((user, limit), cluster)) if !cluster.sets.has_room_for_connection(user, id, limit) => {
                 Err(self.deny(Denial::Connections, connect, peer))
@@ -48,7 +48,7 @@ impl Permissions {
         id: &'a str,
         identity: &Identity,
         peer: Option<SocketAddr>,
-    ) -> Result<ConnectionClaim<'a>, Refused> {
+    ) -> Result<ConnectionClaim<'a>, ConnectRefused> {
         if let Some((user, _)) = self.connection_limit(identity) {
             let mut claimed = self.claimed_connections.0.lock();
             self.check_connections(connect, id, identity, peer)?;

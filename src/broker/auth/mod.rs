@@ -31,13 +31,13 @@ use crate::broker::tables::ClusterTables;
 use crate::pki::revocation::Revoked;
 pub(crate) use acl_cache::Operation;
 use acl_denials::Denials;
-pub(crate) use authentication::{AuthAnswer, Authentication, Proof, answer, auth};
-pub(crate) use authorizer::{Authorizer, Decision, Target};
+pub(crate) use authentication::{AuthAnswer, Authentication, ProvedIdentity, answer, auth};
+pub(crate) use authorizer::{Authorizer, AuthzDecision, AuthzTarget};
 use auto_ban::AutoBan;
 use connection_limits::ClaimedConnections;
 pub(crate) use reauthentication::ReAuthentication;
 pub(crate) use recent_counts::RecentCounts;
-pub use refused::Refused;
+pub use refused::ConnectRefused;
 
 /// Authenticates clients, and applies access rules, bans and limits of connections to them.
 pub struct Permissions {

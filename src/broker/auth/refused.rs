@@ -4,4 +4,4 @@ use crate::codec::packet::ReasonCode;
 
 /// The refusal of a CONNECT, with the reason code for CONNACK.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Refused(pub ReasonCode);
+pub struct ConnectRefused(pub ReasonCode);

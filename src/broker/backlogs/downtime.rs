@@ -3,7 +3,7 @@
 //! MQTT ends them, but their receivers had no chance to get them, and the node's clock may be wrong.
 
 use super::BudgetWatch;
-use crate::backlog::{Exit, LossReason, Receiver};
+use crate::backlog::{BacklogReceiver, Exit, LossReason};
 use crate::cluster::Downtime;
 use crate::machine::clock::Clocks;
 
@@ -27,12 +27,12 @@ impl BudgetWatch {
             let lost = || {
                 if has_ended { state.session.owed() } else { state.session.backlog().expired(until, &steps) }
             };
-            blocks.note_exit(exit, Receiver::Client(client.id()), lost);
+            blocks.note_exit(exit, BacklogReceiver::Client(client.id()), lost);
             sessions += u64::from(has_ended);
         }
         self.context.with_groups(|groups| {
             for (share, backlog) in groups.backlogs() {
-                blocks.note_exit(exit, Receiver::Group(share), || backlog.expired(until, &steps));
+                blocks.note_exit(exit, BacklogReceiver::Group(share), || backlog.expired(until, &steps));
             }
         });
         if sessions > 0 {

@@ -5,7 +5,7 @@ use std::cmp::Reverse;
 use std::time::{Duration, Instant};
 
 use super::BudgetWatch;
-use crate::backlog::Receiver;
+use crate::backlog::BacklogReceiver;
 use crate::cluster::wire::{EMPTY, INVENTORY};
 use crate::thin::ThinSort;
 
@@ -37,7 +37,7 @@ impl BudgetWatch {
             self.histories
                 .counts()
                 .into_iter()
-                .map(|(name, records)| (Receiver::History(&name).to_string(), records)),
+                .map(|(name, records)| (BacklogReceiver::History(&name).to_string(), records)),
         );
         all.thin_sort_by_key(|(_, count)| Reverse(*count));
         all.truncate(NAMED_MAX.0);

@@ -17,26 +17,26 @@ use parking_lot::Mutex;
 
 use crate::broker::context::BrokerContext;
 use crate::broker::histories::Histories;
-use crate::broker::persistence::Storage;
+use crate::broker::persistence::BrokerStorage;
 use crate::broker::sessions::Sessions;
 use crate::broker::shared::ShareGroups;
-use overflow::Due;
+use overflow::BudgetSchedule;
 
 /// Keeps the node's backlogs within their budgets.
 pub struct BudgetWatch {
     context: Arc<BrokerContext>,
     sessions: Arc<Sessions>,
-    storage: Arc<Storage>,
+    storage: Arc<BrokerStorage>,
     shares: Arc<ShareGroups>,
     histories: Arc<Histories>,
-    due: Mutex<Due>,
+    due: Mutex<BudgetSchedule>,
 }
 
 impl BudgetWatch {
     pub(super) fn new(
         context: Arc<BrokerContext>,
         sessions: Arc<Sessions>,
-        storage: Arc<Storage>,
+        storage: Arc<BrokerStorage>,
         shares: Arc<ShareGroups>,
         histories: Arc<Histories>,
     ) -> BudgetWatch {

@@ -6,10 +6,12 @@ use std::time::{Duration, Instant};
 
 use super::BudgetWatch;
 use super::short_queues::seal_sleepers;
-use crate::backlog::{Backlog, EndReason, Exit, Loss, LossReason, PackedBacklog, Publishes, Receiver, Usage};
+use crate::backlog::{
+    Backlog, BacklogReceiver, EndReason, Exit, LossReason, PackedBacklog, Publishes, ReceiverLoss, Usage,
+};
 use crate::broker::client::{Client, ClientState};
 use crate::cluster::host::GroupEntry;
-use crate::cluster::observe::{EventSubject, News};
+use crate::cluster::observe::{EventSubject, NewClusterEvent};
 use crate::machine::clock::{self, Clocks};
 use crate::message::QueuedMessage;
 use crate::topic::SubscriptionFilter;
@@ -28,7 +30,7 @@ const ANNOUNCE_EVERY: Duration = Duration::from_secs(5);
 const RANGES_MAX: usize = 20;
 
 #[derive(Debug, Default)]
-pub(super) struct Due {
+pub(super) struct BudgetSchedule {
     sealing: Option<Instant>,
     /// The number of the save that includes the offline sessions whose queues were last moved into blocks.
     sleepers: u64,
@@ -44,7 +46,7 @@ pub(super) struct Due {
 
 /// The result of dropping a backlog's oldest messages: their number, about the bytes freed, and the bytes left.
 #[derive(Default)]
-struct Paid {
+struct BacklogDrop {
     messages: u64,
     freed: usize,
     left: usize,
@@ -117,7 +119,7 @@ impl BudgetWatch {
             (limit / 100 * ROOM_BELOW).min(self.histories.room_for_blocks()).saturating_sub(used),
         );
         self.take_inventory(&mut due.inventory, now);
-        if self.context.phase() >= crate::custody::Phase::Serving
+        if self.context.phase() >= crate::custody::NodePhase::Serving
             && let Some(lacks_replica) = blocks.losses.take_lost_node()
         {
             self.histories.mark_gap(lacks_replica);
@@ -163,14 +165,18 @@ impl BudgetWatch {
             let mut state = client.lock();
             let lost = state.session.remove_lost(blocks);
             if lost.count() > 0 {
-                blocks.note_exit(Exit::Loss(LossReason::Damage), Receiver::Client(client.id()), || lost);
+                blocks.note_exit(
+                    Exit::Loss(LossReason::Damage),
+                    BacklogReceiver::Client(client.id()),
+                    || lost,
+                );
                 state.note_stored_form();
                 self.context.page_backlog(&client, &mut state);
             }
             state.session.purge_runs(clocks, &steps);
             if let expired @ 1.. = state.session.take_expired() {
                 self.context.metrics.messages_dropped.with_label_values(&["expired"]).inc_by(expired);
-                let (exit, receiver) = (Exit::End(EndReason::Expired), Receiver::Client(client.id()));
+                let (exit, receiver) = (Exit::End(EndReason::Expired), BacklogReceiver::Client(client.id()));
                 self.context.blocks.note_exit(exit, receiver, || Publishes::unnamed(expired));
                 state.note_stored_form();
                 self.context.page_backlog(&client, &mut state);
@@ -179,7 +185,7 @@ impl BudgetWatch {
         for (_, share) in self.group_backlogs(|backlog| usize::from(backlog.may_need_purge(clocks))) {
             let lost =
                 self.context.with_groups(|it| it.change(&share, |backlog| backlog.remove_lost(blocks)));
-            blocks.note_exit(Exit::Loss(LossReason::Damage), Receiver::Group(&share), || lost);
+            blocks.note_exit(Exit::Loss(LossReason::Damage), BacklogReceiver::Group(&share), || lost);
             let purge = |backlog: &mut Backlog<GroupEntry>| {
                 backlog.retain_stubs(|run| run.is_expired(clocks, &steps), |_| false)
                     + backlog.take_if(|entry| entry.message.is_expired(clocks.now)).len()
@@ -232,8 +238,11 @@ impl BudgetWatch {
         if let Some((node, dropped)) =
             cluster.filter(|_| bytes > 0).and_then(|it| it.streams.drop_from_largest(bytes))
         {
-            blocks
-                .note_exit(Exit::PossibleLoss(LossReason::Budget), Receiver::Node(node.as_str()), || dropped);
+            blocks.note_exit(
+                Exit::PossibleLoss(LossReason::Budget),
+                BacklogReceiver::Node(node.as_str()),
+                || dropped,
+            );
         }
     }
 
@@ -243,25 +252,25 @@ impl BudgetWatch {
         }
     }
 
-    fn drop_oldest_of(&self, client: &Arc<Client>, reason: LossReason) -> Paid {
+    fn drop_oldest_of(&self, client: &Arc<Client>, reason: LossReason) -> BacklogDrop {
         let mut state = client.lock();
         let (freed, dropped) = (state.session.backlog().cost_of_oldest(), state.session.drop_oldest());
         let messages = dropped.count();
         state.note_stored_form();
         self.context.page_backlog(client, &mut state);
         let exit = state.record.loss(reason, self.context.phase());
-        self.context.blocks.note_exit(exit, Receiver::Client(client.id()), || dropped);
-        Paid { messages, freed, left: state.session.backlog().bytes() }
+        self.context.blocks.note_exit(exit, BacklogReceiver::Client(client.id()), || dropped);
+        BacklogDrop { messages, freed, left: state.session.backlog().bytes() }
     }
 
-    fn drop_oldest_of_group(&self, share: &Arc<SubscriptionFilter>) -> Paid {
+    fn drop_oldest_of_group(&self, share: &Arc<SubscriptionFilter>) -> BacklogDrop {
         self.context.with_groups(|it| {
             let exit = it.loss_of_oldest(share, LossReason::Budget);
             let (freed, dropped) =
                 (it.backlog(share).map_or(0, Backlog::cost_of_oldest), it.drop_oldest(share));
             let messages = dropped.count();
-            self.context.blocks.note_exit(exit, Receiver::Group(share), || dropped);
-            Paid { freed, messages, left: it.backlog(share).map_or(0, Backlog::bytes) }
+            self.context.blocks.note_exit(exit, BacklogReceiver::Group(share), || dropped);
+            BacklogDrop { freed, messages, left: it.backlog(share).map_or(0, Backlog::bytes) }
         })
     }
 
@@ -308,7 +317,7 @@ impl BudgetWatch {
         self.context.cluster().inspect(|it| it.sets.share_losses(clock::now()));
         let losses = self.context.blocks.losses.take_new();
         let doubt = |is_certain| if is_certain { "" } else { "it is possible that " };
-        for Loss { reason, is_certain, receiver, publishes } in &losses {
+        for ReceiverLoss { reason, is_certain, receiver, publishes } in &losses {
             let (messages, publishes) = (publishes.count(), format!("{publishes:.RANGES_MAX$}"));
             self.context.metrics.messages_lost.with_label_values(&[reason.label()]).inc_by(messages);
             let (receiver, cause) = (receiver.as_deref(), reason.label());
@@ -334,7 +343,7 @@ impl BudgetWatch {
     }
 
     pub(super) fn note_event(&self, text: String) {
-        let news = News { subject: EventSubject::Node, node: None, text };
+        let news = NewClusterEvent { subject: EventSubject::Node, node: None, text };
         self.context.cluster().inspect(|cluster| cluster.context.events.note(news));
     }
 }

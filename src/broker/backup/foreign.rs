@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use rumormq_gossip::Stamp;
 
-use super::{SavedMessages, SessionsBackup};
+use super::{BackupMessages, SessionsBackup};
 use crate::access::ListenerScope;
 use crate::broker::persistence::write;
 use crate::broker::record::PortableRecord;
@@ -94,7 +94,7 @@ impl SessionsBackup {
             first,
             window,
         } = session;
-        let (clocks, mut saved) = (Clocks::read(), SavedMessages::new());
+        let (clocks, mut saved) = (Clocks::read(), BackupMessages::new());
         let mut number = |queued: QueuedMessage| {
             let (number, how) = (saved.len() as u64 + 1, SavedQueued::of(&queued));
             saved.push((number, self.place(queued.message, clocks), how));

@@ -17,7 +17,7 @@ use rumormq_gossip::{Entry, Stamp};
 
 use crate::backlog::{Blocks, Run};
 use crate::broker::client::Client;
-use crate::broker::context::{Batch, BrokerContext};
+use crate::broker::context::{BrokerContext, TurnBatch};
 use crate::broker::delivery::Deliverer;
 use crate::broker::handover::{ImageSource, Installer};
 use crate::broker::persistence::{SavedMessage, read_both, write};
@@ -37,12 +37,12 @@ use groups::ImportedGroups;
 
 /// A session in a backup: its encoded record, its delivery progress, and its messages. If the backlog continues in
 /// another chunk, the number of the next message is encoded after this tuple.
-type SavedSession = (Vec<u8>, MessageProgress, SavedMessages);
+type SavedSession = (Vec<u8>, MessageProgress, BackupMessages);
 /// A further chunk of a backlog in a backup: the client, the first message's number, the messages, and the number at
 /// which the next chunk begins.
-pub(super) type SavedPart = (String, u64, SavedMessages, Option<u64>);
+pub(super) type SavedPart = (String, u64, BackupMessages, Option<u64>);
 /// A session's messages in a backup: each one's number in the session, its body's index, and its delivery options.
-pub(super) type SavedMessages = Vec<(u64, usize, SavedQueued)>;
+pub(super) type BackupMessages = Vec<(u64, usize, SavedQueued)>;
 
 /// The bytes of stored messages after which a backlog continues in the next chunk of the backup.
 pub(super) const PART_BYTES: usize = 4 << 20;
@@ -97,7 +97,7 @@ impl SessionsBackup {
             let how = SavedQueued::of(&queued);
             (number, self.place(queued.message, clocks), how)
         });
-        let (id, queued): (_, SavedMessages) = (client.id().to_owned(), queued.collect());
+        let (id, queued): (_, BackupMessages) = (client.id().to_owned(), queued.collect());
         let entry = match (from, next) {
             (None, None) => (id, write(&(record, progress, queued))),
             (None, next) => (id, write(&((record, progress, queued), next))),
@@ -130,7 +130,7 @@ pub struct RestoredMessages(Vec<Option<Arc<Message>>>);
 
 impl RestoredMessages {
     /// Returns those of a session's messages that have not expired, with their numbers in the backup.
-    pub(super) fn queued(&self, saved: SavedMessages) -> impl Iterator<Item = (u64, QueuedMessage)> {
+    pub(super) fn queued(&self, saved: BackupMessages) -> impl Iterator<Item = (u64, QueuedMessage)> {
         saved.into_iter().filter_map(|(number, place, how)| {
             Some((number, how.into_queued(0, self.0.get(place)?.clone()?)?))
         })
@@ -272,7 +272,7 @@ impl Imports {
         }
         imports.remove(&id);
         let client = self.sessions.find(&id).ok_or(NotRestored::Gone)?;
-        let (mut batch, mut state) = (Batch::new(clock::now()), client.lock());
+        let (mut batch, mut state) = (TurnBatch::new(clock::now()), client.lock());
         if !state.record.is_here() {
             return Err(NotRestored::Gone);
         }

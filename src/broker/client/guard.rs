@@ -9,7 +9,7 @@ use super::sleeper::Sleeper;
 use super::{Client, ClientState};
 
 /// A client's state: ready for use, or packed to save memory while the client is offline.
-pub(super) enum Form {
+pub(super) enum ClientStateForm {
     Awake(Box<ClientState>),
     Asleep(Box<Sleeper>),
     /// A placeholder while the holder of the lock packs or unpacks the session.
@@ -17,10 +17,10 @@ pub(super) enum Form {
 }
 
 /// A locked client whose session is unpacked and ready for use.
-pub struct ClientGuard<'a>(MutexGuard<'a, Form>);
+pub struct ClientGuard<'a>(MutexGuard<'a, ClientStateForm>);
 
 /// A locked offline client whose session stays packed.
-pub struct SleeperGuard<'a>(MutexGuard<'a, Form>);
+pub struct SleeperGuard<'a>(MutexGuard<'a, ClientStateForm>);
 
 impl Client {
     /// Locks the client, and unpacks its session if it is packed. Code that runs under the lock must not lock a second
@@ -28,7 +28,7 @@ impl Client {
     #[inline(always)]
     pub fn lock(&self) -> ClientGuard<'_> {
         let mut form = self.state.lock();
-        if !matches!(*form, Form::Awake(_)) {
+        if !matches!(*form, ClientStateForm::Awake(_)) {
             form.wake();
         }
         ClientGuard(form)
@@ -41,25 +41,28 @@ impl Client {
     #[inline(always)]
     pub fn lock_as_it_is(&self) -> Result<ClientGuard<'_>, SleeperGuard<'_>> {
         let form = self.state.lock();
-        if matches!(*form, Form::Awake(_)) { Ok(ClientGuard(form)) } else { Err(SleeperGuard(form)) }
+        if matches!(*form, ClientStateForm::Awake(_)) {
+            Ok(ClientGuard(form))
+        } else {
+            Err(SleeperGuard(form))
+        }
     }
 }
 
-impl Form {
+impl ClientStateForm {
     #[cold]
     fn wake(&mut self) {
-        *self = match std::mem::replace(self, Form::Changing) {
-            Form::Asleep(sleeper) => Form::Awake(sleeper.wake()),
+        *self = match std::mem::replace(self, ClientStateForm::Changing) {
+            ClientStateForm::Asleep(sleeper) => ClientStateForm::Awake(sleeper.wake()),
             awake => awake,
         };
     }
 
     #[inline(never)]
     fn sleep_if_idle(&mut self) {
-        *self = match std::mem::replace(self, Form::Changing) {
-            Form::Awake(state) => {
-                Sleeper::try_from(state).map_or_else(Form::Awake, |it| Form::Asleep(Box::new(it)))
-            }
+        *self = match std::mem::replace(self, ClientStateForm::Changing) {
+            ClientStateForm::Awake(state) => Sleeper::try_from(state)
+                .map_or_else(ClientStateForm::Awake, |it| ClientStateForm::Asleep(Box::new(it))),
             asleep => asleep,
         };
     }
@@ -69,7 +72,7 @@ impl ClientGuard<'_> {
     /// Releases the lock for the time of `work`.
     pub(super) fn unlocked<T>(&mut self, work: impl FnOnce() -> T) -> T {
         let result = MutexGuard::unlocked(&mut self.0, work);
-        if !matches!(*self.0, Form::Awake(_)) {
+        if !matches!(*self.0, ClientStateForm::Awake(_)) {
             self.0.wake();
         }
         result
@@ -79,7 +82,7 @@ impl ClientGuard<'_> {
 impl Drop for ClientGuard<'_> {
     #[inline(always)]
     fn drop(&mut self) {
-        if let Form::Awake(state) = &*self.0
+        if let ClientStateForm::Awake(state) = &*self.0
             && matches!(
                 **state,
                 ClientState { attachment: None, stored_copy: Some(_), .. }
@@ -96,7 +99,9 @@ impl Deref for ClientGuard<'_> {
 
     #[inline(always)]
     fn deref(&self) -> &ClientState {
-        let Form::Awake(state) = &*self.0 else { unreachable!("a locked session has fallen asleep") };
+        let ClientStateForm::Awake(state) = &*self.0 else {
+            unreachable!("a locked session has fallen asleep")
+        };
         state
     }
 }
@@ -104,7 +109,9 @@ impl Deref for ClientGuard<'_> {
 impl DerefMut for ClientGuard<'_> {
     #[inline(always)]
     fn deref_mut(&mut self) -> &mut ClientState {
-        let Form::Awake(state) = &mut *self.0 else { unreachable!("a locked session has fallen asleep") };
+        let ClientStateForm::Awake(state) = &mut *self.0 else {
+            unreachable!("a locked session has fallen asleep")
+        };
         state
     }
 }
@@ -118,7 +125,9 @@ impl<'a> SleeperGuard<'a> {
 
     /// Returns the offline session in its packed form.
     pub fn sleeper(&mut self) -> &mut Sleeper {
-        let Form::Asleep(sleeper) = &mut *self.0 else { unreachable!("a locked session has woken") };
+        let ClientStateForm::Asleep(sleeper) = &mut *self.0 else {
+            unreachable!("a locked session has woken")
+        };
         sleeper
     }
 }

@@ -38,12 +38,12 @@ pub(crate) use holding::with_session_here;
 pub use registry::Registry;
 pub use sleeper::NewMessages;
 pub use sleepers::Sleepers;
-pub use stored_copy::{StoredCopy, StoredParts};
+pub use stored_copy::{SessionSaveState, StoredParts};
 pub use subscriber::Subscriber;
 pub use summary::{ClientSummary, Lag};
 pub use unsaved_turn::{RunningTurn, UnsavedTurn, Waiter, WaiterKind};
-use writing::Former;
-pub use writing::{OutputSource, Written, write_out};
+use writing::ReplacedConnection;
+pub use writing::{OutputSource, WriteStats, write_out};
 
 /// A client with a session. It exists as long as the session, with or without a connection.
 pub struct Client {
@@ -64,7 +64,7 @@ pub struct Client {
     /// Whether an earlier instance of the session on this node may have still to be merged into it. Until then the
     /// session does not move to another node.
     pub(super) awaits_former: AtomicBool,
-    state: Mutex<guard::Form>,
+    state: Mutex<guard::ClientStateForm>,
 }
 
 /// The data that a client's lock guards. The lock is held for the length of a few memory copies, never during a system
@@ -81,7 +81,7 @@ pub struct ClientState {
     /// Whether a task is writing the outbox now. It does not hold the lock meanwhile.
     flushing: bool,
     /// A connection that was taken over while a task was writing to it.
-    former: Option<Box<Former>>,
+    former: Option<Box<ReplacedConnection>>,
     /// Whether the connection's own task has to write, because the socket refused bytes or no other task can write to
     /// it.
     blocked: bool,
@@ -113,7 +113,7 @@ pub struct ClientState {
     /// Passes sent packets to the operators' traces of this client.
     pub(super) tap: Option<Box<Tap>>,
     /// Tracks what the disk and the keeper have of the session. `None` if nothing of it is saved.
-    pub(super) stored_copy: Option<Box<StoredCopy>>,
+    pub(super) stored_copy: Option<Box<SessionSaveState>>,
     /// Set while some output to the client is held back until the changes that caused it are saved.
     pub(super) gated: Option<Box<GatedOutput>>,
     woken: Option<Box<sleeper::Woken>>,
@@ -131,7 +131,7 @@ impl Client {
             is_asleep: AtomicBool::new(false),
             is_listed: AtomicBool::new(false),
             awaits_former: AtomicBool::new(false),
-            state: Mutex::new(guard::Form::Awake(Box::new(ClientState::new(session, record)))),
+            state: Mutex::new(guard::ClientStateForm::Awake(Box::new(ClientState::new(session, record)))),
         }
     }
 

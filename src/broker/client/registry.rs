@@ -15,7 +15,7 @@ use crate::access::client_id::split_id;
 pub struct Registry {
     /// The clients, sharded by the hash of their identifier. Each lock is held for one access, or while the few
     /// references of a shard are copied. No other lock is taken meanwhile.
-    shards: [Mutex<Shard>; SHARDS],
+    shards: [Mutex<RegistryShard>; SHARDS],
     hasher: RandomState,
     /// The number of clients in all shards. It changes under the lock of the changed shard.
     len: AtomicUsize,
@@ -27,26 +27,26 @@ pub struct Registry {
 const SHARDS: usize = 64;
 
 #[derive(Debug, Default)]
-struct Shard {
-    all: HashSet<Key>,
+struct RegistryShard {
+    all: HashSet<ClientById>,
     /// The shard's clients, without the offline ones whose sessions are packed.
-    awake: HashSet<Key>,
+    awake: HashSet<ClientById>,
 }
 
-impl Shard {
+impl RegistryShard {
     /// Inserts a client, and returns the one that had its identifier.
-    fn replace(&mut self, client: &Arc<Client>) -> Option<Key> {
+    fn replace(&mut self, client: &Arc<Client>) -> Option<ClientById> {
         self.set_awake(client, !client.is_asleep());
-        self.all.replace(Key(client.clone()))
+        self.all.replace(ClientById(client.clone()))
     }
 
     fn has(&self, client: &Arc<Client>) -> bool {
-        self.all.get(client.id()).is_some_and(|Key(current)| Arc::ptr_eq(current, client))
+        self.all.get(client.id()).is_some_and(|ClientById(current)| Arc::ptr_eq(current, client))
     }
 
     fn set_awake(&mut self, client: &Arc<Client>, is_awake: bool) {
         if is_awake {
-            self.awake.replace(Key(client.clone()));
+            self.awake.replace(ClientById(client.clone()));
         } else if self.awake.remove(client.id()) && self.awake.capacity() > 64 + 8 * self.awake.len() {
             self.awake.shrink_to_fit();
         }
@@ -55,23 +55,23 @@ impl Shard {
 
 /// A client that is its own key, so that its identifier is stored only once.
 #[derive(Debug)]
-struct Key(Arc<Client>);
+struct ClientById(Arc<Client>);
 
-impl std::borrow::Borrow<str> for Key {
+impl std::borrow::Borrow<str> for ClientById {
     fn borrow(&self) -> &str {
         self.0.id()
     }
 }
 
-impl PartialEq for Key {
+impl PartialEq for ClientById {
     fn eq(&self, other: &Self) -> bool {
         self.0.id() == other.0.id()
     }
 }
 
-impl Eq for Key {}
+impl Eq for ClientById {}
 
-impl std::hash::Hash for Key {
+impl std::hash::Hash for ClientById {
     fn hash<H: std::hash::Hasher>(&self, state: &mut H) {
         self.0.id().hash(state);
     }
@@ -106,7 +106,7 @@ impl Registry {
         make: impl FnOnce() -> Client,
     ) -> Result<Arc<Client>, RegistryFull> {
         let mut clients = self.shard(id).lock();
-        if let Some(Key(client)) = clients.all.get(id) {
+        if let Some(ClientById(client)) = clients.all.get(id) {
             return Ok(client.clone());
         }
         // Count the client before inserting it, so that two concurrent inserts cannot exceed the maximum.
@@ -122,7 +122,7 @@ impl Registry {
 
     /// Returns the client with this identifier, if there is one.
     pub fn find(&self, id: &str) -> Option<Arc<Client>> {
-        self.shard(id).lock().all.get(id).map(|Key(client)| client.clone())
+        self.shard(id).lock().all.get(id).map(|ClientById(client)| client.clone())
     }
 
     /// Inserts a client, and returns the client with the same identifier that it replaces. Fails if `may_go` refuses to
@@ -133,7 +133,7 @@ impl Registry {
         may_go: impl FnOnce(&Client) -> bool,
     ) -> Result<Option<Arc<Client>>, IdInUse> {
         let mut clients = self.shard(client.id()).lock();
-        if clients.all.get(client.id()).is_some_and(|Key(former)| !may_go(former)) {
+        if clients.all.get(client.id()).is_some_and(|ClientById(former)| !may_go(former)) {
             return Err(IdInUse);
         }
         self.note_id(client.id());
@@ -141,7 +141,7 @@ impl Registry {
         if former.is_none() {
             self.count_one();
         }
-        Ok(former.map(|Key(former)| former))
+        Ok(former.map(|ClientById(former)| former))
     }
 
     /// Returns whether `id` can mean only one client, which [`Registry::find`] then finds. An identifier without a
@@ -205,11 +205,11 @@ impl Registry {
         }
     }
 
-    fn shard(&self, id: &str) -> &Mutex<Shard> {
+    fn shard(&self, id: &str) -> &Mutex<RegistryShard> {
         &self.shards[self.hasher.hash_one(id) as usize % SHARDS]
     }
 }
 
-fn copy<'a>(clients: impl IntoIterator<Item = &'a Key>) -> Vec<Arc<Client>> {
-    clients.into_iter().map(|Key(client)| client.clone()).collect()
+fn copy<'a>(clients: impl IntoIterator<Item = &'a ClientById>) -> Vec<Arc<Client>> {
+    clients.into_iter().map(|ClientById(client)| client.clone()).collect()
 }

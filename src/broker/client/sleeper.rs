@@ -11,7 +11,7 @@ use smallvec::SmallVec;
 
 use super::gated_output::DurabilityGate;
 use super::sleepers::{SleeperCounts, Sleepers};
-use super::stored_copy::{StoredCopy, StoredParts};
+use super::stored_copy::{SessionSaveState, StoredParts};
 use super::{Client, ClientState};
 use crate::access::Identity;
 use crate::backlog::PackedBacklog;
@@ -27,7 +27,7 @@ pub struct Sleeper {
     sleepers: Arc<Sleepers>,
     client: Weak<Client>,
     identity: Identity,
-    /// The session without its messages: a [`Head`] and a [`PackedRecord`], encoded.
+    /// The session without its messages: a [`SleeperHead`] and a [`PackedRecord`], encoded.
     head: Box<[u8]>,
     queue: PackedQueue,
 }
@@ -43,7 +43,7 @@ pub struct NewMessages {
 
 /// The fields of a packed offline session that have to be decoded to save a new message.
 #[derive(Serialize, Deserialize)]
-struct Head {
+struct SleeperHead {
     version: Version,
     progress: PackedProgress,
     epoch: u64,
@@ -93,7 +93,7 @@ impl Sleeper {
         if !self.has_new() {
             return None;
         }
-        let (mut head, record): (Head, _) =
+        let (mut head, record): (SleeperHead, _) =
             postcard::take_from_bytes(&self.head).expect("a packed head can be decoded");
         // A session that records its publishes for a merge drops duplicates, and has to be unpacked to do so.
         let has_notes = || {
@@ -126,14 +126,14 @@ impl Sleeper {
     pub(super) fn record(&self) -> (&Identity, &[u8]) {
         (
             &self.identity,
-            postcard::take_from_bytes::<Head>(&self.head).expect("a packed head can be decoded").1,
+            postcard::take_from_bytes::<SleeperHead>(&self.head).expect("a packed head can be decoded").1,
         )
     }
 
     pub(super) fn wake(self) -> Box<ClientState> {
         let (has_new, counts) = (self.has_new(), self.counts(0));
         let Sleeper { sleepers, client, identity, head, queue } = self;
-        let (Head { version, mut progress, epoch, number, replicated, have_all_notes }, record): (
+        let (SleeperHead { version, mut progress, epoch, number, replicated, have_all_notes }, record): (
             _,
             PackedRecord,
         ) = postcard::from_bytes(&head).expect("a packed head can be decoded");
@@ -151,7 +151,11 @@ impl Sleeper {
         let counts = SleeperCounts { subscriptions: record.subscriptions.len(), ..counts };
         Box::new(ClientState {
             epoch,
-            stored_copy: Some(Box::new(StoredCopy { is_noted: has_new, needs_messages: has_new, ..copy })),
+            stored_copy: Some(Box::new(SessionSaveState {
+                is_noted: has_new,
+                needs_messages: has_new,
+                ..copy
+            })),
             woken: Some(Box::new(Woken { sleepers, client, counts })),
             ..ClientState::new(session, record)
         })
@@ -179,14 +183,20 @@ impl TryFrom<Box<ClientState>> for Sleeper {
             return Err(state);
         }
         let ClientState { session, mut record, epoch, stored_copy, .. } = *state;
-        let StoredCopy { number, client, sleepers, messages, replicated, .. } =
+        let SessionSaveState { number, client, sleepers, messages, replicated, .. } =
             *stored_copy.expect("it is stored");
         let subscriptions = record.subscriptions.len();
         let version = std::mem::take(&mut record.lineage.ancestry.allocate().version);
         let (record, identity) = record.pack(sleepers.zero());
         let (progress, queue) = session.pack(messages, sleepers.blocks());
-        let head =
-            Head { version, progress, epoch, number, replicated, have_all_notes: sleepers.have_all_notes() };
+        let head = SleeperHead {
+            version,
+            progress,
+            epoch,
+            number,
+            replicated,
+            have_all_notes: sleepers.have_all_notes(),
+        };
         let head = encode(&(head, record));
         let sleeper = Sleeper { sleepers, client, identity, head: head.as_slice().into(), queue };
         sleeper

@@ -11,7 +11,7 @@ use parking_lot::Mutex;
 use super::Client;
 use super::gated_output::DurabilityGate;
 use super::registry::Registry;
-use super::stored_copy::{StoredCopy, StoredParts};
+use super::stored_copy::{SessionSaveState, StoredParts};
 use crate::backlog::{Blocks, PackedBacklog};
 use crate::cluster::Cluster;
 use crate::machine::clock;
@@ -74,8 +74,8 @@ impl Sleepers {
         number: u64,
         messages: SavedMessages,
         replicated: u64,
-    ) -> StoredCopy {
-        StoredCopy {
+    ) -> SessionSaveState {
+        SessionSaveState {
             number,
             client,
             changed: self.changed.clone(),
@@ -154,7 +154,7 @@ impl Sleepers {
         }
     }
 
-    /// Marks a packed offline session to be saved with its new messages, like [`StoredCopy::note_with_messages`].
+    /// Marks a packed offline session to be saved with its new messages, like [`SessionSaveState::note_with_messages`].
     pub(super) fn note_unsaved(&self, client: &Arc<Client>) {
         self.changed.upgrade().inspect(|changed| changed.lock().push(client.clone()));
         self.gate.activity.note();

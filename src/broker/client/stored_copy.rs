@@ -18,7 +18,7 @@ use crate::session::saved::SavedMessages;
 const AHEAD_MAX: u32 = 1 << 15;
 
 /// Tracks what the disk and the keeper have of a session, and what has changed since.
-pub struct StoredCopy {
+pub struct SessionSaveState {
     pub number: u64,
     pub client: Weak<Client>,
     /// The broker's list of changed sessions.
@@ -37,7 +37,7 @@ pub struct StoredCopy {
     pub replicated: u64,
     pub parts: StoredParts,
     /// The deliveries that were sent without being saved first. `None` while the client is offline.
-    pub ahead: Option<Box<AheadOfCopy>>,
+    pub ahead: Option<Box<UnsavedDeliveries>>,
 }
 
 /// The parts of a session that are stored.
@@ -54,7 +54,7 @@ pub enum StoredParts {
 
 /// Tracks the messages that a connected client is sent before they are saved.
 #[derive(Default)]
-pub struct AheadOfCopy {
+pub struct UnsavedDeliveries {
     /// The publishers' turns (bursts of deliveries) that wait for this client's acknowledgements, oldest first. Each
     /// has the [count](crate::session::Session::delivery_counts) of ended deliveries at which it is complete.
     turns: VecDeque<(u32, Arc<UnsavedTurn>)>,
@@ -65,7 +65,7 @@ pub struct AheadOfCopy {
 /// client.
 pub type AcknowledgedTurns = SmallVec<[Arc<UnsavedTurn>; 4]>;
 
-impl StoredCopy {
+impl SessionSaveState {
     /// Marks the session as changed, so that the next batch saves it.
     #[inline]
     pub fn note(&mut self) {
@@ -78,7 +78,7 @@ impl StoredCopy {
         }
     }
 
-    /// Like [`StoredCopy::note`], and also makes the next batch save the new messages of all sessions.
+    /// Like [`SessionSaveState::note`], and also makes the next batch save the new messages of all sessions.
     pub fn note_with_messages(&mut self) {
         self.note();
         if !std::mem::replace(&mut self.needs_messages, true) && self.parts != StoredParts::Will {
@@ -107,7 +107,7 @@ impl ClientState {
     /// Returns the tracker of the session's saved state, if a new message has to be saved. `is_shared` says whether the
     /// message comes through a shared subscription.
     #[inline]
-    pub fn copy_for(&mut self, is_shared: bool) -> Option<&mut StoredCopy> {
+    pub fn copy_for(&mut self, is_shared: bool) -> Option<&mut SessionSaveState> {
         let has_it = |parts| parts == StoredParts::All || is_shared && parts == StoredParts::Jobs;
         self.stored_copy.as_deref_mut().filter(|copy| has_it(copy.parts))
     }

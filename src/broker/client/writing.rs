@@ -15,7 +15,7 @@ const ROUNDS_MAX: usize = 4;
 
 /// Statistics of the output that was written to a client since they were last taken for the metrics.
 #[derive(Clone, Copy, Debug, Default)]
-pub struct Written {
+pub struct WriteStats {
     /// Number of bytes that the socket accepted.
     pub bytes: u64,
     /// Number of packets that were put into the outbox.
@@ -43,14 +43,14 @@ impl OutputSource {
 }
 
 /// A connection that was taken over while a task was writing to it.
-pub(super) struct Former {
+pub(super) struct ReplacedConnection {
     epoch: u64,
     signal: Arc<Signal>,
-    why: Farewell,
+    why: CloseReasonFn,
 }
 
 /// Returns the reason for closing, given whether a DISCONNECT may follow.
-type Farewell = fn(bool) -> Close;
+type CloseReasonFn = fn(bool) -> Close;
 
 impl Client {
     /// Writes as much of the outbox as the socket accepts. The connection's task writes the rest. Returns what any task
@@ -58,7 +58,7 @@ impl Client {
     ///
     /// Returns `None` if the caller has to flush again when other tasks that are ready have run. That is so if the last
     /// output came from a source other than this one: then more may follow, and one system call writes all of it.
-    pub fn flush(&self, now: Instant, timed: bool, source: OutputSource) -> Option<Written> {
+    pub fn flush(&self, now: Instant, timed: bool, source: OutputSource) -> Option<WriteStats> {
         let mut state = self.lock();
         let postponed = state.postpones(source);
         if !postponed {
@@ -84,7 +84,7 @@ impl Client {
         epoch: u64,
         write: &mut dyn FnMut(&[IoSlice<'_>]) -> io::Result<usize>,
         now: Instant,
-    ) -> Option<Written> {
+    ) -> Option<WriteStats> {
         let mut state = self.lock();
         if state.epoch != epoch {
             return None;
@@ -106,9 +106,9 @@ impl ClientState {
     }
 
     /// Returns what was written since the last call.
-    pub fn take_written(&mut self) -> Written {
+    pub fn take_written(&mut self) -> WriteStats {
         let all = self.session.outbox().is_empty() && self.gated.is_none() && !self.flushing;
-        Written {
+        WriteStats {
             bytes: std::mem::take(&mut self.written),
             packets: self.session.take_sent(),
             delay: if all { self.read_at.take() } else { None },
@@ -140,14 +140,14 @@ impl ClientState {
     }
 
     /// Detaches the connection from the session and tells it to end.
-    fn part(&mut self, why: Farewell) {
+    fn part(&mut self, why: CloseReasonFn) {
         let Some(Attachment { signal, .. }) = self.attachment.take() else { return };
         if !self.flushing {
             return signal.close(why(!self.within_frame && !self.is_connack_gated()));
         }
         // Leave the closing to the task that is writing: only it will know whether its write ended between packets, so
         // that a DISCONNECT may follow.
-        let former = Former { epoch: self.epoch, signal, why };
+        let former = ReplacedConnection { epoch: self.epoch, signal, why };
         if let Some(earlier) = self.former.replace(Box::new(former)) {
             earlier.signal.close((earlier.why)(false));
         }

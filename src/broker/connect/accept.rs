@@ -1,18 +1,18 @@
 //! Decides whether to accept a CONNECT, and what has to be awaited before.
 
-use super::Connector;
+use super::ClientConnector;
 use super::open::Connected;
-use super::pending_connect::{PendingConnect, Stage};
+use super::pending_connect::{ConnectStage, PendingConnect};
 use crate::access::Identity;
 use crate::access::client_id::split_id;
-use crate::broker::auth::{Authentication, Proof, Refused};
+use crate::broker::auth::{Authentication, ConnectRefused, ProvedIdentity};
 use crate::broker::client::Attachment;
-use crate::broker::context::Batch;
+use crate::broker::context::TurnBatch;
 use crate::broker::naming::BRIDGE_CLIENTS;
 use crate::codec::packet::{Connect, ReasonCode};
 
 /// A CONNECT with its connection.
-pub struct Request<'a> {
+pub struct ConnectRequest<'a> {
     /// The packet.
     pub connect: &'a Connect<'a>,
     /// The bytes of the packet.
@@ -29,13 +29,17 @@ pub struct Request<'a> {
 pub enum ConnectProgress {
     /// The client is accepted, and its connection is open.
     Open(Connected),
-    /// The CONNECT cannot be answered yet. Continue with [`Connector::poll_connect`].
+    /// The CONNECT cannot be answered yet. Continue with [`ClientConnector::poll_connect`].
     Pending(Box<PendingConnect>),
 }
 
-impl Connector {
+impl ClientConnector {
     /// Handles the CONNECT of a client. If nothing has to be awaited, the client is accepted at once.
-    pub fn connect(&self, request: Request<'_>, batch: &mut Batch) -> Result<ConnectProgress, Refused> {
+    pub fn connect(
+        &self,
+        request: ConnectRequest<'_>,
+        batch: &mut TurnBatch,
+    ) -> Result<ConnectProgress, ConnectRefused> {
         let connect = request.connect;
         if !request.internal {
             self.permissions.check_bans(
@@ -46,9 +50,9 @@ impl Connector {
             )?;
         }
         let authentication = match request.internal {
-            true => Authentication::Proved(Proof { identity: Identity::NODE, said: None }),
+            true => Authentication::Proved(ProvedIdentity { identity: Identity::NODE, said: None }),
             false if is_reserved(connect.client_id) => {
-                return Err(Refused(ReasonCode::ClientIdentifierNotValid));
+                return Err(ConnectRefused(ReasonCode::ClientIdentifierNotValid));
             }
             false => self.permissions.authenticate(connect, request.certificate, &request.attachment)?,
         };
@@ -59,11 +63,13 @@ impl Connector {
                         let connected = self.open(connect, proof, request.attachment, batch)?;
                         return Ok(ConnectProgress::Open(connected.with_frame(request.frame)));
                     }
-                    Some(wait) => (Stage::Opening(proof, wait), None),
+                    Some(wait) => (ConnectStage::Opening(proof, wait), None),
                 }
             }
-            Authentication::Asking(exchange, question) => (Stage::Exchanging(exchange), Some(question)),
-            Authentication::Hashing(verification) => (Stage::Hashing(verification), None),
+            Authentication::Asking(exchange, question) => {
+                (ConnectStage::Exchanging(exchange), Some(question))
+            }
+            Authentication::Hashing(verification) => (ConnectStage::Hashing(verification), None),
         };
         let attachment = Attachment { waits_since: Some(batch.now), ..request.attachment };
         let mut pending = PendingConnect::new(connect, request.frame, attachment, stage);

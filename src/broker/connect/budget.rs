@@ -4,15 +4,15 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 
 /// A memory limit that many connections share, with the bytes that they use now.
 #[derive(Debug)]
-pub struct Budget {
+pub struct ConnectMemoryBudget {
     held: AtomicUsize,
     max: usize,
 }
 
-impl Budget {
+impl ConnectMemoryBudget {
     /// Creates a budget of `max` bytes.
-    pub fn new(max: usize) -> Budget {
-        Budget { held: AtomicUsize::new(0), max }
+    pub fn new(max: usize) -> ConnectMemoryBudget {
+        ConnectMemoryBudget { held: AtomicUsize::new(0), max }
     }
 
     /// Changes the number of bytes that a caller uses from `from` to `to`. Returns `false` and changes nothing if that
@@ -43,7 +43,7 @@ mod tests {
 
     #[test]
     fn held_bytes_stay_within_the_budget() {
-        let budget = Budget::new(10);
+        let budget = ConnectMemoryBudget::new(10);
         assert!(budget.change(0, 6) && budget.change(0, 4));
         assert!(!budget.change(4, 5) && budget.held() == 10);
         assert!(budget.change(6, 0) && budget.change(4, 10));

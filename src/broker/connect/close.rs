@@ -3,16 +3,16 @@
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use super::Connector;
+use super::ClientConnector;
 use crate::broker::client::{Client, ClientGuard};
-use crate::broker::context::Batch;
+use crate::broker::context::TurnBatch;
 use crate::broker::record::PendingWill;
 use crate::machine::clock;
 use crate::observation::trace::{Happening, TraceEvent};
 
 /// The way in which a connection ended.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Ending {
+pub struct ConnectionEnding {
     /// Whether the will is published: the client sent no DISCONNECT, or one that asks for it (0x04).
     pub publish_will: bool,
     /// The Session Expiry Interval in the DISCONNECT.
@@ -21,20 +21,26 @@ pub struct Ending {
     pub cause: &'static str,
 }
 
-impl Ending {
+impl ConnectionEnding {
     /// The cause if the client has missed its Keep Alive.
     pub const KEEP_ALIVE: &str = "keepalive_timeout";
 }
 
-impl Connector {
+impl ClientConnector {
     /// Handles the end of a connection. `ending` says whether it was a failure, and whether a DISCONNECT changed the
     /// Session Expiry Interval.
-    pub fn disconnect(&self, client: &Arc<Client>, epoch: u64, ending: Ending, batch: &mut Batch) {
+    pub fn disconnect(
+        &self,
+        client: &Arc<Client>,
+        epoch: u64,
+        ending: ConnectionEnding,
+        batch: &mut TurnBatch,
+    ) {
         self.context.metrics.connections.dec();
         let mut state = client.lock();
         batch.count_written(&state.take_written());
         let identity = state.record.identity.clone();
-        if ending.cause == Ending::KEEP_ALIVE && state.session.sent().any(|it| it.is_leased()) {
+        if ending.cause == ConnectionEnding::KEEP_ALIVE && state.session.sent().any(|it| it.is_leased()) {
             self.shares.queues.note_keep_alive_missed(client, epoch);
         }
         let is_former = state.epoch != epoch;
@@ -56,8 +62,8 @@ impl Connector {
         &self,
         client: &Arc<Client>,
         mut state: ClientGuard<'_>,
-        ending: Ending,
-        batch: &mut Batch,
+        ending: ConnectionEnding,
+        batch: &mut TurnBatch,
     ) -> bool {
         state.note_heard();
         if state.record.timers.token.is_some() {

@@ -3,7 +3,7 @@
 
 use std::time::{Duration, Instant};
 
-use super::Intake;
+use super::ClientAdmission;
 use crate::broker::auth::RecentCounts;
 use crate::broker::context::{DisconnectReason, Disconnected, IncidentKind};
 use crate::machine::clock;
@@ -32,7 +32,7 @@ impl ContestedIds {
     }
 }
 
-impl Intake {
+impl ClientAdmission {
     /// Counts the end of a client's connection, and tells the operator if the broker has ended it.
     pub fn note_disconnected(&self, ended: &Disconnected<'_>) {
         let &Disconnected { reason, client, peer, detail } = ended;

@@ -8,7 +8,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 
 use parking_lot::RwLock;
 
-use super::Intake;
+use super::ClientAdmission;
 use crate::broker::client::{Client, Close};
 use crate::cluster::handover::{DrainTarget, preferred_node};
 use crate::codec::packet::ReasonCode;
@@ -35,7 +35,7 @@ pub enum Whereabouts {
     Over,
 }
 
-impl Intake {
+impl ClientAdmission {
     /// Starts to redirect clients to these nodes, both new clients and those that this node disconnects.
     pub fn send_elsewhere(&self, drain_targets: Vec<DrainTarget>) {
         *self.drain.drain_targets.write() = drain_targets.into();

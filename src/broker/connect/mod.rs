@@ -23,15 +23,15 @@ use crate::broker::auth::Permissions;
 use crate::broker::context::BrokerContext;
 use crate::broker::delivery::Deliverer;
 use crate::broker::endings::SessionEndings;
-use crate::broker::persistence::Storage;
+use crate::broker::persistence::BrokerStorage;
 use crate::broker::publish::{Publishing, TopicResolver};
 use crate::broker::sessions::Sessions;
 use crate::broker::shared::ShareGroups;
-use crate::broker::subscribe::Subscriptions;
+use crate::broker::subscribe::SubscriptionManager;
 use crate::broker::system::SystemTopics;
-pub use accept::{ConnectProgress, Request};
-use budget::Budget;
-pub use close::Ending;
+pub use accept::{ConnectProgress, ConnectRequest};
+use budget::ConnectMemoryBudget;
+pub use close::ConnectionEnding;
 use contested_ids::ContestedIds;
 use drain::DrainTargets;
 pub use drain::Whereabouts;
@@ -45,11 +45,11 @@ pub use pending_connect::PendingConnect;
 use takeover_order::ConnectQueue;
 
 /// Decides whether and when new clients may connect, given memory, overload, a drain and their earlier connections.
-pub struct Intake {
+pub struct ClientAdmission {
     context: Arc<BrokerContext>,
     sessions: Arc<Sessions>,
     /// Memory for clients that are not accepted yet.
-    pub connecting: Budget,
+    pub connecting: ConnectMemoryBudget,
     /// Connects that wait for earlier connections of their clients.
     connects: Arc<ConnectQueue>,
     contested: ContestedIds,
@@ -57,10 +57,10 @@ pub struct Intake {
     drain: DrainTargets,
 }
 
-impl Intake {
-    pub(super) fn new(context: Arc<BrokerContext>, sessions: Arc<Sessions>) -> Intake {
-        Intake {
-            connecting: Budget::new(context.limits().max_connecting_bytes),
+impl ClientAdmission {
+    pub(super) fn new(context: Arc<BrokerContext>, sessions: Arc<Sessions>) -> ClientAdmission {
+        ClientAdmission {
+            connecting: ConnectMemoryBudget::new(context.limits().max_connecting_bytes),
             connects: Arc::default(),
             contested: ContestedIds::default(),
             overload: Overload::default(),
@@ -72,38 +72,38 @@ impl Intake {
 }
 
 /// Opens and closes the connections of clients.
-pub struct Connector {
+pub struct ClientConnector {
     context: Arc<BrokerContext>,
     sessions: Arc<Sessions>,
     permissions: Arc<Permissions>,
     topics: Arc<TopicResolver>,
-    storage: Arc<Storage>,
+    storage: Arc<BrokerStorage>,
     delivery: Arc<Deliverer>,
     shares: Arc<ShareGroups>,
     publishing: Arc<Publishing>,
     system: Arc<SystemTopics>,
     endings: Arc<SessionEndings>,
-    subscriptions: Arc<Subscriptions>,
-    intake: Arc<Intake>,
+    subscriptions: Arc<SubscriptionManager>,
+    intake: Arc<ClientAdmission>,
 }
 
-impl Connector {
+impl ClientConnector {
     #[expect(clippy::too_many_arguments, reason = "these are the parts that it uses")]
     pub(super) fn new(
         context: Arc<BrokerContext>,
         sessions: Arc<Sessions>,
         permissions: Arc<Permissions>,
         topics: Arc<TopicResolver>,
-        storage: Arc<Storage>,
+        storage: Arc<BrokerStorage>,
         delivery: Arc<Deliverer>,
         shares: Arc<ShareGroups>,
         publishing: Arc<Publishing>,
         system: Arc<SystemTopics>,
         endings: Arc<SessionEndings>,
-        subscriptions: Arc<Subscriptions>,
-        intake: Arc<Intake>,
-    ) -> Connector {
-        Connector {
+        subscriptions: Arc<SubscriptionManager>,
+        intake: Arc<ClientAdmission>,
+    ) -> ClientConnector {
+        ClientConnector {
             context,
             sessions,
             permissions,

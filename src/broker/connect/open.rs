@@ -3,19 +3,19 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use super::Connector;
+use super::ClientConnector;
 use crate::access::edge::{edge_name, edge_session};
 use crate::access::lane::Lane;
 use crate::access::{Denial, Identity};
-use crate::backlog::{EndReason, Exit, LossReason, Receiver};
-use crate::broker::auth::{Proof, Refused};
+use crate::backlog::{BacklogReceiver, EndReason, Exit, LossReason};
+use crate::broker::auth::{ConnectRefused, ProvedIdentity};
 use crate::broker::client::{Attachment, Client, ClientGuard, ClientState};
-use crate::broker::context::Batch;
+use crate::broker::context::TurnBatch;
 use crate::broker::naming::is_own_bridge_state;
 use crate::broker::record::{ConnectionRecord, SessionRecord};
 use crate::broker::settings::Limits;
 use crate::broker::tables::EdgeRights;
-use crate::cluster::sets::Wanted;
+use crate::cluster::sets::WantedSession;
 use crate::codec;
 use crate::codec::packet::{ConnAck, Connect, Packet, Properties, PropertySet, ProtocolVersion, ReasonCode};
 use crate::machine::clock;
@@ -57,7 +57,7 @@ impl Connected {
 }
 
 /// The parameters of a new connection.
-struct Opening<'a> {
+struct NewConnection<'a> {
     connect: &'a Connect<'a>,
     /// The encoded CONNACK.
     connack: Outbox,
@@ -69,24 +69,24 @@ struct Opening<'a> {
     attachment: Attachment,
 }
 
-impl Connector {
+impl ClientConnector {
     /// Opens a connection with the session that the client asks for.
     pub(super) fn open(
         &self,
         connect: &Connect<'_>,
-        proof: Proof,
+        proof: ProvedIdentity,
         attachment: Attachment,
-        batch: &mut Batch,
-    ) -> Result<Connected, Refused> {
-        let Proof { identity, said } = proof;
+        batch: &mut TurnBatch,
+    ) -> Result<Connected, ConnectRefused> {
+        let ProvedIdentity { identity, said } = proof;
         let rules = self.permissions.generation();
         let mut limits = self.context.limits_on(attachment.listener.as_deref());
         let assigned = match connect.client_id {
             "" if !limits.capabilities.assign_client_ids => {
-                return Err(Refused(ReasonCode::ClientIdentifierNotValid));
+                return Err(ConnectRefused(ReasonCode::ClientIdentifierNotValid));
             }
             "" if connect.version < ProtocolVersion::V500 && !connect.clean_start => {
-                return Err(Refused(ReasonCode::ClientIdentifierNotValid)); // [MQTT-3.1.3-8] of 3.1.1
+                return Err(ConnectRefused(ReasonCode::ClientIdentifierNotValid)); // [MQTT-3.1.3-8] of 3.1.1
             }
             "" => Some(self.sessions.assign_client_id()),
             _ => None,
@@ -134,7 +134,7 @@ impl Connector {
                             remote_address = address,
                             "client refused: there are as many sessions as there may be; raise max_sessions"
                         );
-                        Refused(self.intake.reason_to_go(ReasonCode::QuotaExceeded))
+                        ConnectRefused(self.intake.reason_to_go(ReasonCode::QuotaExceeded))
                     },
                 )?;
             // The lock stays held from this check on, because other connections may ask for the same session now.
@@ -144,7 +144,7 @@ impl Connector {
                 self.sessions.registry().remove(&client);
             } else if attachment.waits_since.is_some_and(|since| state.record.asked_at > Some(since)) {
                 // The client has sent another CONNECT while this one waited.
-                return Err(Refused(ReasonCode::ServerBusy));
+                return Err(ConnectRefused(ReasonCode::ServerBusy));
             } else if state.epoch > 0
                 && (connect.clean_start || state.record.expiry.is_zero() || state.record.identity != identity)
             {
@@ -152,7 +152,8 @@ impl Connector {
                 // Another user never gets the session, even with the same client identifier.
                 state.take_over();
                 if state.record.identity != identity && !state.record.expiry.is_zero() {
-                    let (exit, receiver) = (Exit::Loss(LossReason::OtherUser), Receiver::Client(client.id()));
+                    let (exit, receiver) =
+                        (Exit::Loss(LossReason::OtherUser), BacklogReceiver::Client(client.id()));
                     self.context.blocks.note_exit(exit, receiver, || state.session.owed());
                 }
                 self.endings.note_session_end(&client, &state, EndReason::SessionEnded);
@@ -187,9 +188,9 @@ impl Connector {
                     if state.epoch == 0 {
                         self.endings.end_session(&client, state, batch);
                     }
-                    return Err(Refused(ReasonCode::PacketTooLarge));
+                    return Err(ConnectRefused(ReasonCode::PacketTooLarge));
                 }
-                let opening = Opening {
+                let opening = NewConnection {
                     connect,
                     connack,
                     is_present,
@@ -237,10 +238,10 @@ impl Connector {
         &self,
         client: &Arc<Client>,
         mut state: ClientGuard<'_>,
-        opening: Opening<'_>,
-        batch: &mut Batch,
+        opening: NewConnection<'_>,
+        batch: &mut TurnBatch,
     ) -> u64 {
-        let Opening { connect, connack, is_present, keep_alive_secs, identity, negotiated, attachment } =
+        let NewConnection { connect, connack, is_present, keep_alive_secs, identity, negotiated, attachment } =
             opening;
         let is_new = state.epoch == 0;
         let authenticates = self.permissions.access_of(&identity).is_configured();
@@ -362,8 +363,8 @@ impl Connector {
     }
 
     /// Returns the kind of session for which a client connects.
-    pub(super) fn wanted(&self, connect: &Connect<'_>) -> Wanted {
-        Wanted { discard: connect.clean_start, is_transient: self.session_expiry(connect).is_zero() }
+    pub(super) fn wanted(&self, connect: &Connect<'_>) -> WantedSession {
+        WantedSession { discard: connect.clean_start, is_transient: self.session_expiry(connect).is_zero() }
     }
 
     /// Returns the user properties of the CONNACK for an edge node.

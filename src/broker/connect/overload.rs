@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use parking_lot::Mutex;
 
-use super::Intake;
+use super::ClientAdmission;
 
 /// The memory of the process, and how late its tasks run.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -18,10 +18,10 @@ pub struct Load {
 
 /// Whether the node is overloaded.
 #[derive(Debug, Default)]
-pub(crate) struct Overload(Mutex<State>);
+pub(crate) struct Overload(Mutex<OverloadState>);
 
 #[derive(Debug, Default)]
-struct State {
+struct OverloadState {
     /// The limit that is exceeded.
     exceeded: Option<&'static str>,
     /// Whether the previous measurement exceeded `max_lag`. Overload takes two in a row, because one may only mean that
@@ -29,8 +29,8 @@ struct State {
     was_late: bool,
 }
 
-impl Intake {
-    /// Returns whether [`Intake::note_load`] has to be called: a memory or lag limit is set, or the node still counts
+impl ClientAdmission {
+    /// Returns whether [`ClientAdmission::note_load`] has to be called: a memory or lag limit is set, or the node still counts
     /// as overloaded by a limit that was removed.
     pub fn watches_load(&self) -> bool {
         let limits = self.context.limits();

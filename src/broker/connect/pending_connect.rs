@@ -5,15 +5,15 @@ use std::net::SocketAddr;
 use std::pin::Pin;
 use std::task::{Context, Poll, ready};
 
-use super::Connector;
+use super::ClientConnector;
 use super::open::Connected;
-use super::takeover_order::Follower;
+use super::takeover_order::QueuedConnect;
 use crate::access::Identity;
 use crate::access::method::Exchange;
 use crate::access::password::hashing::Verification;
-use crate::broker::auth::{AuthAnswer, Proof, Refused, answer, auth};
+use crate::broker::auth::{AuthAnswer, ConnectRefused, ProvedIdentity, answer, auth};
 use crate::broker::client::Attachment;
-use crate::broker::context::{Batch, BrokerContext};
+use crate::broker::context::{BrokerContext, TurnBatch};
 use crate::cluster::handover::{PendingSession, Superseded};
 use crate::codec;
 use crate::codec::packet::{Auth, Connect, Packet, ProtocolVersion, ReasonCode};
@@ -32,25 +32,25 @@ pub struct PendingConnect {
     max_packet_size: u32,
     /// The handle to the client's connection. The session takes it when the client is accepted.
     attachment: Option<Attachment>,
-    stage: Stage,
+    stage: ConnectStage,
     /// AUTH packets for the client.
     outbox: Outbox,
 }
 
 /// The guards that a CONNECT holds until its connection is open: its place in the queue of the client's connects, and
 /// the session that has arrived from another node.
-pub type Awaited = (Option<Follower>, Option<PendingSession>);
+pub type ConnectGuards = (Option<QueuedConnect>, Option<PendingSession>);
 
 /// The steps from CONNECT to CONNACK, in their order.
-pub(super) enum Stage {
+pub(super) enum ConnectStage {
     /// The client's password is being checked.
     Hashing(Verification),
     /// The client authenticates with AUTH packets, and the next one is awaited.
     Exchanging(Box<dyn Exchange>),
     /// The client's identity is known.
-    Known(Proof),
+    Known(ProvedIdentity),
     /// The CONNECT waits for the client's former connections to handle their input, and for the session to move here.
-    Opening(Proof, Wait<Awaited>),
+    Opening(ProvedIdentity, Wait<ConnectGuards>),
     /// The connect is complete.
     Over,
 }
@@ -58,7 +58,7 @@ pub(super) enum Stage {
 impl PendingConnect {
     /// Returns whether the client is authenticated, and waits for its session.
     pub fn awaits_session(&self) -> bool {
-        matches!(self.stage, Stage::Opening(..))
+        matches!(self.stage, ConnectStage::Opening(..))
     }
 
     /// Creates a waiting CONNECT at this stage.
@@ -66,7 +66,7 @@ impl PendingConnect {
         connect: &Connect<'_>,
         frame: &[u8],
         attachment: Attachment,
-        stage: Stage,
+        stage: ConnectStage,
     ) -> Box<PendingConnect> {
         Box::new(PendingConnect {
             frame: frame.into(),
@@ -100,7 +100,7 @@ impl PendingConnect {
 
     /// Returns whether the client has to send an AUTH packet, and all packets for it are written.
     pub fn awaits_auth(&self) -> bool {
-        matches!(self.stage, Stage::Exchanging(_)) && self.outbox.is_empty()
+        matches!(self.stage, ConnectStage::Exchanging(_)) && self.outbox.is_empty()
     }
 
     /// Returns the AUTH packets to write.
@@ -109,13 +109,13 @@ impl PendingConnect {
     }
 
     /// Queues an AUTH packet for the client.
-    pub(super) fn ask(&mut self, data: &[u8], context: &BrokerContext) -> Result<(), Refused> {
+    pub(super) fn ask(&mut self, data: &[u8], context: &BrokerContext) -> Result<(), ConnectRefused> {
         let mut outbox = std::mem::take(&mut self.outbox);
         let connect = self.connect()?;
         let method = connect.properties.authentication_method.unwrap_or_default();
         let packet = auth(ReasonCode::ContinueAuthentication, method, data); // [MQTT-4.12.0-2]
         codec::encode(&packet, self.version, self.max_packet_size, outbox.buffer())
-            .map_err(|_| Refused(ReasonCode::PacketTooLarge))?;
+            .map_err(|_| ConnectRefused(ReasonCode::PacketTooLarge))?;
         context.metrics.packets_out.auth.inc();
         context.trace_auth(Happening::Sent, connect.client_id, &packet);
         drop(connect);
@@ -127,15 +127,15 @@ impl PendingConnect {
         self.attachment.as_ref().and_then(|attachment| attachment.peer)
     }
 
-    fn connect(&self) -> Result<Box<Connect<'_>>, Refused> {
+    fn connect(&self) -> Result<Box<Connect<'_>>, ConnectRefused> {
         match codec::decode(&self.frame, self.version) {
             Ok(Packet::Connect(connect)) => Ok(connect),
-            _ => Err(Refused(ReasonCode::UnspecifiedError)), // It was a valid CONNECT when it arrived.
+            _ => Err(ConnectRefused(ReasonCode::UnspecifiedError)), // It was a valid CONNECT when it arrived.
         }
     }
 }
 
-impl Connector {
+impl ClientConnector {
     /// Returns what has to be awaited before the session of an authenticated client is opened: its former connection
     /// must handle the data that it has received, and the session must be on this node. Reasons to refuse the client
     /// are checked first, so that no session moves for nothing.
@@ -144,12 +144,12 @@ impl Connector {
         connect: &Connect<'_>,
         identity: &Identity,
         attachment: &Attachment,
-    ) -> Result<Option<Wait<Awaited>>, Refused> {
+    ) -> Result<Option<Wait<ConnectGuards>>, ConnectRefused> {
         let Attachment { signal, peer, .. } = attachment;
         let id = connect.client_id;
         self.permissions.check_bans(connect, id, identity, *peer)?;
         if id.len() > self.context.limits().max_client_id_len || discouraged_character(id).is_some() {
-            return Err(Refused(ReasonCode::ClientIdentifierNotValid));
+            return Err(ConnectRefused(ReasonCode::ClientIdentifierNotValid));
         }
         if id.is_empty() {
             // The client will be assigned a new identifier, so there is no former connection or session to wait for.
@@ -166,7 +166,7 @@ impl Connector {
         let (cluster, wanted) = (self.context.cluster().cloned(), self.wanted(connect));
         let permit = cluster.as_ref().and_then(|cluster| cluster.handovers.move_permit(&whole_id));
         let ask = move |id: &str| cluster?.handovers.ask_for_session(id, wanted, clock::now());
-        let awaited: Option<Wait<Awaited>> = match self.intake.follow(&whole_id, signal) {
+        let awaited: Option<Wait<ConnectGuards>> = match self.intake.follow(&whole_id, signal) {
             Some(mut follower) => Some(Box::pin(async move {
                 follower.wait().await;
                 let arrival = arrived(ask(follower.id())).await?;
@@ -179,30 +179,34 @@ impl Connector {
                     Ok((None, arrived(ask(&id)).await?))
                 }))
             }
-            None => ask(&whole_id).map(|arrival| -> Wait<Awaited> {
+            None => ask(&whole_id).map(|arrival| -> Wait<ConnectGuards> {
                 Box::pin(async { Ok((None, arrived(Some(arrival)).await?)) })
             }),
         };
         Ok(after_will(will, awaited))
     }
 
-    /// Handles an AUTH packet of a client that is connecting. Call [`Connector::poll_connect`] after it.
-    pub fn handle_connect_auth(&self, pending: &mut PendingConnect, auth: &Auth<'_>) -> Result<(), Refused> {
+    /// Handles an AUTH packet of a client that is connecting. Call [`ClientConnector::poll_connect`] after it.
+    pub fn handle_connect_auth(
+        &self,
+        pending: &mut PendingConnect,
+        auth: &Auth<'_>,
+    ) -> Result<(), ConnectRefused> {
         let connect = pending.connect()?;
         self.context.trace_auth(Happening::Received, connect.client_id, &Packet::Auth(auth.clone()));
         let same_method = auth.properties.authentication_method == connect.properties.authentication_method;
         // [MQTT-4.12.0-3], [MQTT-4.12.0-5]
         if auth.reason != ReasonCode::ContinueAuthentication || !same_method {
-            return Err(Refused(ReasonCode::ProtocolError));
+            return Err(ConnectRefused(ReasonCode::ProtocolError));
         }
         drop(connect);
-        let Stage::Exchanging(exchange) = &mut pending.stage else {
-            return Err(Refused(ReasonCode::ProtocolError));
+        let ConnectStage::Exchanging(exchange) = &mut pending.stage else {
+            return Err(ConnectRefused(ReasonCode::ProtocolError));
         };
         match answer(&mut **exchange, Some(auth.properties.authentication_data.unwrap_or_default())) {
             Ok(AuthAnswer::Ask(data)) => pending.ask(&data, &self.context),
             Ok(AuthAnswer::Proved(proof)) => {
-                pending.stage = Stage::Known(proof);
+                pending.stage = ConnectStage::Known(proof);
                 Ok(())
             }
             Err(denial) => Err(self.permissions.deny(denial, &*pending.connect()?, pending.peer())),
@@ -214,14 +218,16 @@ impl Connector {
         &self,
         pending: &mut PendingConnect,
         cx: &mut Context<'_>,
-        batch: &mut Batch,
-    ) -> Poll<Result<Connected, Refused>> {
+        batch: &mut TurnBatch,
+    ) -> Poll<Result<Connected, ConnectRefused>> {
         // The session that has arrived for this connection is kept until the connection is open.
         let mut _awaited = None;
         loop {
             match &mut pending.stage {
-                Stage::Hashing(verification) => match ready!(verification.as_mut().poll(cx)) {
-                    Ok(identity) => pending.stage = Stage::Known(Proof { identity, said: None }),
+                ConnectStage::Hashing(verification) => match ready!(verification.as_mut().poll(cx)) {
+                    Ok(identity) => {
+                        pending.stage = ConnectStage::Known(ProvedIdentity { identity, said: None })
+                    }
                     Err(denial) => {
                         return Poll::Ready(Err(self.permissions.deny(
                             denial,
@@ -230,33 +236,35 @@ impl Connector {
                         )));
                     }
                 },
-                Stage::Exchanging(_) => return Poll::Pending,
-                Stage::Opening(_, wait) => {
-                    _awaited = Some(ready!(wait.as_mut().poll(cx)).map_err(Refused)?);
+                ConnectStage::Exchanging(_) => return Poll::Pending,
+                ConnectStage::Opening(_, wait) => {
+                    _awaited = Some(ready!(wait.as_mut().poll(cx)).map_err(ConnectRefused)?);
                     break;
                 }
-                Stage::Known(_) => {
-                    let Stage::Known(proof) = std::mem::replace(&mut pending.stage, Stage::Over) else {
+                ConnectStage::Known(_) => {
+                    let ConnectStage::Known(proof) =
+                        std::mem::replace(&mut pending.stage, ConnectStage::Over)
+                    else {
                         break;
                     };
                     let attachment =
-                        pending.attachment.as_ref().ok_or(Refused(ReasonCode::UnspecifiedError))?;
+                        pending.attachment.as_ref().ok_or(ConnectRefused(ReasonCode::UnspecifiedError))?;
                     match self.before_open(&*pending.connect()?, &proof.identity, attachment)? {
-                        Some(wait) => pending.stage = Stage::Opening(proof, wait),
+                        Some(wait) => pending.stage = ConnectStage::Opening(proof, wait),
                         None => {
-                            pending.stage = Stage::Known(proof);
+                            pending.stage = ConnectStage::Known(proof);
                             break;
                         }
                     }
                 }
-                Stage::Over => break,
+                ConnectStage::Over => break,
             }
         }
-        let stage = std::mem::replace(&mut pending.stage, Stage::Over);
-        let (Stage::Known(proof) | Stage::Opening(proof, _)) = stage else {
-            return Poll::Ready(Err(Refused(ReasonCode::UnspecifiedError)));
+        let stage = std::mem::replace(&mut pending.stage, ConnectStage::Over);
+        let (ConnectStage::Known(proof) | ConnectStage::Opening(proof, _)) = stage else {
+            return Poll::Ready(Err(ConnectRefused(ReasonCode::UnspecifiedError)));
         };
-        let attachment = pending.attachment.take().ok_or(Refused(ReasonCode::UnspecifiedError))?;
+        let attachment = pending.attachment.take().ok_or(ConnectRefused(ReasonCode::UnspecifiedError))?;
         let connected = self.open(&*pending.connect()?, proof, attachment, batch)?;
         Poll::Ready(Ok(connected.with_frame(&pending.frame)))
     }
@@ -265,8 +273,8 @@ impl Connector {
 /// Returns a future that first waits for the authorization of the client's will, and then for `awaited`.
 fn after_will(
     will: Option<impl Future<Output = Result<(), ReasonCode>> + Send + 'static>,
-    awaited: Option<Wait<Awaited>>,
-) -> Option<Wait<Awaited>> {
+    awaited: Option<Wait<ConnectGuards>>,
+) -> Option<Wait<ConnectGuards>> {
     let Some(will) = will else { return awaited };
     Some(Box::pin(async move {
         will.await?;
@@ -299,7 +307,7 @@ mod tests {
     use crate::codec::packet::Properties;
 
     /// Returns a connect that waits until the test sends the result.
-    fn waiting() -> (Box<PendingConnect>, oneshot::Sender<Result<Awaited, ReasonCode>>) {
+    fn waiting() -> (Box<PendingConnect>, oneshot::Sender<Result<ConnectGuards, ReasonCode>>) {
         let connect = Connect {
             version: ProtocolVersion::V500,
             clean_start: true,
@@ -323,12 +331,12 @@ mod tests {
             waits_since: None,
         };
         let (done, outcome) = oneshot::channel();
-        let wait: Wait<Awaited> = Box::pin(async { outcome.await.expect("the test sends it") });
+        let wait: Wait<ConnectGuards> = Box::pin(async { outcome.await.expect("the test sends it") });
         let Ok(Packet::Connect(connect)) = codec::decode(&frame, ProtocolVersion::V500) else {
             panic!("a CONNECT");
         };
-        let proof = Proof { identity: Identity::ANONYMOUS, said: None };
-        (PendingConnect::new(&connect, &frame, attachment, Stage::Opening(proof, wait)), done)
+        let proof = ProvedIdentity { identity: Identity::ANONYMOUS, said: None };
+        (PendingConnect::new(&connect, &frame, attachment, ConnectStage::Opening(proof, wait)), done)
     }
 
     #[test]
@@ -351,7 +359,7 @@ mod tests {
         let (mut pending, done) = waiting();
         assert!(done.send(Err(ReasonCode::ServerBusy)).is_ok(), "awaited");
         let refused = broker.connector.poll_connect(&mut pending, &mut cx, &mut batch());
-        assert!(matches!(refused, Poll::Ready(Err(Refused(ReasonCode::ServerBusy)))));
+        assert!(matches!(refused, Poll::Ready(Err(ConnectRefused(ReasonCode::ServerBusy)))));
         assert_eq!(broker.census.take().connected + broker.census.take().disconnected, 0);
     }
 }

@@ -12,7 +12,7 @@ use std::time::Duration;
 use parking_lot::Mutex;
 use tokio::time::{Instant, timeout_at};
 
-use super::Intake;
+use super::ClientAdmission;
 use crate::broker::client::{Handled, Signal};
 
 /// Longest time that a connect, on this node or another, waits for the client's former connection. A connection that is
@@ -29,14 +29,14 @@ pub struct ConnectQueue {
 
 /// A connect that waits for its client's former connections. The client's next connect waits for it until it is
 /// dropped.
-pub struct Follower {
+pub struct QueuedConnect {
     queue: Arc<ConnectQueue>,
     id: Box<str>,
     signal: Arc<Signal>,
     predecessors: Vec<Handled>,
 }
 
-impl Follower {
+impl QueuedConnect {
     /// Returns the client identifier.
     pub fn id(&self) -> &str {
         &self.id
@@ -54,7 +54,7 @@ impl Follower {
     }
 }
 
-impl Drop for Follower {
+impl Drop for QueuedConnect {
     fn drop(&mut self) {
         if let Entry::Occupied(last) = self.queue.last.lock().entry(std::mem::take(&mut self.id))
             && Arc::ptr_eq(last.get(), &self.signal)
@@ -64,10 +64,10 @@ impl Drop for Follower {
     }
 }
 
-impl Intake {
+impl ClientAdmission {
     /// Queues the connect behind the client's former connections. `signal` reaches its connection. Returns `None` if it
     /// need not wait.
-    pub(super) fn follow(&self, id: &str, signal: &Arc<Signal>) -> Option<Follower> {
+    pub(super) fn follow(&self, id: &str, signal: &Arc<Signal>) -> Option<QueuedConnect> {
         let mut last = self.connects.last.lock();
         // Wait for both the client's previous CONNECT and its open connection, which stays open if that CONNECT is
         // refused.
@@ -79,6 +79,6 @@ impl Intake {
         }
         last.insert(id.into(), signal.clone());
         let (queue, signal) = (self.connects.clone(), signal.clone());
-        Some(Follower { queue, id: id.into(), signal, predecessors })
+        Some(QueuedConnect { queue, id: id.into(), signal, predecessors })
     }
 }

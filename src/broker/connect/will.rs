@@ -2,19 +2,19 @@
 
 use crate::broker::client::Attachment;
 
-use super::Connector;
+use super::ClientConnector;
 use crate::access::Identity;
 use crate::access::acl::Refusal;
 use crate::access::actions::Actions;
 use crate::access::edge::edge_name;
 use crate::access::lane::Lane;
-use crate::broker::auth::Refused;
+use crate::broker::auth::ConnectRefused;
 use crate::broker::naming::edge_topic;
 use crate::broker::record::PendingWill;
 use crate::codec::packet::{Connect, Properties, ProtocolVersion, QoS, ReasonCode, Will};
 use crate::topic::{Topic, discouraged_character};
 
-impl Connector {
+impl ClientConnector {
     /// Refuses a CONNECT whose will has an invalid topic, needs a disabled feature, or is not authorized.
     pub(super) fn check_will(
         &self,
@@ -22,37 +22,37 @@ impl Connector {
         id: &str,
         identity: &Identity,
         attachment: &Attachment,
-    ) -> Result<(), Refused> {
+    ) -> Result<(), ConnectRefused> {
         let Some(will) = &connect.will else { return Ok(()) };
         let peer = attachment.peer;
         if edge_name(id).is_some() {
             self.permissions.report_will_denied(id, identity, peer, will.topic.as_str(), Refusal::NotGranted);
-            return Err(Refused(ReasonCode::NotAuthorized));
+            return Err(ConnectRefused(ReasonCode::NotAuthorized));
         }
         self.context
             .limits_on(attachment.listener.as_deref())
             .capabilities
             .check_will(will)
-            .map_err(Refused)?;
+            .map_err(ConnectRefused)?;
         let mut topics = [Some(will.topic), will.properties.response_topic].into_iter().flatten();
         // MQTT 3.1.1 has no return code for an invalid will topic. Such a client is accepted, and its will is refused
         // when it is due.
         if connect.version == ProtocolVersion::V500
             && topics.any(|topic| discouraged_character(topic.as_str()).is_some())
         {
-            return Err(Refused(ReasonCode::TopicNameInvalid));
+            return Err(ConnectRefused(ReasonCode::TopicNameInvalid));
         }
         let publish = Actions::publish(will.qos as u8, will.retain);
         let check = |topic: Option<Topic<'_>>, _: Properties<'_>| {
             let topic = topic.unwrap_or(will.topic);
             self.subscriptions.check_will_topic(identity, id, topic, publish).map_err(|refusal| {
                 self.permissions.report_will_denied(id, identity, peer, topic.as_str(), refusal);
-                Refused(ReasonCode::NotAuthorized)
+                ConnectRefused(ReasonCode::NotAuthorized)
             })
         };
         self.topics
             .with_mounted(identity.mountpoint(), Some(will.topic), &will.properties, check)
-            .unwrap_or(Err(Refused(ReasonCode::TopicNameInvalid)))
+            .unwrap_or(Err(ConnectRefused(ReasonCode::TopicNameInvalid)))
     }
 
     /// Returns the will of a CONNECT, with the mountpoint before its topic. For the ordinary session of an edge node,

@@ -4,10 +4,10 @@
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use super::metrics::Metrics;
+use super::metrics::BrokerMetrics;
 use crate::broker::client::{
-    Client, ClientState, DurabilityGate, OutputSource, RunningTurn, StoredCopy, UnsavedTurn, WaiterKind,
-    Written, delivery_time,
+    Client, ClientState, DurabilityGate, OutputSource, RunningTurn, SessionSaveState, UnsavedTurn,
+    WaiterKind, WriteStats, delivery_time,
 };
 use crate::cluster::stream::grace_period::GraceGuard;
 use crate::codec::packet::QoS;
@@ -17,7 +17,7 @@ use crate::session::{Delivered, DropReason, Sent};
 /// Collects the clients to flush and the metric counts during one turn: the work that the task of a connection, a link
 /// or a timer does before it yields.
 #[derive(Debug)]
-pub struct Batch {
+pub struct TurnBatch {
     /// When the turn began.
     pub now: Instant,
     /// Held while this task may route publishes. Other tasks wait for it to know that all publishes matched with the
@@ -81,16 +81,16 @@ const DELIVERIES_A_JOB: u32 = 5;
 /// Number of sockets that one turn writes to before other tasks get a chance to run.
 const FLUSHES_A_TURN: usize = 64;
 
-impl Batch {
+impl TurnBatch {
     /// Creates a batch for the work that a task does from `now` until it yields.
-    pub fn new(now: Instant) -> Batch {
+    pub fn new(now: Instant) -> TurnBatch {
         let timed = delivery_time::is_due(now);
-        Batch { reader: Some(GraceGuard::begin()), timed, ..Batch::between_turns(now) }
+        TurnBatch { reader: Some(GraceGuard::begin()), timed, ..TurnBatch::between_turns(now) }
     }
 
     /// Creates an inactive batch for a task to reuse. The task calls `begin_turn` each time that it resumes work.
-    pub fn between_turns(now: Instant) -> Batch {
-        Batch {
+    pub fn between_turns(now: Instant) -> TurnBatch {
+        TurnBatch {
             now,
             reader: None,
             touched: Vec::new(),
@@ -157,7 +157,7 @@ impl Batch {
         delivered: Delivered,
         is_new: bool,
     ) {
-        let Some(StoredCopy { gate, .. }) = state.copy_for(is_shared) else { return };
+        let Some(SessionSaveState { gate, .. }) = state.copy_for(is_shared) else { return };
         if let Some(turn) = self.wait_at(gate) {
             let may_wait =
                 is_new && qos == QoS::AtLeastOnce && matches!(delivered, Delivered::Sent | Delivered::Queued);
@@ -245,7 +245,7 @@ impl Batch {
         self.touch_locked(client, &mut client.lock());
     }
 
-    /// Like [`Batch::touch`], for callers that have the client's locked `state`.
+    /// Like [`TurnBatch::touch`], for callers that have the client's locked `state`.
     #[inline(always)]
     pub fn touch_locked(&mut self, client: &Arc<Client>, state: &mut ClientState) {
         self.withhold(client, state);
@@ -338,7 +338,7 @@ impl Batch {
     }
 
     /// Counts bytes and packets that were written to a client.
-    pub fn count_written(&mut self, written: &Written) {
+    pub fn count_written(&mut self, written: &WriteStats) {
         count(written, &mut self.bytes_out, &mut self.packets_out, &mut self.delay);
     }
 
@@ -350,13 +350,13 @@ impl Batch {
     }
 
     /// Flushes all clients with new output, and adds the counts to the node's metrics.
-    pub fn finish(&mut self, metrics: &Metrics) {
+    pub fn finish(&mut self, metrics: &BrokerMetrics) {
         self.flush();
         self.report(metrics);
     }
 
     /// Closes the set of deliveries that the publisher waits for, and adds the counts to the node's metrics.
-    pub fn report(&mut self, metrics: &Metrics) {
+    pub fn report(&mut self, metrics: &BrokerMetrics) {
         self.turn = None;
         take_into(&mut self.bytes_in, &metrics.bytes_in);
         take_into(&mut self.bytes_out, &metrics.bytes_out);
@@ -393,7 +393,7 @@ impl Batch {
     }
 }
 
-fn count(written: &Written, bytes: &mut u64, packets: &mut Sent, delay: &mut Option<Duration>) {
+fn count(written: &WriteStats, bytes: &mut u64, packets: &mut Sent, delay: &mut Option<Duration>) {
     *bytes += written.bytes;
     packets.add(written.packets);
     *delay = (*delay).max(written.delay);

@@ -9,7 +9,7 @@ use crate::backlog::LossReason;
 
 /// The metrics of the broker. Tasks update frequent counters once before they yield, not for each message.
 #[derive(Debug)]
-pub struct Metrics {
+pub struct BrokerMetrics {
     /// The registry of all these metrics.
     pub registry: Registry,
     /// Open client connections.
@@ -121,7 +121,7 @@ const DROPPED: [&str; 14] = [
     "topic_invalid",
 ];
 
-impl Metrics {
+impl BrokerMetrics {
     /// Returns the number of connected clients.
     pub fn connected(&self) -> usize {
         usize::try_from(self.connections.get()).unwrap_or(0)
@@ -161,7 +161,7 @@ impl Metrics {
     }
 
     /// Creates all metrics at zero, registered under `rumormq_`.
-    pub fn new() -> Metrics {
+    pub fn new() -> BrokerMetrics {
         let registry = Registry::new();
         let counters = |name: &str, help: &str, labels: &[&str]| {
             let family = IntCounterVec::new(Opts::new(format!("rumormq_{name}"), help), labels)
@@ -212,7 +212,7 @@ impl Metrics {
         )
         .expect("a valid name");
         registry.register(Box::new(delivery_seconds.clone())).expect("metric names are distinct");
-        Metrics {
+        BrokerMetrics {
             connections,
             delivery_seconds,
             connects: with(connects, &["accepted", "refused", "full", "crowded_out"]),
@@ -288,8 +288,8 @@ fn sum(family: &IntCounterVec) -> u64 {
     metrics.map(|metric| metric.get_counter().get_value() as u64).sum()
 }
 
-impl Default for Metrics {
+impl Default for BrokerMetrics {
     fn default() -> Self {
-        Metrics::new()
+        BrokerMetrics::new()
     }
 }

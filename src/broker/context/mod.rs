@@ -1,7 +1,7 @@
 //! The limits, the cluster, the metrics and the traces, which all parts of the broker use.
 //!
 //! For example, the client `sensor` publishes to `farm/pump` on node A. Its task notes the subscribers with new output
-//! in a `Batch`, flushes them, and adds its counts to A's metrics.
+//! in a `TurnBatch`, flushes them, and adds its counts to A's metrics.
 
 mod batch;
 mod disconnects;
@@ -21,22 +21,22 @@ use rumormq_gossip::{MemberState, Stamp};
 
 use crate::backlog::Blocks;
 use crate::broker::naming::is_of_edge_link;
-use crate::broker::record::Fresh;
+use crate::broker::record::RecoveryPoint;
 use crate::broker::settings::Limits;
 use crate::cluster::Cluster;
 use crate::cluster::activity::Activity;
-use crate::custody::Phase;
+use crate::custody::NodePhase;
 use crate::machine::clock;
 use crate::observation::slow::SlowSubscribers;
 use crate::observation::top_topics::TopTopics;
 use crate::observation::trace::Tracer;
-pub use batch::Batch;
 pub(crate) use batch::CHANGES_A_TURN;
+pub use batch::TurnBatch;
 pub use disconnects::{DisconnectReason, Disconnected};
 use incidents::Incidents;
 pub use incidents::{Incident, IncidentKind};
 use message_interner::MessageInterner;
-pub use metrics::Metrics;
+pub use metrics::BrokerMetrics;
 use paging::LoadRequests;
 pub(crate) use traces::TracedPublish;
 
@@ -53,7 +53,7 @@ pub struct BrokerContext {
     limits: RwLock<Arc<Limits>>,
     /// The limits of the listeners that override the node's limits, by listener name.
     listener_limits: RwLock<HashMap<Arc<str>, Arc<Limits>>>,
-    pub metrics: Metrics,
+    pub metrics: BrokerMetrics,
     /// Traces of clients and topics.
     pub tracer: Tracer,
     /// Clients that were slow, if that is noted.
@@ -80,7 +80,7 @@ impl BrokerContext {
             cluster: OnceLock::new(),
             limits: RwLock::new(Arc::new(limits)),
             listener_limits: RwLock::default(),
-            metrics: Metrics::new(),
+            metrics: BrokerMetrics::new(),
             tracer: Tracer::default(),
             slow,
             top_topics: TopTopics::default(),
@@ -156,7 +156,7 @@ impl BrokerContext {
 
     /// Returns whether the origins still keep all messages that a session has received since it was restored from a
     /// disk or a replica. If so, the session's owner gets those messages from the origins.
-    pub(super) fn is_fresh(&self, fresh: &Fresh, now: Instant) -> bool {
+    pub(super) fn is_fresh(&self, fresh: &RecoveryPoint, now: Instant) -> bool {
         let Some(cluster) = self.cluster.get() else { return false };
         match fresh.restored_on {
             Some(_) => cluster.streams.are_held(),
@@ -168,8 +168,8 @@ impl BrokerContext {
     }
 
     /// Returns the phase of the node's life.
-    pub(crate) fn phase(&self) -> Phase {
-        self.cluster.get().map_or(Phase::Serving, |cluster| cluster.context.phase())
+    pub(crate) fn phase(&self) -> NodePhase {
+        self.cluster.get().map_or(NodePhase::Serving, |cluster| cluster.context.phase())
     }
 
     /// See [`Replicas::is_cut_off_from`](crate::cluster::replicas::Replicas::is_cut_off_from).

@@ -6,7 +6,7 @@ use parking_lot::Mutex;
 use tokio::sync::Notify;
 
 use super::BrokerContext;
-use crate::backlog::{Exit, LoadedRun, LossReason, Receiver, Run};
+use crate::backlog::{BacklogReceiver, Exit, LoadedRun, LossReason, Run};
 use crate::broker::client::{Client, ClientState};
 use crate::cluster::shared::NamedBacklogs;
 use crate::machine::clock::Clocks;
@@ -37,7 +37,7 @@ impl BrokerContext {
         let Some(cluster) = self.cluster.get() else { return };
         let (entries, lost) = loaded.entries(Clocks::read());
         if cluster.shared.with_backlogs(|it| it.handle_loaded(share, &loaded.run, entries)) {
-            self.blocks.note_exit(Exit::Loss(LossReason::Damage), Receiver::Group(share), || lost);
+            self.blocks.note_exit(Exit::Loss(LossReason::Damage), BacklogReceiver::Group(share), || lost);
         }
         cluster.shared.note_room(share);
     }

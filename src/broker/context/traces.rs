@@ -6,7 +6,7 @@ use std::sync::atomic::Ordering;
 use std::time::Instant;
 
 use super::BrokerContext;
-use super::batch::Batch;
+use super::batch::TurnBatch;
 use crate::broker::client::{Client, ClientState, Subscriber};
 use crate::codec::packet::{Connect, Packet, PacketId, ReasonCode};
 use crate::machine::clock;
@@ -121,7 +121,7 @@ impl BrokerContext {
         &self,
         application: &ApplicationMessage<'_>,
         from: Option<&Client>,
-        batch: &Batch,
+        batch: &TurnBatch,
     ) -> Option<TracedPublish> {
         if self.top_topics.is_on() {
             self.top_topics.add(application.topic.as_str(), application.payload.len());
@@ -137,7 +137,7 @@ impl BrokerContext {
         &self,
         application: &ApplicationMessage<'_>,
         node: &str,
-        batch: &Batch,
+        batch: &TurnBatch,
     ) -> TracedPublish {
         let told =
             |payload_max| message(Happening::Forwarded, None, application, payload_max).with("from", node);
@@ -148,7 +148,7 @@ impl BrokerContext {
         &self,
         topic: Topic<'_>,
         told: impl Fn(usize) -> TraceEvent,
-        batch: &Batch,
+        batch: &TurnBatch,
     ) -> TracedPublish {
         let (traces, at_ms) = (self.tracer.of_topic(topic), clock::cluster_ms());
         traces.iter().for_each(|trace| trace.push(at_ms, &told));
@@ -162,7 +162,7 @@ impl BrokerContext {
         topic: Topic<'_>,
         matches: &Match<Subscriber>,
         peers: bool,
-        batch: &Batch,
+        batch: &TurnBatch,
     ) {
         if traced.traces.is_empty() {
             return;

@@ -10,9 +10,9 @@ use parking_lot::Mutex;
 use rumormq_gossip::Stamp;
 
 use super::last_publishes::LastPublishes;
-use super::{Deliverer, Occasion, is_diverted};
+use super::{Deliverer, DeliveryCause, is_diverted};
 use crate::broker::client::{Client, ClientGuard, ClientState};
-use crate::broker::context::Batch;
+use crate::broker::context::TurnBatch;
 use crate::broker::record::Correction;
 use crate::broker::retained::value;
 use crate::codec::packet::QoS;
@@ -68,7 +68,7 @@ impl Deliverer {
     /// while the session did not exist.
     pub(crate) fn correct_missed(&self, client: &Arc<Client>, topics: &BTreeSet<String>) {
         let filters = if topics.is_empty() { return } else { client.lock().record.unshared_filters() };
-        let (mut batch, mut missed) = (Batch::new(crate::machine::clock::now()), BTreeSet::new());
+        let (mut batch, mut missed) = (TurnBatch::new(crate::machine::clock::now()), BTreeSet::new());
         for filter in filters {
             let prefix = Vec::from_iter(filter.literal_prefix()).join("/");
             missed.extend(topics.range(prefix.clone()..).take_while(|it| it.starts_with(&prefix)));
@@ -92,7 +92,7 @@ impl Deliverer {
         client: &Arc<Client>,
         granted: QoS,
         correction: &Arc<Correction>,
-        batch: &mut Batch,
+        batch: &mut TurnBatch,
     ) {
         // The session has got a publish of this topic late, perhaps this very message. `correct_late` will compare it
         // with the retained message, and correct it if necessary.
@@ -124,7 +124,7 @@ impl Deliverer {
 
     /// Sends some of the corrections (current retained messages) that wait for a client. Returns `false` if its
     /// connection has to write first.
-    pub(super) fn send_corrections(&self, client: &Arc<Client>, epoch: u64, batch: &mut Batch) -> bool {
+    pub(super) fn send_corrections(&self, client: &Arc<Client>, epoch: u64, batch: &mut TurnBatch) -> bool {
         for _ in 0..A_TURN {
             let mut state = client.lock();
             if state.epoch != epoch || state.record.owed_retained.corrections.is_empty() {
@@ -146,7 +146,7 @@ impl Deliverer {
         client: &Arc<Client>,
         state: ClientGuard<'_>,
         correction: &Correction,
-        batch: &mut Batch,
+        batch: &mut TurnBatch,
     ) -> Option<()> {
         let (topic, record) = (topic_of(&correction.topic)?, &state.record);
         // The message is looked up and sent under the client's lock, so a newer one follows it.
@@ -174,8 +174,15 @@ impl Deliverer {
         let now = batch.now;
         let deliver = |message: &ApplicationMessage<'_>| {
             (!may_repeat || message.qos.min(all.qos) < QoS::ExactlyOnce).then_some(())?;
-            self.deliver_copy(client, state, &options, Occasion::Live, &mut Frames::new(message, now), batch)
-                .ok()
+            self.deliver_copy(
+                client,
+                state,
+                &options,
+                DeliveryCause::Live,
+                &mut Frames::new(message, now),
+                batch,
+            )
+            .ok()
         };
         let delivered = match found {
             Some(found) => value::with_application(&found.entry, found.expires_at, deliver)?,

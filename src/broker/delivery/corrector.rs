@@ -20,9 +20,9 @@ use tokio::sync::oneshot::{self, error::TryRecvError};
 
 use super::Deliverer;
 use super::corrections::topic_of;
-use super::last_publishes::{Arrival, LastPublish};
+use super::last_publishes::{LastPublish, PublishArrival};
 use crate::broker::client::Subscriber;
-use crate::broker::context::Batch;
+use crate::broker::context::TurnBatch;
 use crate::broker::record::Correction;
 use crate::broker::retained::{FORWARD_WITHIN, Lapse, LapseId, value};
 use crate::cluster::Cluster;
@@ -43,20 +43,20 @@ pub struct Corrector {
     router: Arc<Router<Subscriber>>,
     delivery: Arc<Deliverer>,
     /// Only the broker's tick takes this lock, and before all others.
-    steps: Mutex<Steps>,
+    steps: Mutex<LapseStages>,
 }
 
 /// The lapses (retained messages that changed without a publish), each in exactly one of these stages. A fence waits
 /// for an origin's publishes in transit. The number beside a lapse is the change that its fence covers.
 #[derive(Default)]
-struct Steps {
+struct LapseStages {
     waiting: VecDeque<(Instant, LapseId)>,
-    unfenced: BTreeMap<IncarnationId, Judged>,
-    fences: BTreeMap<IncarnationId, (oneshot::Receiver<()>, Judged)>,
+    unfenced: BTreeMap<IncarnationId, LapseChanges>,
+    fences: BTreeMap<IncarnationId, (oneshot::Receiver<()>, LapseChanges)>,
     fenced: VecDeque<(LapseId, u64)>,
 }
 
-type Judged = Vec<(LapseId, u64)>;
+type LapseChanges = Vec<(LapseId, u64)>;
 
 impl Corrector {
     pub(crate) fn new(router: Arc<Router<Subscriber>>, delivery: Arc<Deliverer>) -> Corrector {
@@ -72,7 +72,7 @@ impl Corrector {
     }
 
     /// Examines a limited number of changed retained messages, and sends them to subscribers that missed the publish.
-    pub(crate) fn handle_tick(&self, batch: &mut Batch) {
+    pub(crate) fn handle_tick(&self, batch: &mut TurnBatch) {
         let Some(cluster) = self.delivery.context.cluster() else { return };
         let (steps, now, mut work) = (&mut *self.steps.lock(), batch.now, 0);
         steps.fences.retain(|_, (fence, lapses)| {
@@ -110,10 +110,10 @@ impl Corrector {
     fn judge(
         &self,
         cluster: &Cluster,
-        steps: &mut Steps,
+        steps: &mut LapseStages,
         (id, lapse): (LapseId, &Lapse),
         is_fenced: bool,
-        batch: &mut Batch,
+        batch: &mut TurnBatch,
     ) -> usize {
         let (retained, topic, now) = (&self.delivery.retained, topic_of(&id.0), batch.now);
         let locals = topic.map(|topic| self.router.matches(topic, None).locals).unwrap_or_default();
@@ -166,7 +166,7 @@ impl Corrector {
     }
 
     /// Sends the current retained messages to sessions that have got older ones out of order, once they have caught up.
-    fn correct_late(&self, cluster: &Cluster, batch: &mut Batch) {
+    fn correct_late(&self, cluster: &Cluster, batch: &mut TurnBatch) {
         let (all, now, mut work) = (&self.delivery.corrections.last, batch.now, 0);
         let clients = all.due(|noted| noted + FORWARD_WITHIN <= now);
         if clients.is_empty() || !cluster.sets.has_converged() {
@@ -179,7 +179,7 @@ impl Corrector {
             if let Some(notes) = all.lock().get_mut(client.id()) {
                 if state.attachment.is_none() {
                     // Forget the queued publishes of an offline client. They are recorded again when it connects.
-                    notes.topics.retain(|_, it| it.arrival != Arrival::Queued);
+                    notes.topics.retain(|_, it| it.arrival != PublishArrival::Queued);
                 }
                 notes.awaits_runs &= state.attachment.is_some() && state.session.backlog().has_runs();
                 if notes.awaits_runs || behind.iter().any(|origin| live.contains(origin)) {
@@ -232,10 +232,10 @@ impl Corrector {
         let shown = self.delivery.retained.find(topic_of(key)?, now).map(|it| it.entry);
         let qos = shown.as_ref().and_then(value::summary).map(|it| it.qos);
         let is_owed = match last.arrival {
-            Arrival::Live => false,
+            PublishArrival::Live => false,
             // An offline client is owed no QoS 0 message, and the publish that cleared a topic may have had QoS 0.
-            Arrival::Queued => qos.map_or(last.has_cleared, |it| it > QoS::AtMostOnce),
-            Arrival::Late | Arrival::PutOff => true,
+            PublishArrival::Queued => qos.map_or(last.has_cleared, |it| it > QoS::AtMostOnce),
+            PublishArrival::Late | PublishArrival::PutOff => true,
         };
         let differs = crc32fast::hash(value::payload(shown.as_ref())) != last.checksum;
         (is_owed && differs && (shown.is_some() || is_published_removal(&latest))).then(|| Correction {

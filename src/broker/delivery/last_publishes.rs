@@ -11,7 +11,7 @@ use std::time::Instant;
 
 use parking_lot::{Mutex, MutexGuard};
 
-use super::{Deliverer, Occasion};
+use super::{Deliverer, DeliveryCause};
 use crate::broker::client::Client;
 use crate::message::{ApplicationMessage, QueuedMessage};
 use crate::session::{Delivered, Session};
@@ -20,12 +20,12 @@ use crate::session::{Delivered, Session};
 /// this lock.
 #[derive(Default)]
 pub(super) struct LastPublishes {
-    sessions: Mutex<BTreeMap<Box<str>, SessionNotes>>,
+    sessions: Mutex<BTreeMap<Box<str>, SessionLastPublishes>>,
     /// Whether any session is tracked. If none is, live publishes skip the lock.
     has_any: AtomicBool,
 }
 
-pub(super) struct SessionNotes {
+pub(super) struct SessionLastPublishes {
     client: Weak<Client>,
     noted: Instant,
     /// Whether a part of the session's queue is on disk. Its retained publishes are recorded as they are loaded.
@@ -36,7 +36,7 @@ pub(super) struct SessionNotes {
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) struct LastPublish {
     pub checksum: u32,
-    pub arrival: Arrival,
+    pub arrival: PublishArrival,
     /// The number of the publish in the session.
     place: u64,
     /// Whether this or an earlier publish has cleared the topic with an empty payload.
@@ -45,7 +45,7 @@ pub(super) struct LastPublish {
 
 /// How a publish has reached a session.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Arrival {
+pub(super) enum PublishArrival {
     /// As a live publish. The node's own tracking of retained changes corrects it if necessary.
     Live,
     /// The publish was found in the session's queue.
@@ -57,7 +57,7 @@ pub(super) enum Arrival {
 }
 
 impl LastPublishes {
-    pub fn lock(&self) -> MutexGuard<'_, BTreeMap<Box<str>, SessionNotes>> {
+    pub fn lock(&self) -> MutexGuard<'_, BTreeMap<Box<str>, SessionLastPublishes>> {
         self.sessions.lock()
     }
 
@@ -75,14 +75,18 @@ impl LastPublishes {
         self.lock()
             .get(client.id())
             .and_then(|it| it.topics.get(topic))
-            .is_some_and(|it| it.arrival == Arrival::Late)
+            .is_some_and(|it| it.arrival == PublishArrival::Late)
     }
 
-    fn with_notes(&self, client: &Arc<Client>, now: Instant, change: impl FnOnce(&mut SessionNotes)) {
+    fn with_notes(&self, client: &Arc<Client>, now: Instant, change: impl FnOnce(&mut SessionLastPublishes)) {
         let mut all = self.lock();
         self.has_any.store(true, Ordering::Relaxed);
-        let new =
-            SessionNotes { client: Weak::new(), noted: now, awaits_runs: false, topics: BTreeMap::new() };
+        let new = SessionLastPublishes {
+            client: Weak::new(),
+            noted: now,
+            awaits_runs: false,
+            topics: BTreeMap::new(),
+        };
         let notes = all.entry(client.id().into()).or_insert(new);
         if notes.client.as_ptr() != Arc::as_ptr(client) {
             // The client's session was replaced, and the new session numbers its messages differently.
@@ -93,20 +97,26 @@ impl LastPublishes {
     }
 }
 
-impl SessionNotes {
+impl SessionLastPublishes {
     /// Records a retained publish if it is the session's last of its topic. `number` is its position in the session, or
     /// 0 for a new message.
-    fn note(&mut self, session: &Session, (topic, payload): (&str, &[u8]), number: u64, arrival: Arrival) {
+    fn note(
+        &mut self,
+        session: &Session,
+        (topic, payload): (&str, &[u8]),
+        number: u64,
+        arrival: PublishArrival,
+    ) {
         let place = if number == 0 { session.last_number() + 1 } else { number };
         let new = LastPublish { checksum: crc32fast::hash(payload), arrival, place, has_cleared: false };
         let last = self.topics.entry(topic.as_bytes().into()).or_insert(new);
         let has_cleared = last.has_cleared || payload.is_empty();
         let is_last = match (last.arrival, arrival) {
-            (_, Arrival::PutOff) => true,
-            (Arrival::PutOff, _) => {
+            (_, PublishArrival::PutOff) => true,
+            (PublishArrival::PutOff, _) => {
                 session.positions().is_none_or(|it| it.behind().is_empty()) && number == 0
             }
-            (Arrival::Late, Arrival::Queued) if last.checksum == new.checksum => false,
+            (PublishArrival::Late, PublishArrival::Queued) if last.checksum == new.checksum => false,
             _ => last.place <= place,
         };
         *last = LastPublish { has_cleared, ..if is_last { new } else { *last } };
@@ -114,7 +124,7 @@ impl SessionNotes {
 
     fn note_queued<'a>(&mut self, session: &Session, messages: impl Iterator<Item = &'a QueuedMessage>) {
         for it in messages.filter(|it| is_retained(it)) {
-            self.note(session, (it.message.topic(), it.message.payload()), it.saved, Arrival::Queued);
+            self.note(session, (it.message.topic(), it.message.payload()), it.saved, PublishArrival::Queued);
         }
     }
 }
@@ -158,17 +168,19 @@ impl Deliverer {
         client: &Arc<Client>,
         session: &Session,
         message: &ApplicationMessage<'_>,
-        outcome: (Occasion<'_>, Delivered),
+        outcome: (DeliveryCause<'_>, Delivered),
         now: Instant,
     ) {
         let (last, publish) = (&self.corrections.last, (message.topic.as_str(), message.payload));
         let arrival = match outcome {
-            (_, Delivered::PassedOver) => Arrival::PutOff,
-            (Occasion::Late(..), Delivered::Sent | Delivered::Queued) => Arrival::Late,
-            (_, Delivered::Sent | Delivered::Queued) if last.has_any.load(Ordering::Relaxed) => Arrival::Live,
+            (_, Delivered::PassedOver) => PublishArrival::PutOff,
+            (DeliveryCause::Late(..), Delivered::Sent | Delivered::Queued) => PublishArrival::Late,
+            (_, Delivered::Sent | Delivered::Queued) if last.has_any.load(Ordering::Relaxed) => {
+                PublishArrival::Live
+            }
             _ => return,
         };
-        if arrival != Arrival::Live {
+        if arrival != PublishArrival::Live {
             last.with_notes(client, now, |notes| notes.note(session, publish, 0, arrival));
         } else if let Some(notes) = last.lock().get_mut(client.id())
             && (notes.awaits_runs || notes.topics.contains_key(publish.0.as_bytes()))

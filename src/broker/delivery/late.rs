@@ -2,12 +2,12 @@
 
 use std::sync::Arc;
 
-use super::{Deliverer, Occasion, is_diverted};
+use super::{Deliverer, DeliveryCause, is_diverted};
 use crate::access::edge::edge_name;
 use crate::access::lane::Lane;
-use crate::backlog::{EndReason, Exit, LoadedRun, LossReason, Receiver};
+use crate::backlog::{BacklogReceiver, EndReason, Exit, LoadedRun, LossReason};
 use crate::broker::client::{Client, ClientGuard, ClientState};
-use crate::broker::context::{Batch, BrokerContext};
+use crate::broker::context::{BrokerContext, TurnBatch};
 use crate::broker::naming::lane_of;
 use crate::custody::{OwnStream, Pin};
 use crate::machine::clock::Clocks;
@@ -27,7 +27,7 @@ impl Deliverer {
         state: ClientGuard<'_>,
         queued: &QueuedMessage,
         source: MessageSource,
-        batch: &mut Batch,
+        batch: &mut TurnBatch,
     ) -> bool {
         let Ok(topic) = Topic::new(queued.message.topic()) else { return false };
         if queued.message.is_expired(batch.now) {
@@ -50,7 +50,7 @@ impl Deliverer {
         let delivered = queued.message.with_application(|application| {
             let mut frames = Frames::new(application, batch.now);
             frames.set_message(Some(queued.message.clone()));
-            self.deliver_copy(client, state, &all, Occasion::Late(source, queued), &mut frames, batch)
+            self.deliver_copy(client, state, &all, DeliveryCause::Late(source, queued), &mut frames, batch)
         });
         matches!(delivered, Some(Ok(Delivered::Sent | Delivered::Queued | Delivered::Known)))
     }
@@ -67,8 +67,8 @@ impl Deliverer {
         } else {
             Default::default()
         };
-        let (mut batch, mut state) = (Batch::new(clocks.now), client.lock());
-        let (blocks, receiver) = (&self.context.blocks, Receiver::Client(client.id()));
+        let (mut batch, mut state) = (TurnBatch::new(clocks.now), client.lock());
+        let (blocks, receiver) = (&self.context.blocks, BacklogReceiver::Client(client.id()));
         if loaded.run.is_doubtful() {
             let record = &state.record;
             let is_wanted = |topic: Topic<'_>| {
@@ -106,7 +106,7 @@ pub(super) fn note_passed(
     context: &BrokerContext,
     publish: PublishId,
     topic: Topic<'_>,
-    batch: &mut Batch,
+    batch: &mut TurnBatch,
 ) {
     let cluster = context.cluster().expect("only a session in a cluster is behind");
     let is_own = publish.origin == cluster.streams.number();

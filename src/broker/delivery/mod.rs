@@ -15,10 +15,10 @@ mod stored;
 use std::num::NonZeroU32;
 use std::sync::Arc;
 
-use crate::backlog::{EndReason, Exit, LossReason, Publishes, Receiver};
+use crate::backlog::{BacklogReceiver, EndReason, Exit, LossReason, Publishes};
 use crate::broker::auth::Permissions;
 use crate::broker::client::{Client, ClientGuard, ClientState, SleeperGuard, Subscriber};
-use crate::broker::context::{Batch, BrokerContext};
+use crate::broker::context::{BrokerContext, TurnBatch};
 use crate::broker::naming::{DIVERTED, lane_of};
 use crate::broker::record::report_loss;
 use crate::broker::retained::RetainedMessages;
@@ -39,7 +39,7 @@ pub(super) use stored::{ReadRights, StoredAccess, StoredSource};
 
 /// The reason why a client gets a message.
 #[derive(Clone, Copy)]
-pub(crate) enum Occasion<'a> {
+pub(crate) enum DeliveryCause<'a> {
     /// The message is being published.
     Live,
     /// The message was there before the subscription. It is sent with the retain flag ([MQTT-3.3.1-8] of 3.1.1).
@@ -60,25 +60,25 @@ pub(crate) enum Skipped {
 }
 
 /// One subscription, or all of a client's subscriptions that match a topic.
-pub(crate) trait Subscription {
+pub(crate) trait MatchedSubscription {
     /// Returns the granted QoS, Retain As Published, the identifiers, and whether each message needs an access check.
     fn options(&self) -> (QoS, bool, &[NonZeroU32], bool);
 }
 
-impl Subscription for MatchOptions {
+impl MatchedSubscription for MatchOptions {
     #[inline(always)]
     fn options(&self) -> (QoS, bool, &[NonZeroU32], bool) {
         (self.qos, self.retain_as_published, self.identifier.as_slice(), self.restricted)
     }
 }
 
-impl Subscription for CombinedOptions {
+impl MatchedSubscription for CombinedOptions {
     fn options(&self) -> (QoS, bool, &[NonZeroU32], bool) {
         (self.qos, self.retain_as_published, &self.identifiers, self.restricted)
     }
 }
 
-impl Subscription for Local<Subscriber> {
+impl MatchedSubscription for Local<Subscriber> {
     #[inline(always)]
     fn options(&self) -> (QoS, bool, &[NonZeroU32], bool) {
         (self.qos, self.retain_as_published, &self.identifiers, self.restricted)
@@ -112,7 +112,7 @@ impl Deliverer {
         application: &ApplicationMessage<'_>,
         publish: Option<PublishId>,
         matches: &Match<Subscriber>,
-        batch: &mut Batch,
+        batch: &mut TurnBatch,
     ) -> Option<Arc<Message>> {
         if matches.locals.is_empty() {
             return None;
@@ -127,7 +127,9 @@ impl Deliverer {
                 continue;
             }
             match client.lock_as_it_is() {
-                Ok(state) => _ = self.deliver_copy(client, state, local, Occasion::Live, &mut frames, batch),
+                Ok(state) => {
+                    _ = self.deliver_copy(client, state, local, DeliveryCause::Live, &mut frames, batch)
+                }
                 Err(sleeper) => self.deliver_to_sleeper(sleeper, local, &mut frames, batch),
             }
         }
@@ -141,10 +143,10 @@ impl Deliverer {
         &self,
         client: &Arc<Client>,
         mut guard: ClientGuard<'_>,
-        subscription: &impl Subscription,
-        occasion: Occasion<'_>,
+        subscription: &impl MatchedSubscription,
+        occasion: DeliveryCause<'_>,
         frames: &mut Frames<'_>,
-        batch: &mut Batch,
+        batch: &mut TurnBatch,
     ) -> Result<Delivered, Skipped> {
         let (granted, retain_as_published, identifiers, restricted) = subscription.options();
         if restricted {
@@ -157,21 +159,21 @@ impl Deliverer {
         let qos = application.qos.min(granted); // [MQTT-3.8.4-8], [MQTT-4.8.2-3]
         let (is_retained, retain) = (application.retain, application.retain && retain_as_published);
         let (retain, token) = match occasion {
-            Occasion::Live if !state.record.ended => (retain, None),
-            Occasion::Retained => (true, None),
-            Occasion::Shared(token, is_fit) if state.record.is_here() && is_fit(&state.session, qos) => {
+            DeliveryCause::Live if !state.record.ended => (retain, None),
+            DeliveryCause::Retained => (true, None),
+            DeliveryCause::Shared(token, is_fit) if state.record.is_here() && is_fit(&state.session, qos) => {
                 (retain, Some(token))
             }
             // For a message from a merged session, Retain As Published was already applied when it was queued.
-            Occasion::Late(source, queued) => (
+            DeliveryCause::Late(source, queued) => (
                 queued.retain && (retain_as_published || source == MessageSource::StaleSession),
                 queued.token.as_ref(),
             ),
-            Occasion::Live | Occasion::Shared(..) => return Err(Skipped::Unfit),
+            DeliveryCause::Live | DeliveryCause::Shared(..) => return Err(Skipped::Unfit),
         };
         let delivery = Delivery { qos: granted, retain, identifiers, token };
         let delivered = match occasion {
-            Occasion::Late(source, _) => state.session.deliver_from(source, frames, delivery),
+            DeliveryCause::Late(source, _) => state.session.deliver_from(source, frames, delivery),
             _ => state.session.deliver(frames, delivery),
         };
         if state.stored_copy.is_some() && qos > QoS::AtMostOnce {
@@ -179,7 +181,7 @@ impl Deliverer {
                 state,
                 (qos, token.is_some()),
                 delivered,
-                matches!(occasion, Occasion::Live | Occasion::Shared(..)),
+                matches!(occasion, DeliveryCause::Live | DeliveryCause::Shared(..)),
             );
         }
         if is_retained && token.is_none() {
@@ -267,7 +269,7 @@ impl Deliverer {
         mut guard: SleeperGuard<'_>,
         local: &Local<Subscriber>,
         frames: &mut Frames<'_>,
-        batch: &mut Batch,
+        batch: &mut TurnBatch,
     ) {
         let (client, application) = (&local.subscriber.0, frames.application());
         let (qos, retain) = (application.qos.min(local.qos), application.retain && local.retain_as_published);
@@ -282,7 +284,7 @@ impl Deliverer {
                 batch.note_queued(gate);
                 batch.count_delivered(Delivered::Queued, qos);
             }
-            _ => _ = self.deliver_copy(client, guard.wake(), local, Occasion::Live, frames, batch),
+            _ => _ = self.deliver_copy(client, guard.wake(), local, DeliveryCause::Live, frames, batch),
         }
     }
 }
@@ -301,10 +303,12 @@ fn note_unsent(
     state: &mut ClientState,
     frames: &Frames<'_>,
     unsent: Delivered,
-    batch: &mut Batch,
+    batch: &mut TurnBatch,
 ) {
     let note_exit = |exit| {
-        context.blocks.note_exit(exit, Receiver::Client(client.id()), || Publishes::one(frames.publish()))
+        context
+            .blocks
+            .note_exit(exit, BacklogReceiver::Client(client.id()), || Publishes::one(frames.publish()))
     };
     match unsent {
         Delivered::Queued => batch.has_sealed |= context.page_backlog(client, state),

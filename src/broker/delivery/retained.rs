@@ -7,10 +7,10 @@
 use std::sync::Arc;
 use std::time::Instant;
 
-use super::{Deliverer, Occasion};
+use super::{Deliverer, DeliveryCause};
 use crate::broker::client::Client;
-use crate::broker::context::Batch;
-use crate::broker::record::{OwedRetained, RetainedSearch};
+use crate::broker::context::TurnBatch;
+use crate::broker::record::{OwedRetained, RetainedCursor};
 use crate::broker::retained::value;
 use crate::codec::packet::QoS;
 use crate::message::ApplicationMessage;
@@ -24,7 +24,7 @@ const FILTERS_A_TURN: usize = 64;
 impl Deliverer {
     /// Sends some of the client's retained messages, as many as its connection takes now. The connection is woken to
     /// continue: at once if it could take more, otherwise when its outbox is empty or an acknowledgement arrives.
-    pub fn send_retained(&self, client: &Arc<Client>, epoch: u64, batch: &mut Batch) {
+    pub fn send_retained(&self, client: &Arc<Client>, epoch: u64, batch: &mut TurnBatch) {
         for _ in 0..FILTERS_A_TURN {
             let mut state = client.lock();
             if state.epoch != epoch || !state.session.is_idle() {
@@ -74,8 +74,8 @@ impl Deliverer {
         client: &Arc<Client>,
         epoch: u64,
         filter: &TopicFilter,
-        search: &mut RetainedSearch,
-        batch: &mut Batch,
+        search: &mut RetainedCursor,
+        batch: &mut TurnBatch,
     ) {
         loop {
             let state = client.lock();
@@ -90,7 +90,7 @@ impl Deliverer {
             let Some(found) = self.retained.take_found(search, batch.now) else { return };
             value::with_application(&found.entry, found.expires_at, |application| {
                 let frames = &mut Frames::new(application, batch.now);
-                self.deliver_copy(client, state, &subscription, Occasion::Retained, frames, batch)
+                self.deliver_copy(client, state, &subscription, DeliveryCause::Retained, frames, batch)
             });
         }
     }
@@ -114,7 +114,7 @@ impl Deliverer {
         if !state.session.is_idle() {
             return false;
         }
-        let mut batch = Batch::new(now);
+        let mut batch = TurnBatch::new(now);
         let options = MatchOptions {
             qos,
             no_local: false,
@@ -126,7 +126,7 @@ impl Deliverer {
         };
         let deliver = |application: &ApplicationMessage<'_>| {
             let frames = &mut Frames::new(application, now);
-            let _ = self.deliver_copy(client, state, &options, Occasion::Retained, frames, &mut batch);
+            let _ = self.deliver_copy(client, state, &options, DeliveryCause::Retained, frames, &mut batch);
         };
         // The message is looked up and sent under the same lock. A newer message is stored before it is delivered, so
         // the session gets it after this one.
@@ -141,7 +141,7 @@ impl Deliverer {
 
 /// Returns an unfinished search to its client. Returns `false` if the client has another connection by now, which
 /// starts the search again.
-fn put_back(client: &Client, epoch: u64, current: Box<(TopicFilter, RetainedSearch)>) -> bool {
+fn put_back(client: &Client, epoch: u64, current: Box<(TopicFilter, RetainedCursor)>) -> bool {
     let mut state = client.lock();
     let here = state.epoch == epoch;
     let subscribed = state.record.subscriptions.contains_key(&current.0.clone().into());

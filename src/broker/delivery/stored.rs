@@ -7,11 +7,11 @@ use std::sync::Arc;
 
 use tokio::sync::Notify;
 
-use super::{Deliverer, Occasion, Skipped};
+use super::{Deliverer, DeliveryCause, Skipped};
 use crate::access::callout::reads::ServiceReads;
 use crate::broker::auth::Operation;
 use crate::broker::client::{Client, ClientGuard};
-use crate::broker::context::Batch;
+use crate::broker::context::TurnBatch;
 use crate::codec::packet::QoS;
 use crate::message::ApplicationMessage;
 use crate::router::MatchOptions;
@@ -103,9 +103,9 @@ impl Deliverer {
         client: &Arc<Client>,
         state: ClientGuard<'_>,
         (options, prefix): (MatchOptions, &str),
-        occasion: Occasion<'_>,
+        occasion: DeliveryCause<'_>,
         frames: &mut Frames<'_>,
-        batch: &mut Batch,
+        batch: &mut TurnBatch,
     ) -> Result<Delivered, Skipped> {
         let topic = frames.application().topic;
         if prefix.is_empty() {

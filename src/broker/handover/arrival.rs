@@ -11,7 +11,7 @@ use crate::cluster::host::{Arriving, ClientAwareness, FinishArrival, MalformedSe
 use crate::machine::clock;
 
 /// A session that is moving to this node. Its subscriptions exist already.
-struct Expected {
+struct ArrivingSession {
     installer: Weak<Installer>,
     /// The client that collects new messages during the move. `None` once the session is installed.
     client: Option<Arc<Client>>,
@@ -26,11 +26,11 @@ impl Installer {
         record: &[u8],
     ) -> Result<Box<dyn Arriving>, MalformedSession> {
         let (client, routed_by) = self.create_from_record(id, record, clock::now())?;
-        Ok(Box::new(Expected { installer: Arc::downgrade(self), client: Some(client), routed_by }))
+        Ok(Box::new(ArrivingSession { installer: Arc::downgrade(self), client: Some(client), routed_by }))
     }
 }
 
-impl Arriving for Expected {
+impl Arriving for ArrivingSession {
     fn routed_by(&self) -> u64 {
         self.routed_by
     }
@@ -71,7 +71,7 @@ impl Arriving for Expected {
     }
 }
 
-impl Drop for Expected {
+impl Drop for ArrivingSession {
     fn drop(&mut self) {
         if let (Some(client), Some(installer)) = (self.client.take(), self.installer.upgrade()) {
             installer.abandon(&client);

@@ -7,25 +7,25 @@ use std::sync::{Arc, Weak};
 use parking_lot::Mutex;
 use rumormq_gossip::{IncarnationId, Stamp};
 
-use crate::backlog::{BlockRef, EndReason, Exit, LossReason, Publishes, Receiver, Run};
+use crate::backlog::{BacklogReceiver, BlockRef, EndReason, Exit, LossReason, Publishes, Run};
 use crate::broker::client::Client;
-use crate::broker::context::{Batch, BrokerContext};
+use crate::broker::context::{BrokerContext, TurnBatch};
 use crate::broker::endings::SessionEndings;
 use crate::broker::publish::Publishing;
 use crate::broker::record::{PortableRecord, SessionImage, TimerKey};
 use crate::broker::routing::Routing;
 use crate::broker::sessions::Sessions;
 use crate::broker::shared::ShareGroups;
-use crate::cluster::host::{Departing, Portion, Purpose};
+use crate::cluster::host::{ClaimPurpose, Departing, SessionPortion};
 use crate::cluster::origin_of;
-use crate::custody::{Positions, SessionPart};
+use crate::custody::{SessionPart, SessionPositions};
 use crate::machine::clock;
 use crate::observation::trace::{Happening, TraceEvent};
 use crate::session::Session;
 use crate::topic::TopicFilter;
 
 /// Gives up sessions that other nodes claim.
-pub struct Departures {
+pub struct SessionDepartures {
     context: Arc<BrokerContext>,
     sessions: Arc<Sessions>,
     routing: Arc<Routing>,
@@ -34,7 +34,7 @@ pub struct Departures {
     endings: Arc<SessionEndings>,
 }
 
-impl Departures {
+impl SessionDepartures {
     pub(crate) fn new(
         context: Arc<BrokerContext>,
         sessions: Arc<Sessions>,
@@ -42,8 +42,8 @@ impl Departures {
         shares: Arc<ShareGroups>,
         publishing: Arc<Publishing>,
         endings: Arc<SessionEndings>,
-    ) -> Departures {
-        Departures { context, sessions, routing, shares, publishing, endings }
+    ) -> SessionDepartures {
+        SessionDepartures { context, sessions, routing, shares, publishing, endings }
     }
 
     /// Gives up a session for the claim `to` of another node. Its connection ends here. See [`SessionHost::release`].
@@ -51,10 +51,10 @@ impl Departures {
         self: &Arc<Self>,
         id: &str,
         to: Stamp,
-        purpose: Purpose,
+        purpose: ClaimPurpose,
     ) -> Option<Box<dyn Departing>> {
         let client = self.sessions.find(id)?;
-        let mut batch = Batch::new(clock::now());
+        let mut batch = TurnBatch::new(clock::now());
         let node = self
             .context
             .cluster()
@@ -71,7 +71,7 @@ impl Departures {
         state.note_heard();
         state.take_over();
         state.tell(|_| TraceEvent::of(Happening::SessionLeaves, id).with_some("to", node.as_ref()));
-        let departing = if purpose == Purpose::Discard || state.record.expiry.is_zero() {
+        let departing = if purpose == ClaimPurpose::Discard || state.record.expiry.is_zero() {
             // Skip the accounting for a session from a disk or a replica that the client has not used since: the client
             // may have acknowledged its messages on another node.
             if state.record.expiry.is_zero() || state.record.lineage.ancestry.is_served {
@@ -94,7 +94,7 @@ impl Departures {
             state.note_record_unsaved();
             // As in a takeover on one node, only a delayed will is cancelled [MQTT-3.1.3-9]. If the client has not
             // connected to the other node, a will that waits goes on waiting.
-            let waits = purpose == Purpose::Keep && state.record.timers.will.is_some();
+            let waits = purpose == ClaimPurpose::Keep && state.record.timers.will.is_some();
             let will = state.record.will.take_if(|_| !waits).filter(|will| will.delay.is_zero());
             let called_off = state.record.timers.allocate().will.take_if(|_| !waits);
             self.sessions.cancel_timer(called_off);
@@ -124,7 +124,7 @@ impl Departures {
 
 /// A session that is kept until its new owner has it.
 struct DepartingSession {
-    departures: Weak<Departures>,
+    departures: Weak<SessionDepartures>,
     client: Arc<Client>,
     /// The epoch of the session. It changes when a connection opens on it.
     epoch: u64,
@@ -140,7 +140,7 @@ impl Departing for DepartingSession {
     }
 
     fn behind(&self) -> BTreeSet<u64> {
-        self.client.lock().session.positions().map(Positions::behind).unwrap_or_default()
+        self.client.lock().session.positions().map(SessionPositions::behind).unwrap_or_default()
     }
 
     fn filters(&self) -> Vec<TopicFilter> {
@@ -172,7 +172,7 @@ impl Departing for DepartingSession {
         &self,
         own: &mut SessionPart,
         reached: &[(u64, u64)],
-        portion: Portion,
+        portion: SessionPortion,
         is_far: bool,
     ) -> Option<Vec<u8>> {
         let mut state = self.client.lock();
@@ -195,7 +195,7 @@ impl Departing for DepartingSession {
         let SessionImage { mut head, mut body, mut ancestry } = state.export(&self.client, own, reached, now);
         head.claim = self.claim.0;
         head.will.take_if(|_| timer.is_none()); // Only a will that waits for its delay moves.
-        if portion == Portion::Whole && !ancestry.shares_claim {
+        if portion == SessionPortion::Whole && !ancestry.shares_claim {
             ancestry.version.note_move(head.claim);
         }
         ancestry
@@ -216,7 +216,7 @@ impl Departing for DepartingSession {
 
     fn forget(&self) {
         let Some(departures) = self.departures.upgrade() else { return };
-        let mut batch = Batch::new(clock::now());
+        let mut batch = TurnBatch::new(clock::now());
         departures.routing.hand_over_exclusive(&self.client);
         let mut state = self.client.lock();
         if !state.record.ended && state.epoch == self.epoch {
@@ -235,7 +235,7 @@ impl Departing for DepartingSession {
             for lost in left_behind.into_iter().chain([in_flight]) {
                 departures.context.blocks.note_exit(
                     Exit::Loss(LossReason::Site),
-                    Receiver::Client(self.client.id()),
+                    BacklogReceiver::Client(self.client.id()),
                     || lost,
                 );
             }

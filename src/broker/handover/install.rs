@@ -9,8 +9,8 @@ use rumormq_gossip::Stamp;
 
 use super::Installer;
 use crate::broker::client::{Client, ClientState, Subscriber};
-use crate::broker::context::Batch;
-use crate::broker::record::{Ancestry, Fresh, PortableRecord, SessionHead, SessionImage};
+use crate::broker::context::TurnBatch;
+use crate::broker::record::{Ancestry, PortableRecord, RecoveryPoint, SessionHead, SessionImage};
 use crate::cluster::host::MalformedSession;
 use crate::custody::SessionPart;
 use crate::machine::clock::{self, Clocks};
@@ -84,7 +84,7 @@ impl Installer {
     /// Ends a client that was [created from a record](Broker::create_from_record), but whose snapshot was not
     /// installed.
     pub(super) fn abandon(&self, client: &Arc<Client>) {
-        let mut batch = Batch::new(clock::now());
+        let mut batch = TurnBatch::new(clock::now());
         self.endings.end_session(client, client.lock(), &mut batch);
         // Flush the output of the group members that have got the ended session's shared messages.
         batch.finish(&self.context.metrics);
@@ -119,7 +119,7 @@ impl Installer {
         if matches!(source, ImageSource::Disk(..) | ImageSource::Replica(_)) {
             ancestry.shares_claim = true;
             let restored_on = cluster.filter(|_| is_restored).map(|cluster| cluster.streams.number());
-            ancestry.fresh = Some(Fresh {
+            ancestry.fresh = Some(RecoveryPoint {
                 last: ancestry.version.last(),
                 restored_on,
                 since: Some(now),
@@ -199,7 +199,7 @@ impl Installer {
         let now = clock::now();
         let (head, mut session, mut ancestry) = self.open_image(image, now)?;
         ancestry.notes.had_below.extend(had_below(&part));
-        ancestry.fresh = Some(Fresh {
+        ancestry.fresh = Some(RecoveryPoint {
             last: ancestry.version.last(),
             restored_on: None,
             since: Some(now),
@@ -217,7 +217,7 @@ impl Installer {
         let mut state = client.lock();
         let after = state.last_message();
         let own = state.record.lineage.ancestry.allocate();
-        own.fresh = fresh.filter(|_| !own.is_served).map(|fresh| Fresh {
+        own.fresh = fresh.filter(|_| !own.is_served).map(|fresh| RecoveryPoint {
             last: if after == before { fresh.last } else { own.version.last() },
             is_merged: true,
             ..fresh

@@ -18,13 +18,13 @@ use crate::broker::auth::Permissions;
 use crate::broker::context::BrokerContext;
 use crate::broker::delivery::Deliverer;
 use crate::broker::endings::SessionEndings;
-use crate::broker::persistence::Storage;
+use crate::broker::persistence::BrokerStorage;
 use crate::broker::routing::Routing;
 use crate::broker::sessions::Sessions;
 use crate::broker::shared::ShareGroups;
-use crate::broker::subscribe::Subscriptions;
+use crate::broker::subscribe::SubscriptionManager;
 use crate::broker::system::SystemTopics;
-pub use departure::Departures;
+pub use departure::SessionDepartures;
 pub use install::ImageSource;
 
 /// Installs snapshots of sessions on this node, or merges them into the sessions that the node has.
@@ -33,12 +33,12 @@ pub struct Installer {
     sessions: Arc<Sessions>,
     permissions: Arc<Permissions>,
     routing: Arc<Routing>,
-    storage: Arc<Storage>,
+    storage: Arc<BrokerStorage>,
     delivery: Arc<Deliverer>,
     shares: Arc<ShareGroups>,
     system: Arc<SystemTopics>,
     endings: Arc<SessionEndings>,
-    subscriptions: Arc<Subscriptions>,
+    subscriptions: Arc<SubscriptionManager>,
 }
 
 impl Installer {
@@ -48,12 +48,12 @@ impl Installer {
         sessions: Arc<Sessions>,
         permissions: Arc<Permissions>,
         routing: Arc<Routing>,
-        storage: Arc<Storage>,
+        storage: Arc<BrokerStorage>,
         delivery: Arc<Deliverer>,
         shares: Arc<ShareGroups>,
         system: Arc<SystemTopics>,
         endings: Arc<SessionEndings>,
-        subscriptions: Arc<Subscriptions>,
+        subscriptions: Arc<SubscriptionManager>,
     ) -> Installer {
         Installer {
             context,

@@ -6,11 +6,11 @@ use rumormq_gossip::Stamp;
 
 use super::Installer;
 use super::install::ImageSource;
-use crate::backlog::{Exit, LossReason, Receiver};
+use crate::backlog::{BacklogReceiver, Exit, LossReason};
 use crate::broker::persistence::RestoredSession;
 use crate::broker::record::{PortableRecord, SessionHead};
-use crate::cluster::host::Copied;
 use crate::cluster::host::MalformedSession;
+use crate::cluster::host::ReplicatedSession;
 use crate::cluster::origin_of;
 use crate::custody::SessionPart;
 use crate::machine::clock::Clocks;
@@ -52,7 +52,7 @@ impl Installer {
     /// [`ReplicaHost::revive`](crate::cluster::host::ReplicaHost::revive).
     pub(crate) fn revive(
         &self,
-        replicated: &Copied,
+        replicated: &ReplicatedSession,
         claim: Stamp,
         id: &str,
     ) -> Result<bool, MalformedSession> {
@@ -87,7 +87,7 @@ impl Installer {
             else {
                 return Ok(false);
             };
-            self.context.blocks.note_exit(Exit::Loss(LossReason::Site), Receiver::Client(id), || lost);
+            self.context.blocks.note_exit(Exit::Loss(LossReason::Site), BacklogReceiver::Client(id), || lost);
         }
         // Origins that the lost node had not heard from may have sent to the session's earlier owners. The lost node's
         // own earlier incarnations do not count, because it knew them.

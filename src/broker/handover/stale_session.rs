@@ -14,10 +14,12 @@ use std::sync::Arc;
 use std::time::Instant;
 
 use super::Installer;
-use crate::backlog::{EndReason, Exit, Item, LossReason, Receiver};
+use crate::backlog::{BacklogItem, BacklogReceiver, EndReason, Exit, LossReason};
 use crate::broker::client::{Client, ClientState, Subscriber};
-use crate::broker::context::Batch;
-use crate::broker::record::{Ancestry, Fresh, PortableRecord, Readings, SessionImage, SessionRecord};
+use crate::broker::context::TurnBatch;
+use crate::broker::record::{
+    Ancestry, PortableRecord, RecoveryPoint, SessionImage, SessionRecord, SessionReplays,
+};
 use crate::cluster::host::{ClientAwareness, MalformedSession, Merged};
 use crate::custody::SessionPart;
 use crate::machine::clock::{self, Clocks};
@@ -62,19 +64,19 @@ impl Installer {
         }
         if client.lock().record.identity != stale.identity {
             // The two sessions belong to different users. Report the snapshot's messages as possibly lost.
-            let name = |(_, item): (u64, Item<QueuedMessage>)| match item {
-                Item::Loose(queued) => queued.message.publish,
-                Item::Stub(stub) => stub.publish,
+            let name = |(_, item): (u64, BacklogItem<QueuedMessage>)| match item {
+                BacklogItem::Loose(queued) => queued.message.publish,
+                BacklogItem::Stub(stub) => stub.publish,
             };
             let owed = || image.body.into_undelivered(clock::now()).map(name).collect();
             self.context.blocks.note_exit(
                 Exit::PossibleLoss(LossReason::OtherUser),
-                Receiver::Client(client.id()),
+                BacklogReceiver::Client(client.id()),
                 owed,
             );
             return Ok(Merged::All);
         }
-        let mut batch = Batch::new(clock::now());
+        let mut batch = TurnBatch::new(clock::now());
         let has_version = image.ancestry.version.is_known();
         discount_unknown(&stale, &mut image.ancestry);
         let (claim, now, filters) = (image.head.claim, batch.now, client.lock().record.unshared_filters());
@@ -109,10 +111,10 @@ impl Installer {
         has_notes: bool,
         now: Instant,
     ) {
-        let mut batch = Batch::new(now);
+        let mut batch = TurnBatch::new(now);
         let identity = client.lock().record.identity.clone();
         let (blocks, receiver, mut state) =
-            (&self.context.blocks, Receiver::Client(client.id()), former.lock());
+            (&self.context.blocks, BacklogReceiver::Client(client.id()), former.lock());
         if state.record.identity != identity && !state.record.expiry.is_zero() {
             blocks.note_exit(Exit::PossibleLoss(LossReason::OtherUser), receiver, || state.session.owed());
         }
@@ -127,7 +129,7 @@ impl Installer {
             let (subscriptions, mut ancestry) =
                 (record.subscriptions.clone(), (*record.lineage.ancestry).clone());
             discount_unknown(record, &mut ancestry);
-            let (began, readings) = (record.lineage.began, Readings::clone(&record.readings));
+            let (began, readings) = (record.lineage.began, SessionReplays::clone(&record.readings));
             drop(state);
             let fresh = ancestry.fresh.filter(|fresh| self.context.is_fresh(fresh, now));
             let filters = client.lock().record.unshared_filters();
@@ -165,7 +167,7 @@ impl Installer {
         client: &Arc<Client>,
         mut other: SessionImage,
         mut former_filters: Option<Vec<TopicFilter>>,
-        batch: &mut Batch,
+        batch: &mut TurnBatch,
     ) -> Result<(), MalformedSession> {
         let (now, cluster) = (batch.now, self.context.cluster());
         cluster.inspect(|it| it.handovers.note_possible_stale_session(client.id(), now));
@@ -230,7 +232,7 @@ impl Installer {
         };
         let is_known = |number: u64, publish: Option<PublishId>, topic: Option<&str>| {
             let is_sent_here = |publish: PublishId| {
-                let is_later = |fresh: Fresh| {
+                let is_later = |fresh: RecoveryPoint| {
                     !(1..=fresh.last).contains(&number) && fresh.restored_on != Some(publish.origin)
                 };
                 let is_earlier = had_below.get(&publish.origin).is_some_and(|below| publish.number < *below);
@@ -241,7 +243,7 @@ impl Installer {
         };
         body.runs.retain(|run| !version.has_had_all(&ancestry.version, run.first(), run.last()));
         let unknown = body.into_undelivered(now).filter_map(|(number, item)| match &item {
-            Item::Loose(queued)
+            BacklogItem::Loose(queued)
                 if is_known(
                     number,
                     queued.message.publish.filter(|_| queued.token.is_none()),
@@ -251,7 +253,7 @@ impl Installer {
                 queued.consume();
                 None
             }
-            Item::Stub(stub) if is_known(number, stub.publish, None) => None,
+            BacklogItem::Stub(stub) if is_known(number, stub.publish, None) => None,
             _ => Some(item),
         });
         self.deliver_stale(client, unknown, batch)?;
@@ -270,8 +272,8 @@ impl Installer {
     fn deliver_stale(
         &self,
         client: &Arc<Client>,
-        items: impl Iterator<Item = Item<QueuedMessage>>,
-        batch: &mut Batch,
+        items: impl Iterator<Item = BacklogItem<QueuedMessage>>,
+        batch: &mut TurnBatch,
     ) -> Result<(), MalformedSession> {
         let mut items = items.peekable();
         while let Some(item) = items.next() {
@@ -280,8 +282,8 @@ impl Installer {
                 return Err(MalformedSession); // The next owner knows which messages this session had.
             }
             match item {
-                Item::Stub(first) => state.session.absorb_stubs(first.with_following(&mut items)),
-                Item::Loose(queued) => {
+                BacklogItem::Stub(first) => state.session.absorb_stubs(first.with_following(&mut items)),
+                BacklogItem::Loose(queued) => {
                     if !self.delivery.deliver_moved(
                         client,
                         state,
@@ -422,7 +424,7 @@ fn discount_unknown(record: &SessionRecord, ancestry: &mut Ancestry) {
 }
 
 /// Merges the replay positions in histories from another state of the client's session.
-fn merge_readings(client: &Client, others: Readings) {
+fn merge_readings(client: &Client, others: SessionReplays) {
     if !others.is_empty() {
         let mut state = client.lock();
         state.record.merge_readings(others);

@@ -2,7 +2,7 @@
 //!
 //! For example, node A records the publishes to `farm/#` in the history `farm`. The client `dashboard` subscribes to
 //! `$replay/farm/1h/farm/#`, and gets the last hour's records. This folder asks no other node for records:
-//! `node::histories` does that, with a task for each [`Reader`].
+//! `node::histories` does that, with a task for each [`HistoryReader`].
 
 mod answering;
 mod readers;
@@ -19,34 +19,34 @@ use parking_lot::Mutex;
 use tokio::sync::Notify;
 
 use crate::broker::client::{Client, Subscriber};
-use crate::broker::context::{Batch, BrokerContext};
+use crate::broker::context::{BrokerContext, TurnBatch};
 use crate::broker::delivery::Deliverer;
-use crate::broker::persistence::Storage;
+use crate::broker::persistence::BrokerStorage;
 use crate::codec::packet::QoS;
 use crate::history::{History, HistoryConfig};
 use crate::machine::clock;
 use crate::message::ApplicationMessage;
 use crate::router::Router;
-pub use readers::{Reader, Turn};
+pub use readers::{HistoryReader, ReplayOutcome};
 pub use retention::HistorySize;
 
 /// Records, deletes and replays the history records on this node. No other lock is taken under its own.
 pub struct Histories {
     context: Arc<BrokerContext>,
     router: Arc<Router<Subscriber>>,
-    storage: Arc<Storage>,
+    storage: Arc<BrokerStorage>,
     delivery: Arc<Deliverer>,
     /// Whether records come so much faster than the disk takes them that they fill the memory.
     is_flooded: AtomicBool,
     /// The readers that have no task yet.
-    new_readers: Mutex<Vec<Reader>>,
+    new_readers: Mutex<Vec<HistoryReader>>,
     has_new_readers: Notify,
     /// Notified when histories are declared.
     declared: Notify,
     /// The damaged blocks whose loss was already reported.
     announced: Mutex<BTreeSet<u64>>,
     redating: Mutex<Option<redating::Redating>>,
-    reprieves: Mutex<retention::Reprieves>,
+    reprieves: Mutex<retention::RetentionExtensions>,
     room: room::RecordRoom,
 }
 
@@ -54,7 +54,7 @@ impl Histories {
     pub(super) fn new(
         context: Arc<BrokerContext>,
         router: Arc<Router<Subscriber>>,
-        storage: Arc<Storage>,
+        storage: Arc<BrokerStorage>,
         delivery: Arc<Deliverer>,
     ) -> Histories {
         Histories {
@@ -105,7 +105,7 @@ impl Histories {
         message: &ApplicationMessage<'_>,
         histories: &[Arc<History>],
         from: Option<&Client>,
-        batch: &mut Batch,
+        batch: &mut TurnBatch,
     ) {
         if message.qos == QoS::AtMostOnce && self.is_flooded.load(Relaxed) {
             return self.context.metrics.messages_dropped.with_label_values(&["backlog_full"]).inc();

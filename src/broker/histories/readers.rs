@@ -9,10 +9,10 @@ use tokio::sync::Notify;
 
 use super::Histories;
 use crate::broker::client::{Client, ClientGuard, ClientState};
-use crate::broker::context::Batch;
-use crate::broker::delivery::Occasion;
+use crate::broker::context::TurnBatch;
+use crate::broker::delivery::DeliveryCause;
 use crate::broker::delivery::{ReadRights, StoredAccess, StoredSource};
-use crate::broker::record::Reading;
+use crate::broker::record::ReplayProgress;
 use crate::codec::packet::{PropertySet, ProtocolVersion, QoS, ReasonCode};
 use crate::history::POSSIBLY_LOST;
 use crate::history::{AFTERLIFE, Content, Found, History, Position, Record, Request, Start, gap_topic};
@@ -31,7 +31,7 @@ const RECORDS_A_TURN: usize = 256;
 const STORED_EVERY: Duration = Duration::from_secs(10);
 
 /// A subscription to a history, for as long as one connection of its client lasts.
-pub struct Reader {
+pub struct HistoryReader {
     /// The name of the history.
     pub history: String,
     /// The filter of the topics to replay, including the client's mountpoint.
@@ -55,25 +55,25 @@ pub struct Reader {
 
 /// The reason why the delivery of history records to a session has paused or ended.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Turn {
+pub enum ReplayOutcome {
     /// There is no further record.
     Done,
     /// The task has delivered enough records for now, and has to yield before it continues.
     UsedUp,
-    /// The session has no room. [`Reader::room`] tells when it has.
+    /// The session has no room. [`HistoryReader::room`] tells when it has.
     Full,
     /// The subscription or the connection has ended.
     Ended,
 }
 
-impl Reader {
+impl HistoryReader {
     pub fn client_id(&self) -> &str {
         self.client.id()
     }
 
     /// Calls `work` with the subscription's replay state. Returns `None` if the subscription or the connection has
     /// ended.
-    pub fn with_reading<T>(&self, work: impl FnOnce(&mut Reading) -> T) -> Option<T> {
+    pub fn with_reading<T>(&self, work: impl FnOnce(&mut ReplayProgress) -> T) -> Option<T> {
         self.reading(&mut *self.client.lock_as_it_is().ok()?).map(work)
     }
 
@@ -85,7 +85,7 @@ impl Reader {
         })
     }
 
-    fn reading<'a>(&self, state: &'a mut ClientState) -> Option<&'a mut Reading> {
+    fn reading<'a>(&self, state: &'a mut ClientState) -> Option<&'a mut ReplayProgress> {
         let is_connected = state.epoch == self.epoch && state.attachment.is_some();
         let reading = state.record.readings.if_allocated()?.get_mut(&self.subscription.filter)?;
         let is_own = reading.task.as_ref().is_some_and(|(_, room)| Arc::ptr_eq(room, &self.room));
@@ -143,7 +143,7 @@ impl Histories {
                 let (history, room) = (request.history.to_owned(), Arc::new(Notify::new()));
                 reading.task = Some((epoch, room.clone()));
                 let (client, subscription, stored_at) = (client.clone(), text.clone().into(), clock::now());
-                let reader = Reader {
+                let reader = HistoryReader {
                     history,
                     filter,
                     room,
@@ -164,14 +164,14 @@ impl Histories {
     }
 
     /// Waits for readers that need a task, and takes them.
-    pub async fn next_readers(&self) -> Vec<Reader> {
+    pub async fn next_readers(&self) -> Vec<HistoryReader> {
         self.has_new_readers.notified().await;
         std::mem::take(&mut *self.new_readers.lock())
     }
 
     /// Empties a record that the service at `acl_url` denies to a reader. Returns `false` until the service has answered, which
-    /// notifies [`Reader::room`]. The access rules are applied later, in [`Histories::deliver`].
-    pub fn screen(&self, reader: &mut Reader, history: &History, found: &mut Found) -> bool {
+    /// notifies [`HistoryReader::room`]. The access rules are applied later, in [`Histories::deliver`].
+    pub fn screen(&self, reader: &mut HistoryReader, history: &History, found: &mut Found) -> bool {
         let source = StoredSource {
             subscription: &reader.subscription,
             qos: QoS::AtLeastOnce,
@@ -192,32 +192,33 @@ impl Histories {
     /// Delivers a limited number of records from `next` to the reader's session. Returns why it stopped.
     pub fn deliver(
         &self,
-        reader: &mut Reader,
+        reader: &mut HistoryReader,
         history: &History,
         mut next: impl FnMut() -> Option<Found>,
-    ) -> Turn {
-        let (mut batch, mut text, client) = (Batch::new(clock::now()), String::new(), reader.client.clone());
+    ) -> ReplayOutcome {
+        let (mut batch, mut text, client) =
+            (TurnBatch::new(clock::now()), String::new(), reader.client.clone());
         let Some(options) = client.lock().record.subscriptions.get(&reader.subscription).copied() else {
-            return Turn::Ended;
+            return ReplayOutcome::Ended;
         };
-        let mut turn = Turn::UsedUp;
+        let mut turn = ReplayOutcome::UsedUp;
         let oldest = self.now().saturating_sub(self.max_age_us(&history.config));
         for count in 0..RECORDS_A_TURN {
             let mut state = client.lock();
             let has_room = state.session.is_idle();
             let Some(reading) = reader.reading(&mut state) else {
-                turn = Turn::Ended;
+                turn = ReplayOutcome::Ended;
                 break;
             };
             // The session counts as full only if this call has handled no record yet, because flushing those may make
             // room.
             if !has_room && count == 0 {
-                (state.wakes_readers, turn) = (true, Turn::Full);
+                (state.wakes_readers, turn) = (true, ReplayOutcome::Full);
                 break;
             }
             let Some(found) = has_room.then(&mut next) else { break };
             let Some(Found { track, after, stamp, content }) = found else {
-                turn = Turn::Done;
+                turn = ReplayOutcome::Done;
                 break;
             };
             let (is_new, began) =
@@ -286,7 +287,7 @@ impl Histories {
     }
 
     /// Notes that a reader has got the newest record of each topic.
-    pub fn end_last(&self, reader: &Reader) {
+    pub fn end_last(&self, reader: &HistoryReader) {
         let mut state = reader.client.lock();
         if let Some(reading) = reader.reading(&mut state) {
             reading.awaits_last = false;
@@ -300,7 +301,7 @@ impl Histories {
         state: ClientGuard<'_>,
         history: &History,
         (options, until, is_possible): (MatchOptions, u64, bool),
-        batch: &mut Batch,
+        batch: &mut TurnBatch,
     ) {
         let name = &history.config.name;
         let topic = format!("{}{}", state.record.identity.mountpoint(), gap_topic(name));
@@ -333,7 +334,7 @@ impl Histories {
         mut state: ClientGuard<'_>,
         options: (MatchOptions, &str),
         message: &ApplicationMessage<'_>,
-        batch: &mut Batch,
+        batch: &mut TurnBatch,
     ) -> Option<Delivered> {
         state.note_record_unsaved();
         // `deliver_stored` itself reports a record that the client may not read.
@@ -342,7 +343,7 @@ impl Histories {
                 client,
                 state,
                 options,
-                Occasion::Live,
+                DeliveryCause::Live,
                 &mut Frames::new(message, batch.now),
                 batch,
             )

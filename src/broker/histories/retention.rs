@@ -5,7 +5,7 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use super::Histories;
-use crate::backlog::{Exit, KeptBy, LossReason, Publishes, Receiver, Retention};
+use crate::backlog::{BacklogReceiver, Exit, KeptBy, LossReason, Publishes, Retention};
 use crate::history::{AFTERLIFE, HistoryConfig, LOST, POSSIBLY_LOST, Page, Part};
 use crate::machine::clock;
 use crate::thin::{ThinCollect, ThinSort};
@@ -33,7 +33,7 @@ pub(super) struct SizedPart {
 
 /// The reasons to keep records for longer than their configuration says.
 #[derive(Default)]
-pub(super) struct Reprieves {
+pub(super) struct RetentionExtensions {
     /// Since when this process has had records of each history that is not declared.
     undeclared: BTreeMap<Arc<str>, Instant>,
     /// The node's apparent downtime, which may be due to a wrong clock, and when it begins to count towards records'
@@ -202,7 +202,7 @@ impl Histories {
                 let records = || Publishes::unnamed(backlogs.count_records(part, is_new));
                 self.context.blocks.note_exit(
                     Exit::Loss(LossReason::Damage),
-                    Receiver::History(&part.history),
+                    BacklogReceiver::History(&part.history),
                     records,
                 );
             }

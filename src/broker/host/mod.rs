@@ -13,12 +13,12 @@ use rumormq_gossip::{Entry, IncarnationId, Stamp};
 
 use crate::broker::Broker;
 use crate::broker::client::Handled;
-use crate::broker::context::Batch;
+use crate::broker::context::TurnBatch;
 use crate::broker::publish::LinkInbound;
 use crate::cluster::host::SharedMessage;
 use crate::cluster::host::{
-    Arriving, ClientAwareness, Departing, ForwardHost, HybridTime, Inbound, MalformedSession, Merged,
-    Purpose, RetainedSource, RouteHost, SessionHost, SharedDataHost, WhenStored,
+    Arriving, ClaimPurpose, ClientAwareness, Departing, ForwardHost, HybridTime, Inbound, MalformedSession,
+    Merged, RetainedSource, RouteHost, SessionHost, SharedDataHost, WhenStored,
 };
 use crate::cluster::wire::Rebalance;
 use crate::message::{LeaseId, ShareOutcome, TokenOrigin};
@@ -123,7 +123,7 @@ impl ForwardHost for ClusterHost {
 
     fn share_again(&self, kept: Vec<SharedMessage>, except: Option<&IncarnationId>, now: Instant) {
         let Some(broker) = self.0.upgrade() else { return };
-        let mut batch = Batch::new(now);
+        let mut batch = TurnBatch::new(now);
         for kept in kept {
             broker.shares.share(kept, except, &mut batch);
         }
@@ -178,7 +178,7 @@ impl SessionHost for ClusterHost {
         self.0.upgrade()?.sessions.finish_received(id)
     }
 
-    fn release(&self, id: &str, to: Stamp, purpose: Purpose) -> Option<Box<dyn Departing>> {
+    fn release(&self, id: &str, to: Stamp, purpose: ClaimPurpose) -> Option<Box<dyn Departing>> {
         self.0.upgrade()?.departures.release(id, to, purpose)
     }
 

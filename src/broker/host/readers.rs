@@ -4,10 +4,10 @@ use std::sync::Arc;
 
 use super::ClusterHost;
 use crate::broker::client::{Client, ClientState, with_session_here};
-use crate::broker::context::Batch;
+use crate::broker::context::TurnBatch;
 use crate::broker::delivery::Deliverer;
 use crate::cluster::host::{ReaderHost, StepReply};
-use crate::custody::{NotNeeded, OwnStream, Positions, Progress, ReadStream, SessionPart};
+use crate::custody::{OwnStream, ReadStream, ReleasedPart, ReplyEffect, SessionPart, SessionPositions};
 use crate::machine::clock;
 use crate::message::QueuedMessage;
 use crate::session::MessageSource;
@@ -37,9 +37,9 @@ impl ReaderHost for ClusterHost {
         (state.record.is_here() && (wanted.is_empty() || !state.is_crowded())).then_some(wanted)
     }
 
-    fn take_reply(&self, id: &str, step: &StepReply<'_>) -> (Progress, Vec<NotNeeded>) {
+    fn take_reply(&self, id: &str, step: &StepReply<'_>) -> (ReplyEffect, Vec<ReleasedPart>) {
         let taken = self.0.upgrade().zip(self.client(id)).and_then(|(broker, client)| {
-            let mut batch = Batch::new(clock::now());
+            let mut batch = TurnBatch::new(clock::now());
             let has_all = take_entries(&broker.delivery, &client, step, &mut batch).is_some();
             batch.finish(&broker.context.metrics);
             with_session_here(&client, |state| {
@@ -49,10 +49,10 @@ impl ReaderHost for ClusterHost {
                 ended
             })?
         });
-        taken.unwrap_or((Progress::Interrupted, Vec::new()))
+        taken.unwrap_or((ReplyEffect::Interrupted, Vec::new()))
     }
 
-    fn rejoin(&self, id: &str, origin: u64, gives_up: bool) -> Vec<NotNeeded> {
+    fn rejoin(&self, id: &str, origin: u64, gives_up: bool) -> Vec<ReleasedPart> {
         let rejoin = |state: &mut ClientState| {
             let not_needed = if gives_up { state.session.catch_up(origin, clock::now()) } else { Vec::new() };
             state.session.with_positions(|positions| positions.rejoin(origin));
@@ -76,7 +76,7 @@ impl ReaderHost for ClusterHost {
     fn needed_origins(&self, id: &str, former: &str) -> Vec<u64> {
         let Some(client) = self.client(id) else { return Vec::new() };
         let state = client.lock();
-        let parts = state.session.positions().into_iter().flat_map(Positions::parts);
+        let parts = state.session.positions().into_iter().flat_map(SessionPositions::parts);
         parts.filter(|part| part.former == former).flat_map(|part| part.after.keys().copied()).collect()
     }
 
@@ -87,7 +87,7 @@ impl ReaderHost for ClusterHost {
         let is_undecided = state.session.expects_stale_session()
             && !SessionPart::is_passed_over(claim)
             && !state.record.lineage.ancestry.version.has_moved_from(claim);
-        let mut parts = state.session.positions().into_iter().flat_map(Positions::parts);
+        let mut parts = state.session.positions().into_iter().flat_map(SessionPositions::parts);
         let is_needed = parts.any(|it| {
             (&*it.former, it.claim) == (former, claim)
                 && origin.is_none_or(|origin| it.after.contains_key(&origin))
@@ -102,7 +102,7 @@ fn take_entries(
     delivery: &Deliverer,
     client: &Arc<Client>,
     step: &StepReply<'_>,
-    batch: &mut Batch,
+    batch: &mut TurnBatch,
 ) -> Option<()> {
     let (StepReply { read, own, reply, .. }, mut state) = (step, client.lock());
     if state.session.positions().is_none_or(|positions| !positions.is_behind(read.origin)) {
@@ -115,7 +115,7 @@ fn take_entries(
         let topic = Topic::new(entry.message.topic()).ok()?;
         let goes_on = state.record.is_here()
             && !(state.attachment.is_some() && state.session.lacks_room_for(entry.message.size()));
-        let pass = |it: &mut Positions| {
+        let pass = |it: &mut SessionPositions| {
             (goes_on && it.is_reading(read.origin)).then(|| it.pass(read, *own, entry, topic))
         };
         if state.session.with_positions(pass)?? {
@@ -130,7 +130,7 @@ fn take_entries(
 
 /// Advances a session to the end of a reply whose missed messages it has taken, and decides whether it has caught up.
 /// Returns `None` if the reply is no longer valid for the session.
-fn end_step(state: &mut ClientState, step: &StepReply<'_>) -> Option<(Progress, Vec<NotNeeded>)> {
+fn end_step(state: &mut ClientState, step: &StepReply<'_>) -> Option<(ReplyEffect, Vec<ReleasedPart>)> {
     let (origin, reply) = (step.read.origin, step.reply);
     let is_last = reply.is_end && step.is_last_source;
     let catches_up = state.session.with_positions(|positions| {
@@ -142,7 +142,7 @@ fn end_step(state: &mut ClientState, step: &StepReply<'_>) -> Option<(Progress, 
         })
     });
     Some(match catches_up.unwrap_or(Some(reply.is_end))? {
-        true => (Progress::CaughtUp, state.session.catch_up(origin, clock::now())),
-        false => (Progress::Advanced, Vec::new()),
+        true => (ReplyEffect::CaughtUp, state.session.catch_up(origin, clock::now())),
+        false => (ReplyEffect::Advanced, Vec::new()),
     })
 }

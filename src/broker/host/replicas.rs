@@ -8,14 +8,14 @@ use rumormq_gossip::{IncarnationId, Stamp};
 
 use super::ClusterHost;
 use crate::broker::Broker;
-use crate::broker::context::Batch;
-use crate::broker::persistence::Kept;
+use crate::broker::context::TurnBatch;
+use crate::broker::persistence::HeldReplicas;
 use crate::broker::retained::value;
 use crate::cluster::activity::Activity;
 use crate::cluster::host::MalformedSession;
-use crate::cluster::host::{Copied, ReplicaHost};
+use crate::cluster::host::{ReplicaHost, ReplicatedSession};
 use crate::cluster::wire::custody::PublishedWill;
-use crate::custody::{KeptCopy, Outdated, ReplicaHead, ReplicaId, StreamPosition};
+use crate::custody::{Outdated, ReplicaHead, ReplicaId, ReplicaSummary, SessionStreamPosition};
 use crate::machine::clock;
 use crate::topic::Topic;
 
@@ -25,7 +25,7 @@ impl ClusterHost {
         self.0.upgrade().map(|broker| work(&broker)).unwrap_or_default()
     }
 
-    fn with_replicas<T: Default>(&self, work: impl FnOnce(&mut Kept) -> T) -> T {
+    fn with_replicas<T: Default>(&self, work: impl FnOnce(&mut HeldReplicas) -> T) -> T {
         self.with_broker(|broker| work(&mut broker.storage.replicas()))
     }
 }
@@ -45,7 +45,7 @@ impl ReplicaHost for ClusterHost {
         self.with_replicas(|kept| kept.lacks_blocks(of, series))
     }
 
-    fn replicas(&self) -> Vec<KeptCopy> {
+    fn replicas(&self) -> Vec<ReplicaSummary> {
         self.with_replicas(|kept| kept.list())
     }
 
@@ -71,7 +71,7 @@ impl ReplicaHost for ClusterHost {
         }
     }
 
-    fn replicated(&self, client: &str) -> Vec<Copied> {
+    fn replicated(&self, client: &str) -> Vec<ReplicatedSession> {
         self.with_replicas(|kept| kept.replicated(client))
     }
 
@@ -81,7 +81,12 @@ impl ReplicaHost for ClusterHost {
         })
     }
 
-    fn revive(&self, replicated: &Copied, claim: Stamp, client: &str) -> Result<bool, MalformedSession> {
+    fn revive(
+        &self,
+        replicated: &ReplicatedSession,
+        claim: Stamp,
+        client: &str,
+    ) -> Result<bool, MalformedSession> {
         let revived = self.0.upgrade().ok_or(MalformedSession)?.installer.revive(replicated, claim, client);
         // Remove the session from the replica only after it is installed, so that each saved batch has it in one of the
         // two.
@@ -91,7 +96,7 @@ impl ReplicaHost for ClusterHost {
         revived
     }
 
-    fn replicated_positions(&self, replica: ReplicaId) -> BTreeMap<IncarnationId, StreamPosition> {
+    fn replicated_positions(&self, replica: ReplicaId) -> BTreeMap<IncarnationId, SessionStreamPosition> {
         self.with_replicas(|kept| kept.get(replica).map(|replica| replica.positions()).unwrap_or_default())
     }
 
@@ -182,7 +187,7 @@ impl ReplicaHost for ClusterHost {
     }
 
     fn publish_wills(&self, replica: ReplicaId, after: Duration) -> Option<Duration> {
-        let (broker, mut batch) = (self.0.upgrade()?, Batch::new(clock::now()));
+        let (broker, mut batch) = (self.0.upgrade()?, TurnBatch::new(clock::now()));
         let mut last = None;
         let next = broker.storage.publish_replicated_wills(replica, after, batch.now, |id, claim, will| {
             let is_published = broker.publishing.publish_orphaned_will(id, claim, will, &mut batch);

@@ -9,15 +9,15 @@ use regex_lite::Regex;
 use serde::Deserialize;
 use smallvec::SmallVec;
 
-use super::template::{Names, Template};
-use super::topic_memo::{Remembered, TopicMemo};
+use super::template::{ClientNames, Template};
+use super::topic_memo::{MemoValue, TopicMemo};
 use crate::topic::{FilterIndex, Level, NodeId, Topic, TopicFilter};
 
 /// A rule that renames topics.
 #[derive(Clone, Debug, Deserialize)]
-#[serde(try_from = "Fields")]
+#[serde(try_from = "RewriteRuleFields")]
 pub struct RewriteRule {
-    action: Action,
+    action: RewriteAction,
     source: TopicFilter,
     regex: Regex,
     destination: Template,
@@ -26,7 +26,7 @@ pub struct RewriteRule {
 /// The packets that a rule applies to.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize)]
 #[serde(rename_all = "lowercase")]
-enum Action {
+enum RewriteAction {
     Publish,
     Subscribe,
     All,
@@ -35,8 +35,8 @@ enum Action {
 /// A rule as it is written in the configuration file.
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
-struct Fields {
-    action: Action,
+struct RewriteRuleFields {
+    action: RewriteAction,
     source: String,
     regex: String,
     destination: String,
@@ -44,12 +44,12 @@ struct Fields {
 
 /// All rules, by the packets that they apply to.
 pub struct Rewrite {
-    publish: Rules,
-    subscribe: Rules,
+    publish: RewriteRuleIndex,
+    subscribe: RewriteRuleIndex,
 }
 
 /// Rules in the order in which they are tried. Only rules whose source filter fits are tried.
-struct Rules {
+struct RewriteRuleIndex {
     rules: Vec<RewriteRule>,
     /// The positions of the rules, by source filter.
     by_source: FilterIndex<Vec<u32>>,
@@ -58,7 +58,7 @@ struct Rules {
 
 /// The result of applying the rewrite rules to a topic or filter.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Rewritten {
+pub enum RewrittenTopic {
     /// No rule matches the topic.
     Same,
     /// A rule renames the topic to this text, which may not be a valid topic or filter.
@@ -67,10 +67,10 @@ pub enum Rewritten {
     Unfit,
 }
 
-impl TryFrom<Fields> for RewriteRule {
+impl TryFrom<RewriteRuleFields> for RewriteRule {
     type Error = String;
 
-    fn try_from(fields: Fields) -> Result<RewriteRule, String> {
+    fn try_from(fields: RewriteRuleFields) -> Result<RewriteRule, String> {
         let source = TopicFilter::parse(&fields.source)
             .map_err(|error| format!("source {:?}: {error}", fields.source))?;
         let regex =
@@ -86,11 +86,11 @@ impl TryFrom<Fields> for RewriteRule {
 impl Rewrite {
     /// Creates the table from rules in the order in which they are tried.
     pub fn new(rules: Vec<RewriteRule>) -> Rewrite {
-        let of = |other: Action| {
-            let concerns = |rule: &&RewriteRule| rule.action == Action::All || rule.action == other;
-            Rules::new(rules.iter().filter(concerns).cloned().collect())
+        let of = |other: RewriteAction| {
+            let concerns = |rule: &&RewriteRule| rule.action == RewriteAction::All || rule.action == other;
+            RewriteRuleIndex::new(rules.iter().filter(concerns).cloned().collect())
         };
-        Rewrite { publish: of(Action::Publish), subscribe: of(Action::Subscribe) }
+        Rewrite { publish: of(RewriteAction::Publish), subscribe: of(RewriteAction::Subscribe) }
     }
 
     /// Returns whether any rule applies to publishes.
@@ -105,28 +105,33 @@ impl Rewrite {
     }
 
     /// Renames the topic of a publish.
-    pub fn topic(&self, topic: Topic<'_>, names: Names<'_>) -> Rewritten {
+    pub fn topic(&self, topic: Topic<'_>, names: ClientNames<'_>) -> RewrittenTopic {
         self.publish.follow(topic.as_str(), topic.levels().map(Level::Literal), names)
     }
 
     /// Renames the filter of a subscription.
-    pub fn filter(&self, filter: &TopicFilter, names: Names<'_>) -> Rewritten {
+    pub fn filter(&self, filter: &TopicFilter, names: ClientNames<'_>) -> RewrittenTopic {
         self.subscribe.follow(filter.as_str(), filter.levels(), names)
     }
 }
 
-impl Rules {
-    fn new(rules: Vec<RewriteRule>) -> Rules {
+impl RewriteRuleIndex {
+    fn new(rules: Vec<RewriteRule>) -> RewriteRuleIndex {
         let mut by_source = FilterIndex::<Vec<u32>>::default();
         let root = by_source.add_root();
         for (position, rule) in (0..).zip(&rules) {
             by_source.value_mut(root, &rule.source, |_| false).push(position);
         }
-        Rules { rules, by_source, root }
+        RewriteRuleIndex { rules, by_source, root }
     }
 
     /// Renames a text with these levels by the first rule whose source filter covers it, and whose expression matches.
-    fn follow<'a>(&self, text: &str, levels: impl Iterator<Item = Level<'a>>, names: Names<'_>) -> Rewritten {
+    fn follow<'a>(
+        &self,
+        text: &str,
+        levels: impl Iterator<Item = Level<'a>>,
+        names: ClientNames<'_>,
+    ) -> RewrittenTopic {
         let mut positions: SmallVec<[u32; 8]> = SmallVec::new();
         self.by_source.find_covering(&[self.root], levels, &|_| None, |of_source| {
             positions.extend_from_slice(of_source);
@@ -136,21 +141,21 @@ impl Rules {
         for rule in positions.into_iter().map(|position| &self.rules[position as usize]) {
             if let Some(captures) = rule.regex.captures(text) {
                 return match rule.destination.fill(names, Some(&captures)) {
-                    Some(filled) => Rewritten::To(filled.into()),
-                    None => Rewritten::Unfit,
+                    Some(filled) => RewrittenTopic::To(filled.into()),
+                    None => RewrittenTopic::Unfit,
                 };
             }
         }
-        Rewritten::Same
+        RewrittenTopic::Same
     }
 }
 
 /// The cached results of the rewrite rules for the topics to which a connection has recently published.
-pub type RewriteCache = TopicMemo<Rewritten, { 128 << 10 }>;
+pub type RewriteCache = TopicMemo<RewrittenTopic, { 128 << 10 }>;
 
-impl Remembered for Rewritten {
+impl MemoValue for RewrittenTopic {
     fn heap_size(&self) -> usize {
-        if let Rewritten::To(text) = self { text.len() } else { 0 }
+        if let RewrittenTopic::To(text) = self { text.len() } else { 0 }
     }
 }
 
@@ -158,43 +163,48 @@ impl Remembered for Rewritten {
 mod tests {
     use super::*;
 
-    const NAMES: Names<'_> = Names { client_id: "c1", user_name: None };
+    const NAMES: ClientNames<'_> = ClientNames { client_id: "c1", user_name: None };
 
-    fn rule(action: Action, source: &str, regex: &str, destination: &str) -> Result<RewriteRule, String> {
+    fn rule(
+        action: RewriteAction,
+        source: &str,
+        regex: &str,
+        destination: &str,
+    ) -> Result<RewriteRule, String> {
         let (source, regex, destination) = (source.to_owned(), regex.to_owned(), destination.to_owned());
-        RewriteRule::try_from(Fields { action, source, regex, destination })
+        RewriteRule::try_from(RewriteRuleFields { action, source, regex, destination })
     }
 
     fn rules() -> Rewrite {
         Rewrite::new(vec![
-            rule(Action::All, "x/#", "^x/y/(.+)$", "z/y/$1").unwrap(),
-            rule(Action::All, "x/#", "^x/z/(.+)$", "y/$1/%c").unwrap(),
-            rule(Action::Publish, "p/#", "^p/(.*)$", "%u/$1").unwrap(),
-            rule(Action::Subscribe, "s/+", "s", "t").unwrap(),
+            rule(RewriteAction::All, "x/#", "^x/y/(.+)$", "z/y/$1").unwrap(),
+            rule(RewriteAction::All, "x/#", "^x/z/(.+)$", "y/$1/%c").unwrap(),
+            rule(RewriteAction::Publish, "p/#", "^p/(.*)$", "%u/$1").unwrap(),
+            rule(RewriteAction::Subscribe, "s/+", "s", "t").unwrap(),
         ])
     }
 
     #[test]
     fn the_first_rule_that_matches_decides() {
         let rules = rules();
-        let to = |text: &str| Rewritten::To(text.into());
+        let to = |text: &str| RewrittenTopic::To(text.into());
         for (topic, expected) in [
             ("x/y/1/2", to("z/y/1/2")),
             ("x/z/1", to("y/1/c1")),
-            ("x/1", Rewritten::Same),
-            ("s/1", Rewritten::Same),
-            ("p/1", Rewritten::Unfit),
+            ("x/1", RewrittenTopic::Same),
+            ("s/1", RewrittenTopic::Same),
+            ("p/1", RewrittenTopic::Unfit),
         ] {
             assert_eq!(rules.topic(Topic::new(topic).unwrap(), NAMES), expected, "{topic}");
         }
         for (filter, expected) in [
             ("x/y/#", to("z/y/#")),
             ("x/z/+", to("y/+/c1")),
-            ("x/#", Rewritten::Same),
-            ("#", Rewritten::Same),
+            ("x/#", RewrittenTopic::Same),
+            ("#", RewrittenTopic::Same),
             ("s/+", to("t")),
-            ("s/#", Rewritten::Same),
-            ("p/1", Rewritten::Same),
+            ("s/#", RewrittenTopic::Same),
+            ("p/1", RewrittenTopic::Same),
         ] {
             assert_eq!(rules.filter(&TopicFilter::parse(filter).unwrap(), NAMES), expected, "{filter}");
         }
@@ -205,13 +215,14 @@ mod tests {
     fn a_topic_costs_as_much_among_10000_rules_as_among_ten() {
         let looks = |count: usize| {
             let rules = (0..count).map(|i| {
-                rule(Action::Publish, &format!("site/{i}/#"), "^site/([^/]+)/(.*)$", "$2/$1").expect("a rule")
+                rule(RewriteAction::Publish, &format!("site/{i}/#"), "^site/([^/]+)/(.*)$", "$2/$1")
+                    .expect("a rule")
             });
             let rewrite = Rewrite::new(rules.collect());
             let renamed = rewrite.topic(Topic::new("site/7/a/b").expect("a topic"), NAMES);
-            assert_eq!(renamed, Rewritten::To("a/b/7".into()));
+            assert_eq!(renamed, RewrittenTopic::To("a/b/7".into()));
             let same = rewrite.topic(Topic::new("elsewhere/7/a").expect("a topic"), NAMES);
-            assert_eq!(same, Rewritten::Same);
+            assert_eq!(same, RewrittenTopic::Same);
             rewrite.publish.by_source.looks()
         };
         let (few, many) = (looks(10), looks(10_000));
@@ -221,7 +232,8 @@ mod tests {
 
     #[test]
     fn invalid_rules_are_explained() {
-        let why = |source, regex, destination| rule(Action::All, source, regex, destination).unwrap_err();
+        let why =
+            |source, regex, destination| rule(RewriteAction::All, source, regex, destination).unwrap_err();
         assert!(why("a/#/b", "a", "b").starts_with("source \"a/#/b\": "));
         assert!(why("a", "(", "b").starts_with("regex \"(\": "));
         assert_eq!(why("a", "(a)", "$2"), "destination \"$2\" names group 2, and regex has 1");

@@ -6,11 +6,11 @@ use regex_lite::Captures;
 /// expression (`$1` to `$9`). All other text is literal.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Template {
-    parts: Vec<Part>,
+    parts: Vec<TopicTemplatePart>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
-enum Part {
+enum TopicTemplatePart {
     Text(String),
     ClientId,
     UserName,
@@ -19,7 +19,7 @@ enum Part {
 
 /// The names of the client for which a template is filled in.
 #[derive(Clone, Copy, Debug)]
-pub struct Names<'a> {
+pub struct ClientNames<'a> {
     pub client_id: &'a str,
     /// The user name, if the client has one.
     pub user_name: Option<&'a str>,
@@ -36,10 +36,10 @@ impl Template {
         let mut chars = text.chars().peekable();
         while let Some(char) = chars.next() {
             let part = match (char, chars.peek()) {
-                ('%', Some('c')) => Part::ClientId,
-                ('%', Some('u')) => Part::UserName,
+                ('%', Some('c')) => TopicTemplatePart::ClientId,
+                ('%', Some('u')) => TopicTemplatePart::UserName,
                 ('$', Some(digit)) if digit.is_ascii_digit() => {
-                    Part::Group(digit.to_digit(10).unwrap_or(0) as usize)
+                    TopicTemplatePart::Group(digit.to_digit(10).unwrap_or(0) as usize)
                 }
                 _ => {
                     plain.push(char);
@@ -47,18 +47,18 @@ impl Template {
                 }
             };
             chars.next();
-            if let Part::Group(group) = part
+            if let TopicTemplatePart::Group(group) = part
                 && !(1..=groups).contains(&group)
             {
                 return Err(group);
             }
             if !plain.is_empty() {
-                parts.push(Part::Text(std::mem::take(&mut plain)));
+                parts.push(TopicTemplatePart::Text(std::mem::take(&mut plain)));
             }
             parts.push(part);
         }
         if !plain.is_empty() {
-            parts.push(Part::Text(plain));
+            parts.push(TopicTemplatePart::Text(plain));
         }
         Ok(Template { parts })
     }
@@ -66,18 +66,19 @@ impl Template {
     /// Fills in the placeholders. Returns `None` if the client has no such name, or if the name would not be exactly
     /// one level. So a client called `#` does not get all topics, and one called `$SYS` does not get those of the
     /// broker.
-    pub fn fill(&self, names: Names<'_>, captures: Option<&Captures<'_>>) -> Option<String> {
+    pub fn fill(&self, names: ClientNames<'_>, captures: Option<&Captures<'_>>) -> Option<String> {
         let level = |name: &str| !name.is_empty() && !name.contains(['/', '+', '#', '\0']);
         let mut filled = String::new();
         for part in &self.parts {
             filled.push_str(match part {
-                Part::Text(text) => text,
-                Part::ClientId => Some(names.client_id).filter(|name| level(name))?,
-                Part::UserName => names.user_name.filter(|name| level(name))?,
-                Part::Group(group) => captures?.get(*group).map_or("", |found| found.as_str()),
+                TopicTemplatePart::Text(text) => text,
+                TopicTemplatePart::ClientId => Some(names.client_id).filter(|name| level(name))?,
+                TopicTemplatePart::UserName => names.user_name.filter(|name| level(name))?,
+                TopicTemplatePart::Group(group) => captures?.get(*group).map_or("", |found| found.as_str()),
             });
         }
-        let begins_with_name = matches!(self.parts.first(), Some(Part::ClientId | Part::UserName));
+        let begins_with_name =
+            matches!(self.parts.first(), Some(TopicTemplatePart::ClientId | TopicTemplatePart::UserName));
         Some(filled).filter(|filled| !(begins_with_name && filled.starts_with('$')))
     }
 }
@@ -86,7 +87,7 @@ impl Template {
 mod tests {
     use super::*;
 
-    const NAMES: Names<'_> = Names { client_id: "c1", user_name: Some("u1") };
+    const NAMES: ClientNames<'_> = ClientNames { client_id: "c1", user_name: Some("u1") };
 
     #[test]
     fn placeholders_are_replaced_and_other_text_stays() {
@@ -131,12 +132,12 @@ mod tests {
             ("c", None),
         ] {
             assert_eq!(
-                template.fill(Names { client_id, user_name }, None),
+                template.fill(ClientNames { client_id, user_name }, None),
                 None,
                 "{client_id} {user_name:?}"
             );
         }
-        let names = Names { client_id: "$SYS", user_name: None };
+        let names = ClientNames { client_id: "$SYS", user_name: None };
         assert_eq!(Template::parse("%c/#", 0).unwrap().fill(names, None), None);
         assert_eq!(Template::parse("a/%c", 0).unwrap().fill(names, None).as_deref(), Some("a/$SYS"));
     }

@@ -8,7 +8,7 @@ use crate::topic::Topic;
 const OVERHEAD: usize = 96;
 
 /// A value that a `TopicMemo` can cache.
-pub(crate) trait Remembered: Clone {
+pub(crate) trait MemoValue: Clone {
     /// Returns the heap memory of the value in bytes.
     fn heap_size(&self) -> usize {
         0
@@ -29,7 +29,7 @@ impl<V, const MAX_BYTES: usize> Default for TopicMemo<V, MAX_BYTES> {
     }
 }
 
-impl<V: Remembered, const MAX_BYTES: usize> TopicMemo<V, MAX_BYTES> {
+impl<V: MemoValue, const MAX_BYTES: usize> TopicMemo<V, MAX_BYTES> {
     /// Returns the cached value for the topic, or caches the one that `find` returns.
     pub fn look_up(&mut self, topic: Topic<'_>, find: impl FnOnce() -> V) -> V {
         if let Some(known) = self.known.get(topic.as_str()) {
@@ -54,7 +54,7 @@ impl<V: Remembered, const MAX_BYTES: usize> TopicMemo<V, MAX_BYTES> {
     }
 }
 
-fn entry_size(topic: &str, found: &impl Remembered) -> usize {
+fn entry_size(topic: &str, found: &impl MemoValue) -> usize {
     OVERHEAD + topic.len() + found.heap_size()
 }
 
@@ -62,7 +62,7 @@ fn entry_size(topic: &str, found: &impl Remembered) -> usize {
 mod tests {
     use super::*;
 
-    impl Remembered for Box<str> {
+    impl MemoValue for Box<str> {
         fn heap_size(&self) -> usize {
             self.len()
         }

@@ -14,7 +14,7 @@ use super::sessions::{PROGRESS, QUEUED, queued_key};
 use crate::store::{Changes, StateFile, StoreError, Table};
 
 /// The table of bundles, each with the new messages of several offline sessions. The key is the bundle's
-/// [number](bundle_of), and the value is its [`Addition`]s, one after the other.
+/// [number](bundle_of), and the value is its [`BundledMessage`]s, one after the other.
 pub(super) const BUNDLES: Table = Table("bundles");
 /// The most sessions whose new messages share one store entry (a bundle). The entry is rewritten whenever one of them
 /// changes.
@@ -24,7 +24,7 @@ const TURN_BYTES: usize = 12 << 10;
 
 /// A new message of an offline session, as saved in a store entry that several sessions share (a bundle).
 #[derive(Clone, Copy, Debug, Serialize, Deserialize)]
-pub(super) struct Addition<'a> {
+pub(super) struct BundledMessage<'a> {
     pub session: u64,
     /// The message's number in the session.
     pub number: u64,
@@ -50,7 +50,7 @@ pub(super) fn bundle_of(session: u64) -> u64 {
 }
 
 /// Decodes the messages in a bundle, the store entry that several offline sessions share. The oldest comes first.
-pub(super) fn additions(mut bundle: &[u8]) -> impl Iterator<Item = Addition<'_>> {
+pub(super) fn additions(mut bundle: &[u8]) -> impl Iterator<Item = BundledMessage<'_>> {
     std::iter::from_fn(move || {
         let addition;
         (addition, bundle) = postcard::take_from_bytes(bundle).ok()?;
@@ -71,12 +71,12 @@ impl Bundles {
     }
 
     /// Returns the messages of all saved bundles, each with the number of its session.
-    pub fn additions(&self) -> impl Iterator<Item = Addition<'_>> {
+    pub fn additions(&self) -> impl Iterator<Item = BundledMessage<'_>> {
         self.stored.values().flat_map(|bundle| additions(bundle))
     }
 
     /// Adds a session's new message to the session's bundle, which is written with the current batch.
-    pub fn add(&mut self, addition: Addition<'_>) {
+    pub fn add(&mut self, addition: BundledMessage<'_>) {
         let bundle = self.new.entry(bundle_of(addition.session)).or_default();
         *bundle = write_after(std::mem::take(bundle), &addition);
     }
@@ -116,7 +116,7 @@ impl Bundles {
     }
 }
 
-impl Addition<'_> {
+impl BundledMessage<'_> {
     fn put(&self, changes: &mut Changes) {
         changes.put(QUEUED, &queued_key(self.session, self.number), self.queued.to_vec());
         self.progress
@@ -172,7 +172,7 @@ mod tests {
                     }
                     *number += 1;
                     let progress = (random(3) == 0).then_some(&value[..]);
-                    let addition = Addition { session, number: *number, queued: &value, progress };
+                    let addition = BundledMessage { session, number: *number, queued: &value, progress };
                     bundles.add(addition);
                     addition.put(&mut model);
                 }
@@ -188,7 +188,7 @@ mod tests {
     fn a_publish_to_all_gives_no_batch_many_entries() {
         let mut bundles = Bundles::default();
         (0..20_000).for_each(|session| {
-            bundles.add(Addition { session, number: 1, queued: &[0; 6], progress: None })
+            bundles.add(BundledMessage { session, number: 1, queued: &[0; 6], progress: None })
         });
         for _ in 0..30 {
             let mut changes = Changes::default();

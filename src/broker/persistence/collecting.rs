@@ -2,12 +2,12 @@
 
 use std::sync::atomic::Ordering;
 
-use super::durability_gate::Waiting;
+use super::durability_gate::BatchWaiters;
 use super::entries::write;
 use super::full_sync::FullSync;
 use super::replicas::{are_replicated, write_changes};
 use super::saved_message::{SavedDelayed, SavedMessage};
-use super::{DELAYED, Saving, Storage, Stored};
+use super::{BatchCompletion, BrokerStorage, CollectedBatch, DELAYED};
 use crate::broker::client::WaiterKind;
 use crate::cluster::SavedStreams;
 use crate::cluster::forward::StreamKey;
@@ -15,7 +15,7 @@ use crate::cluster::replicas::ReplicaScope;
 use crate::machine::clock::Clocks;
 use crate::store::Changes;
 
-impl Storage {
+impl BrokerStorage {
     /// Returns how many changes of sessions, retained messages and delayed messages are not on disk yet.
     pub fn unsaved(&self) -> usize {
         let unsaved = &self.unsaved;
@@ -32,7 +32,7 @@ impl Storage {
     }
 
     /// Adds to `changes` what has changed since the last call, and the next part of `full_sync`.
-    pub fn take_unsaved(&self, full_sync: &mut FullSync, changes: &mut Changes) -> Saving {
+    pub fn take_unsaved(&self, full_sync: &mut FullSync, changes: &mut Changes) -> CollectedBatch {
         let number = self.unsaved.batch.fetch_add(1, Ordering::Relaxed) + 1;
         let awaited = std::mem::take(&mut *self.unsaved.awaited.lock());
         if !awaited.is_empty() || full_sync.sessions() > 0 {
@@ -91,11 +91,11 @@ impl Storage {
             .into_iter()
             .chain(job_turns.into_iter().flatten())
             .partition(|turn| turn.kind == WaiterKind::Origin);
-        Saving {
+        CollectedBatch {
             number,
-            origins: Waiting { turns: of_origins, ..Waiting::default() },
-            waiting: Waiting { batch: number, clients, turns, streams },
-            stored: Stored { positions, count, awaited },
+            origins: BatchWaiters { turns: of_origins, ..BatchWaiters::default() },
+            waiting: BatchWaiters { batch: number, clients, turns, streams },
+            stored: BatchCompletion { positions, count, awaited },
             passed_on,
             is_passing,
             blocks: std::mem::take(&mut *self.unsaved.for_keeper.lock()),

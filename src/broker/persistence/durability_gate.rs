@@ -8,12 +8,12 @@
 //!    the output follows from.
 //! 3. When the batch is safe, the output is sent.
 //!
-//! While the disk fails, nothing waits for it. Instead, [`Storage::refuses_unsavable`] refuses publishes that need the
+//! While the disk fails, nothing waits for it. Instead, [`BrokerStorage::refuses_unsavable`] refuses publishes that need the
 //! disk.
 
 use std::sync::Arc;
 
-use super::Storage;
+use super::BrokerStorage;
 use crate::broker::client::{Client, Close, UnsavedTurn};
 use crate::cluster::SavedStreams;
 use crate::machine::clock;
@@ -25,16 +25,16 @@ const RELEASES_A_TASK: usize = 64;
 /// saved.
 #[must_use]
 #[derive(Default)]
-pub struct Waiting {
+pub struct BatchWaiters {
     pub(super) batch: u64,
     pub(super) clients: Vec<Arc<Client>>,
     pub(super) turns: Vec<Arc<UnsavedTurn>>,
     pub(super) streams: SavedStreams,
 }
 
-impl Waiting {
+impl BatchWaiters {
     /// Adds the waiters of a later batch. All waiters then wait for that later batch.
-    pub fn append(&mut self, mut later: Waiting) {
+    pub fn append(&mut self, mut later: BatchWaiters) {
         self.clients.append(&mut later.clients);
         self.turns.append(&mut later.turns);
         (self.batch, self.streams) = (later.batch, later.streams);
@@ -42,16 +42,16 @@ impl Waiting {
 
     /// Splits off some of the waiters for another task to release. Returns `None` if one task can release all that are
     /// left.
-    pub fn split_off(&mut self) -> Option<Waiting> {
+    pub fn split_off(&mut self) -> Option<BatchWaiters> {
         (self.clients.len() + self.turns.len() > RELEASES_A_TASK).then(|| {
             let clients = self.clients.split_off(self.clients.len().saturating_sub(RELEASES_A_TASK));
             let turns = self.turns.split_off(self.turns.len() - (RELEASES_A_TASK - clients.len()));
-            Waiting { batch: self.batch, clients, turns, ..Waiting::default() }
+            BatchWaiters { batch: self.batch, clients, turns, ..BatchWaiters::default() }
         })
     }
 }
 
-impl Storage {
+impl BrokerStorage {
     /// Assigns all held-back output to `batch`, and returns its clients. Call this before collecting the batch, so that
     /// the batch has the changes that caused the output.
     pub(super) fn cover_gated(&self, batch: u64) -> Vec<Arc<Client>> {
@@ -63,7 +63,7 @@ impl Storage {
     }
 
     /// Sends the output that has waited for a batch.
-    pub fn release_waiting(&self, Waiting { batch, clients, turns, streams }: Waiting) {
+    pub fn release_waiting(&self, BatchWaiters { batch, clients, turns, streams }: BatchWaiters) {
         let now = clock::now();
         turns.iter().for_each(|turn| turn.confirm(now));
         for client in clients {
@@ -78,7 +78,7 @@ impl Storage {
 
     /// Disconnects the clients whose output waits, because the disk has failed. They have not been told that anything
     /// succeeded, so they ask again on their next connection.
-    pub fn give_up_waiting(&self, Waiting { clients, turns, .. }: Waiting) {
+    pub fn give_up_waiting(&self, BatchWaiters { clients, turns, .. }: BatchWaiters) {
         turns.iter().for_each(|turn| turn.give_up());
         for client in clients {
             let state = client.lock();

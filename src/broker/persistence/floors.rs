@@ -3,7 +3,7 @@
 
 use rumormq_gossip::IncarnationId;
 
-use super::Storage;
+use super::BrokerStorage;
 use super::entries::{for_each_raw, read_both, write};
 use crate::cluster::Cluster;
 use crate::custody::Pin;
@@ -15,7 +15,7 @@ use crate::topic::TopicFilter;
 /// instead, in which each pin also names its origin's incarnation.
 const SLOTS: Table = Table("slots");
 
-impl Storage {
+impl BrokerStorage {
     /// Adds the changed pins to `changes`. A pin is the stream position from which an origin keeps messages for a
     /// session.
     pub(super) fn take_floors(&self, cluster: &Cluster, changes: &mut Changes) {

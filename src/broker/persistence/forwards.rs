@@ -6,7 +6,7 @@ use std::sync::Arc;
 use rumormq_gossip::{IncarnationId, NodeName, Stamp};
 use serde::{Deserialize, Serialize};
 
-use super::Storage;
+use super::BrokerStorage;
 use super::entries::{for_each_raw, read_both, write};
 use crate::cluster::forward::{StreamChange, StreamKey, StreamName};
 use crate::cluster::stream::SavedForward;
@@ -54,7 +54,7 @@ impl SavedBuffered {
     }
 }
 
-impl Storage {
+impl BrokerStorage {
     /// Adds a change of a stream to `changes`.
     pub(super) fn put_stream_change(
         &self,

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
 
-use super::Storage;
+use super::BrokerStorage;
 use crate::broker::client::Client;
 use crate::cluster::replicas::ReplicaScope;
 
@@ -60,7 +60,7 @@ impl FullSync {
     }
 }
 
-impl Storage {
+impl BrokerStorage {
     /// Begins to send all state within `scope` to a new keeper, spread over the next batches. Turns on change tracking
     /// for that scope if it was off.
     pub fn begin_full_sync(&self, scope: ReplicaScope) -> FullSync {

@@ -6,9 +6,9 @@ use std::sync::atomic::Ordering;
 
 use parking_lot::Mutex;
 
-use super::Storage;
+use super::BrokerStorage;
 use super::entries::{for_each_raw, write};
-use crate::custody::Phase;
+use crate::custody::NodePhase;
 use crate::store::{Changes, StateFile, StoreError, Table};
 use crate::topic::SubscriptionFilter;
 
@@ -23,7 +23,7 @@ pub(super) struct SavedGroups {
     changed: Mutex<BTreeSet<SubscriptionFilter>>,
 }
 
-impl Storage {
+impl BrokerStorage {
     /// Notes that the members of a group on another node have changed.
     pub(in crate::broker) fn note_group(&self, group: &SubscriptionFilter) {
         if self.unsaved.has_disk.load(Ordering::Relaxed) {
@@ -45,7 +45,7 @@ impl Storage {
 
     /// Adds to `changes` the groups that have got their first member on another node, or have lost the last one.
     pub(super) fn take_groups(&self, changes: &mut Changes) {
-        if self.context.phase() < Phase::Serving {
+        if self.context.phase() < NodePhase::Serving {
             return;
         }
         let SavedGroups { saved, changed } = &self.unsaved.groups;

@@ -5,7 +5,7 @@
 //! PUBACK.
 //!
 //! The broker serves from memory, except for the paged-out parts ([runs](crate::backlog)) of long backlogs. It notes
-//! what changes (`Unsaved`). The saver task regularly collects these changes ([`Storage::take_unsaved`]) and writes
+//! what changes (`UnsavedChanges`). The saver task regularly collects these changes ([`BrokerStorage::take_unsaved`]) and writes
 //! them in one batch, so the disk has a recent and consistent state. Without a saver, nothing is noted.
 //!
 //! While all publishers of new messages still wait for their subscribers' acknowledgements, a batch leaves these
@@ -48,16 +48,16 @@ use crate::broker::delayed::Delayed;
 use crate::broker::routing::Routing;
 use crate::broker::sessions::Sessions;
 use crate::cluster::host::WhenStored;
-use crate::custody::StreamPosition;
+use crate::custody::SessionStreamPosition;
 use crate::router::{Match, Router, ShareGroup};
 use crate::store::{Changes, Table};
 use batches::Batches;
-pub use durability_gate::Waiting;
+pub use durability_gate::BatchWaiters;
 pub use entries::{read_both, write};
 pub use full_sync::FullSync;
 use positions::SavedPositions;
 use replicas::ReplicatedStates;
-pub use replicas::{Kept, write_blocks, write_changes};
+pub use replicas::{HeldReplicas, write_blocks, write_changes};
 pub use restore::{Restored, RestoredSession};
 pub(crate) use saved_message::SavedMessage;
 use sessions::UnsavedSessions;
@@ -71,14 +71,14 @@ const ACCESS: Table = Table("access");
 const DELAYED: Table = Table("delayed");
 
 /// Collects this node's changes for its disk and its keeper, and holds the replicas of other nodes.
-pub struct Storage {
+pub struct BrokerStorage {
     context: Arc<BrokerContext>,
     router: Arc<Router<Subscriber>>,
     sessions: Arc<Sessions>,
     routing: Arc<Routing>,
     delayed: Arc<Delayed>,
     /// Changes that are not stored yet.
-    unsaved: Unsaved,
+    unsaved: UnsavedChanges,
     /// Clients whose output waits until a change is stored.
     pub gate: Arc<DurabilityGate>,
     /// Bookkeeping for the persistent sessions of offline clients that are packed to save memory.
@@ -88,16 +88,17 @@ pub struct Storage {
     orphaned_wills: OrphanedWills,
 }
 
-impl Storage {
+impl BrokerStorage {
     pub(in crate::broker) fn new(
         context: Arc<BrokerContext>,
         router: Arc<Router<Subscriber>>,
         sessions: Arc<Sessions>,
         routing: Arc<Routing>,
         delayed: Arc<Delayed>,
-    ) -> Storage {
-        let (unsaved, gate) = (Unsaved::default(), Arc::new(DurabilityGate::new(context.activity.clone())));
-        Storage {
+    ) -> BrokerStorage {
+        let (unsaved, gate) =
+            (UnsavedChanges::default(), Arc::new(DurabilityGate::new(context.activity.clone())));
+        BrokerStorage {
             sleepers: Arc::new(Sleepers::new(
                 context.blocks.clone(),
                 sessions.registry(),
@@ -127,7 +128,7 @@ impl Storage {
 
 /// The changes since the last write.
 #[derive(Default)]
-struct Unsaved {
+struct UnsavedChanges {
     /// Whether changes are tracked for saving. That starts when the node has a disk, or replicates its sessions.
     is_on: AtomicBool,
     /// Whether wills are tracked even if other changes are not, because the keeper's replica has only wills.
@@ -164,16 +165,16 @@ struct Unsaved {
 }
 
 /// A batch of changes that was collected and is not stored yet, with the clients and nodes that wait for it.
-pub struct Saving {
+pub struct CollectedBatch {
     /// The number of the batch, counted from 1.
     pub number: u64,
-    /// The other nodes that wait until the batch is written. Pass them to [`Storage::release_waiting`].
-    pub origins: Waiting,
-    /// The clients that wait until the disk and the keeper have the batch. Pass them to [`Storage::release_waiting`] or
-    /// [`Storage::give_up_waiting`].
-    pub waiting: Waiting,
-    /// The value for [`Storage::handle_stored`], once the batch is stored.
-    pub stored: Stored,
+    /// The other nodes that wait until the batch is written. Pass them to [`BrokerStorage::release_waiting`].
+    pub origins: BatchWaiters,
+    /// The clients that wait until the disk and the keeper have the batch. Pass them to [`BrokerStorage::release_waiting`] or
+    /// [`BrokerStorage::give_up_waiting`].
+    pub waiting: BatchWaiters,
+    /// The value for [`BrokerStorage::handle_stored`], once the batch is stored.
+    pub stored: BatchCompletion,
     /// Encoded changes for the keeper only: other nodes' replicas that this node passes on, and sessions that the disk
     /// has already.
     pub passed_on: Vec<u8>,
@@ -186,18 +187,18 @@ pub struct Saving {
 
 /// The bookkeeping to do once a batch of changes is stored: positions to confirm to other nodes, and callbacks to run.
 #[derive(Default)]
-pub struct Stored {
+pub struct BatchCompletion {
     /// For each origin, the position in its stream of forwarded messages that the saved sessions have reached.
-    positions: BTreeMap<IncarnationId, StreamPosition>,
+    positions: BTreeMap<IncarnationId, SessionStreamPosition>,
     /// The number of changes in the batch.
     count: usize,
     /// The callbacks to run when the batch is stored.
     awaited: Vec<WhenStored>,
 }
 
-impl Stored {
+impl BatchCompletion {
     /// Adds the next batch, which is stored together with this one.
-    pub fn append(&mut self, next: Stored) {
+    pub fn append(&mut self, next: BatchCompletion) {
         self.positions = next.positions;
         self.count += next.count;
         self.awaited.extend(next.awaited);
@@ -209,7 +210,7 @@ impl Stored {
     }
 }
 
-impl Unsaved {
+impl UnsavedChanges {
     fn is_on(&self) -> bool {
         self.is_on.load(Ordering::Relaxed)
     }
@@ -238,8 +239,8 @@ impl Unsaved {
     }
 }
 
-impl Storage {
-    /// Starts to note changes for [`Storage::take_unsaved`].
+impl BrokerStorage {
+    /// Starts to note changes for [`BrokerStorage::take_unsaved`].
     pub(super) fn note_unsaved(&self) {
         self.unsaved.is_on.store(true, Ordering::Relaxed);
         self.delayed.note_unsaved();
@@ -249,7 +250,7 @@ impl Storage {
         }
     }
 
-    /// Returns whether changes are noted for [`Storage::take_unsaved`].
+    /// Returns whether changes are noted for [`BrokerStorage::take_unsaved`].
     pub fn notes_unsaved(&self) -> bool {
         self.unsaved.notes_wills()
     }
@@ -266,7 +267,7 @@ impl Storage {
 
     /// Handles a batch that is now stored: lets the origins drop the forwarded messages that it covers, and runs the
     /// waiting callbacks.
-    pub fn handle_stored(&self, stored: Stored) {
+    pub fn handle_stored(&self, stored: BatchCompletion) {
         self.unsaved.under_way.fetch_sub(stored.count, Ordering::AcqRel);
         // If this node does not save sessions, it has no saved stream positions to confirm.
         if let Some(cluster) = self.context.cluster().filter(|_| self.unsaved.is_on()) {

@@ -6,21 +6,25 @@ use std::collections::BTreeMap;
 use parking_lot::Mutex;
 use rumormq_gossip::IncarnationId;
 
-use super::Storage;
+use super::BrokerStorage;
 use super::entries::{for_each, write};
-use crate::custody::StreamPosition;
+use crate::custody::SessionStreamPosition;
 use crate::store::{Changes, StateFile, StoreError, Table};
 
-/// A [`StreamPosition`] by the origin of the stream.
+/// A [`SessionStreamPosition`] by the origin of the stream.
 pub(super) const POSITIONS: Table = Table("positions");
 
 /// The positions that are on disk or about to be written. `None` stands for a position that must be written again.
 #[derive(Debug, Default)]
-pub(super) struct SavedPositions(Mutex<BTreeMap<IncarnationId, Option<StreamPosition>>>);
+pub(super) struct SavedPositions(Mutex<BTreeMap<IncarnationId, Option<SessionStreamPosition>>>);
 
 impl SavedPositions {
     /// Adds to `changes` the positions that have changed since the last call.
-    pub(super) fn take(&self, positions: &BTreeMap<IncarnationId, StreamPosition>, changes: &mut Changes) {
+    pub(super) fn take(
+        &self,
+        positions: &BTreeMap<IncarnationId, SessionStreamPosition>,
+        changes: &mut Changes,
+    ) {
         let mut saved = self.0.lock();
         for origin in saved.keys().filter(|origin| !positions.contains_key(origin)) {
             changes.remove(POSITIONS, &write(origin));
@@ -40,12 +44,12 @@ impl SavedPositions {
 }
 
 fn with_some(
-    positions: &BTreeMap<IncarnationId, StreamPosition>,
-) -> BTreeMap<IncarnationId, Option<StreamPosition>> {
+    positions: &BTreeMap<IncarnationId, SessionStreamPosition>,
+) -> BTreeMap<IncarnationId, Option<SessionStreamPosition>> {
     positions.iter().map(|(origin, position)| (origin.clone(), Some(*position))).collect()
 }
 
-impl Storage {
+impl BrokerStorage {
     /// Makes the streams of other nodes continue from the positions of the persistent sessions.
     pub(super) fn restore_positions(
         &self,
@@ -54,7 +58,7 @@ impl Storage {
     ) -> Result<(), StoreError> {
         let Some(cluster) = self.context.cluster() else { return Ok(()) };
         let mut positions = BTreeMap::new();
-        for_each(state, POSITIONS, unreadable, |origin, position: StreamPosition| {
+        for_each(state, POSITIONS, unreadable, |origin, position: SessionStreamPosition| {
             positions.insert(postcard::from_bytes(origin).ok()?, position);
             Some(())
         })?;

@@ -12,7 +12,7 @@ use super::saved_message::{SavedDelayed, SavedMessage};
 use super::sessions::{MESSAGES, PROGRESS, QUEUED, RUNS, SESSIONS, read_queued_key};
 use super::shares::RestoredShare;
 use super::stored_session::{StoredQueued, StoredSession};
-use super::{ACCESS, DELAYED, Storage};
+use super::{ACCESS, BrokerStorage, DELAYED};
 use crate::backlog::Run;
 use crate::broker::record::SessionImage;
 use crate::cluster::host::MalformedSession;
@@ -54,9 +54,9 @@ pub struct Restored {
 type SavedEntry = (Vec<u8>, Vec<u8>, Stamp);
 
 /// The messages of a session, by their numbers in it.
-type Messages = BTreeMap<u64, QueuedMessage>;
+type MessagesByNumber = BTreeMap<u64, QueuedMessage>;
 
-impl Storage {
+impl BrokerStorage {
     /// Restores the state that an earlier incarnation has saved, and tracks changes from then on. Call this after
     /// `Broker::join` and before the node communicates with others. `configure` is called as soon as the cluster's
     /// configuration is restored, because its rules and limits decide how much of the remaining state is kept.
@@ -127,7 +127,7 @@ impl Storage {
             messages.insert(last, Arc::new(message));
             Some(())
         })?;
-        let mut queued: HashMap<u64, Messages> = HashMap::new();
+        let mut queued: HashMap<u64, MessagesByNumber> = HashMap::new();
         let mut shares: HashMap<u64, Vec<(u64, u64)>> = HashMap::new();
         let mut add = |(session, number), value: &[u8]| {
             let stored = StoredQueued::decode(value)?;

@@ -8,7 +8,7 @@ use std::time::{Duration, Instant};
 use parking_lot::Mutex;
 use rumormq_gossip::{Entry, Stamp};
 
-use super::Storage;
+use super::BrokerStorage;
 use super::restore::{Restored, entries};
 use crate::broker::retained::summary;
 use crate::codec::packet::QoS;
@@ -23,12 +23,12 @@ const SWEEP_EVERY: Duration = Duration::from_secs(600);
 
 /// The changes of retained messages that are not on disk yet. No other lock is taken under this one.
 #[derive(Default)]
-pub(super) struct SavedRetained(Mutex<Pending>);
+pub(super) struct SavedRetained(Mutex<UnsavedRetained>);
 
 #[derive(Default)]
-struct Pending {
+struct UnsavedRetained {
     /// The new value by topic. `None` stands for a topic of which nothing is to be stored.
-    changed: HashMap<Box<[u8]>, Option<Change>>,
+    changed: HashMap<Box<[u8]>, Option<UnsavedRetainedValue>>,
     /// When the pending changes have to be written to disk. `None` if there are none.
     due: Option<Instant>,
     /// How long a retained message with QoS 0 may wait before it is written to disk.
@@ -38,7 +38,7 @@ struct Pending {
     swept_at: Option<Instant>,
 }
 
-enum Change {
+enum UnsavedRetainedValue {
     Message(Entry),
     Cleared(Stamp),
 }
@@ -49,11 +49,11 @@ impl SavedRetained {
         self.0.lock().changed.len()
     }
 
-    fn note(&self, topic: &[u8], change: Option<Change>) {
-        let may_wait = matches!(&change, Some(Change::Message(it)) if summary(it).is_some_and(|it| it.qos == QoS::AtMostOnce));
+    fn note(&self, topic: &[u8], change: Option<UnsavedRetainedValue>) {
+        let may_wait = matches!(&change, Some(UnsavedRetainedValue::Message(it)) if summary(it).is_some_and(|it| it.qos == QoS::AtMostOnce));
         let pending = &mut *self.0.lock();
         match change {
-            Some(Change::Cleared(_)) => pending.cleared.insert(topic.into()),
+            Some(UnsavedRetainedValue::Cleared(_)) => pending.cleared.insert(topic.into()),
             _ => !pending.cleared.is_empty() && pending.cleared.remove(topic),
         };
         pending.changed.insert(topic.into(), change);
@@ -64,7 +64,7 @@ impl SavedRetained {
     }
 }
 
-impl Storage {
+impl BrokerStorage {
     /// Sets how long retained messages with QoS 0 may wait for the disk. Those that wait now go with the next batch.
     pub fn let_qos0_wait(&self, time: Duration) {
         let mut pending = self.unsaved.retained.0.lock();
@@ -74,8 +74,9 @@ impl Storage {
     /// Marks a topic's new retained message, or its tombstone, to be written to disk.
     pub(in crate::broker) fn note_retained(&self, entry: &Entry) {
         if self.unsaved.has_disk.load(Ordering::Relaxed) {
-            let change =
-                entry.value().map_or(Change::Cleared(entry.stamp()), |_| Change::Message(entry.clone()));
+            let change = entry.value().map_or(UnsavedRetainedValue::Cleared(entry.stamp()), |_| {
+                UnsavedRetainedValue::Message(entry.clone())
+            });
             self.unsaved.retained.note(entry.key(), Some(change));
             self.context.activity.note();
         }
@@ -84,7 +85,7 @@ impl Storage {
     /// Notes that a topic has no retained message any more. `stamp` is that of its tombstone.
     pub(in crate::broker) fn note_cleared(&self, topic: &[u8], stamp: Option<Stamp>) {
         if self.unsaved.has_disk.load(Ordering::Relaxed) {
-            self.unsaved.retained.note(topic, stamp.map(Change::Cleared));
+            self.unsaved.retained.note(topic, stamp.map(UnsavedRetainedValue::Cleared));
             self.context.activity.note();
         }
     }
@@ -98,10 +99,10 @@ impl Storage {
             std::mem::take(&mut pending.changed)
         };
         let write = |change| match change {
-            Change::Message(entry) => {
+            UnsavedRetainedValue::Message(entry) => {
                 [&entry.stamp().0.to_le_bytes(), entry.value().unwrap_or_default()].concat()
             }
-            Change::Cleared(stamp) => stamp.0.to_le_bytes().to_vec(),
+            UnsavedRetainedValue::Cleared(stamp) => stamp.0.to_le_bytes().to_vec(),
         };
         changed.into_iter().for_each(|(topic, change)| changes.set(RETAINED, &topic, change.map(write)));
     }

@@ -2,10 +2,10 @@
 
 use std::sync::atomic::Ordering;
 
-use super::Storage;
+use super::BrokerStorage;
 use super::entries::{for_each_raw, write};
 use crate::backlog::{Run, RunChanges, UnseenLosses};
-use crate::broker::context::Batch;
+use crate::broker::context::TurnBatch;
 use crate::store::{Changes, StateFile, StoreError, Table};
 
 /// The table of message losses that no operator has seen yet: one [`UnseenLosses`] under an empty key.
@@ -14,7 +14,7 @@ const LOSSES: Table = Table("losses");
 /// The table of the wall clock's jumps: one [`ClockSteps`](crate::backlog::ClockSteps) under an empty key.
 const CLOCK_STEPS: Table = Table("clock_steps");
 
-impl Storage {
+impl BrokerStorage {
     /// Adds a backlog's new and removed runs (paged-out ranges of messages) to `changes`. A key is the backlog's name,
     /// followed by the number of the run's first message.
     pub(super) fn put_runs(&self, changes: &mut Changes, (table, name): (Table, &[u8]), runs: RunChanges) {
@@ -37,7 +37,7 @@ impl Storage {
 
     /// Applies backpressure: if the disk is congested, the current publisher is acknowledged only after the next save.
     #[cold]
-    pub(in crate::broker) fn wait_if_congested(&self, batch: &mut Batch) {
+    pub(in crate::broker) fn wait_if_congested(&self, batch: &mut TurnBatch) {
         if self.context.blocks.is_congested() {
             batch.note_change(&self.gate, true);
         }

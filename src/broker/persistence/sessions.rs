@@ -12,20 +12,20 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use parking_lot::{Mutex, RwLockWriteGuard};
 use rumormq_gossip::IncarnationId;
 
-use super::Storage;
-use super::bundles::{Addition, Bundles};
+use super::BrokerStorage;
+use super::bundles::{BundledMessage, Bundles};
 use super::entries::{read_both, write};
 use super::full_sync::FullSync;
 use super::saved_message::SavedMessage;
-use super::shares::{Job, take_jobs};
+use super::shares::{MemberMessage, take_jobs};
 use super::wills::{SavedWill, put_will};
 use crate::broker::client::{
-    Client, ClientState, NewMessages, Sleepers, StoredCopy, StoredParts, UnsavedTurn,
+    Client, ClientState, NewMessages, SessionSaveState, Sleepers, StoredParts, UnsavedTurn,
 };
 use crate::broker::context::BrokerContext;
 use crate::broker::record::{ForkNotes, SessionHead};
 use crate::cluster::origin_of;
-use crate::custody::StreamPosition;
+use crate::custody::SessionStreamPosition;
 use crate::machine::clock::Clocks;
 use crate::message::{Message, QueuedMessage, Unneeded};
 use crate::session::image::MessageProgress;
@@ -62,16 +62,16 @@ pub(in crate::broker) struct UnsavedSessions {
     /// The number of this node's current replica. It grows whenever a full sync to a keeper begins.
     series: AtomicU64,
     /// The positions in other nodes' streams as of the last batch that included the sessions' new messages.
-    positions: Mutex<Positions>,
+    positions: Mutex<PositionsByOrigin>,
     pub(super) bundles: Mutex<Bundles>,
 }
 
 /// For each origin, how far its stream of forwarded messages has been applied to this node's sessions.
-type Positions = BTreeMap<IncarnationId, StreamPosition>;
+type PositionsByOrigin = BTreeMap<IncarnationId, SessionStreamPosition>;
 
 /// The parameters of the batch for which the changes of sessions are being collected.
 #[derive(Clone, Copy)]
-struct Collecting {
+struct BatchParameters {
     batch: u64,
     /// The number of this node's current replica. A session last sent to another replica is written in full.
     series: u64,
@@ -88,7 +88,7 @@ impl UnsavedSessions {
         client: &Arc<Client>,
         sleepers: &Arc<Sleepers>,
         known: Option<(u64, SavedMessages)>,
-    ) -> Box<StoredCopy> {
+    ) -> Box<SessionSaveState> {
         let (number, messages) = match known {
             Some(known) => known,
             None => (self.sessions.fetch_add(1, Ordering::Relaxed) + 1, SavedMessages::default()),
@@ -146,7 +146,7 @@ impl UnsavedSessions {
         let mut progress = new.progress.map(|progress| write(&progress));
         for message in &new.messages {
             let (queued, progress) = (&self.write_queued(changes, message, clocks), progress.take());
-            self.bundles.lock().add(Addition {
+            self.bundles.lock().add(BundledMessage {
                 session,
                 number: message.saved,
                 queued,
@@ -170,7 +170,7 @@ impl UnsavedSessions {
     }
 }
 
-impl Storage {
+impl BrokerStorage {
     /// Marks the session of `client` to be saved, if it is persistent. `state` is the client's locked state.
     pub(in crate::broker) fn keep_stored(&self, client: &Arc<Client>, state: &mut ClientState) {
         self.tie_to_copy(client, state);
@@ -189,7 +189,7 @@ impl Storage {
     }
 
     /// Starts to track a session for saving: all of a persistent session, otherwise only its will. Unlike
-    /// [`Storage::keep_stored`], does not mark it as changed.
+    /// [`BrokerStorage::keep_stored`], does not mark it as changed.
     pub(in crate::broker) fn tie_to_copy(&self, client: &Arc<Client>, state: &mut ClientState) {
         let is_will_only = state.record.expiry.is_zero() || !self.unsaved.is_on();
         // Switch from saving parts of the session to saving all of it. It may have become persistent, or have got a
@@ -205,7 +205,7 @@ impl Storage {
         {
             let copy = self.unsaved.sessions.tie(client, &self.sleepers, None);
             let parts = if is_will_only { StoredParts::Will } else { StoredParts::All };
-            state.stored_copy = Some(Box::new(StoredCopy { parts, ..*copy }));
+            state.stored_copy = Some(Box::new(SessionSaveState { parts, ..*copy }));
         }
     }
 
@@ -229,7 +229,7 @@ impl Storage {
         (changes, for_keeper): (&mut Changes, &mut Changes),
         clocks: Clocks,
         atomic: RwLockWriteGuard<'_, ()>,
-    ) -> (Positions, Vec<Arc<UnsavedTurn>>) {
+    ) -> (PositionsByOrigin, Vec<Arc<UnsavedTurn>>) {
         let unsaved = &self.unsaved.sessions;
         // Unneeded messages are removed first. The sessions that had them have been noted as changed since, or will be.
         // Until then, an entry in [`QUEUED`] without its message is ignored.
@@ -250,7 +250,7 @@ impl Storage {
                 self.unsaved.begin(changed.len());
                 std::mem::take(&mut *changed)
             };
-            let how = Collecting { batch, series: unsaved.series(), has_messages, clocks };
+            let how = BatchParameters { batch, series: unsaved.series(), has_messages, clocks };
             let all = changed.into_iter().chain(full_sync.take_next());
             let compared = all.filter_map(|client| Some((compare(&client, how, &self.context)?, client)));
             (turns, compared.collect::<Vec<_>>())
@@ -345,9 +345,9 @@ enum SessionChange {
     Asleep(NewMessages),
     /// The session is not persistent. Only its will, if changed, and its new messages of shared subscriptions are
     /// saved.
-    Unstored { will: Option<Option<SavedWill>>, jobs: Vec<Job> },
+    Unstored { will: Option<Option<SavedWill>>, jobs: Vec<MemberMessage> },
     /// The session has ended, or ends with its present connection.
-    Ended(SavedMessages, Vec<Job>),
+    Ended(SavedMessages, Vec<MemberMessage>),
     Changed {
         difference: Difference,
         record: Option<Box<(SessionHead, ForkNotes)>>,
@@ -363,8 +363,12 @@ enum SessionChange {
 /// Compares a session with its saved state, and returns the session's number and the change. Returns `None` if the
 /// session is not saved, or has to wait for the next batch. If the current replica lacks the session, the change
 /// contains the whole session.
-fn compare(client: &Arc<Client>, how: Collecting, context: &BrokerContext) -> Option<(u64, SessionChange)> {
-    let Collecting { batch, series, has_messages, clocks } = how;
+fn compare(
+    client: &Arc<Client>,
+    how: BatchParameters,
+    context: &BrokerContext,
+) -> Option<(u64, SessionChange)> {
+    let BatchParameters { batch, series, has_messages, clocks } = how;
     let mut state = match client.lock_as_it_is() {
         Ok(state) => state,
         Err(mut guard) => match has_messages.then(|| guard.sleeper().save_new(series)).flatten() {
@@ -452,8 +456,8 @@ fn compare(client: &Arc<Client>, how: Collecting, context: &BrokerContext) -> Op
 /// Like [`compare`], for a session of which only the will and the messages of shared subscriptions are saved.
 fn compare_unstored(
     client: &Arc<Client>,
-    (state, mut copy): (&mut ClientState, Box<StoredCopy>),
-    Collecting { series, has_messages, clocks, .. }: Collecting,
+    (state, mut copy): (&mut ClientState, Box<SessionSaveState>),
+    BatchParameters { series, has_messages, clocks, .. }: BatchParameters,
     context: &BrokerContext,
 ) -> SessionChange {
     let mut jobs = Vec::new();

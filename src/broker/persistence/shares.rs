@@ -7,7 +7,7 @@ use std::time::Instant;
 
 use serde::{Deserialize, Serialize};
 
-use super::Storage;
+use super::BrokerStorage;
 use super::entries::{for_each_raw, read_both, read_number, write};
 use crate::backlog::Run;
 use crate::broker::context::BrokerContext;
@@ -24,7 +24,7 @@ use crate::store::{Changes, StateFile, StoreError, Table};
 use crate::topic::SubscriptionFilter;
 
 /// The table of messages that wait for groups: a [`SavedShare`] and its position in the backlog, by entry number. For a
-/// [`Job`], the origin that also holds the message follows.
+/// [`MemberMessage`], the origin that also holds the message follows.
 pub(super) const SHARES: Table = Table("shares");
 /// The table of the paged-out parts (runs) of groups' backlogs, by the shared subscription and the position of the
 /// run's first message.
@@ -48,13 +48,13 @@ pub(super) struct RestoredShare {
 
 /// A group's message that was given to a member without a persistent session. It is saved as if it were still in the
 /// group's backlog.
-pub(super) struct Job {
+pub(super) struct MemberMessage {
     number: u64,
     kept: SharedMessage,
     origin: Option<u64>,
 }
 
-/// The saved [`Job`]s (group messages given to members) that their origins also held, as pairs of backlog position and
+/// The saved [`MemberMessage`]s (group messages given to members) that their origins also held, as pairs of backlog position and
 /// origin.
 #[derive(Default)]
 pub(super) struct ReplicatedJobs(Vec<(u64, u64)>);
@@ -78,7 +78,7 @@ pub(super) fn take_jobs(
     session: &mut Session,
     saved: &mut SavedMessages,
     context: &BrokerContext,
-) -> Vec<Job> {
+) -> Vec<MemberMessage> {
     let Some(cluster) = context.cluster() else { return Vec::new() };
     let jobs = session.new_shared(saved).filter_map(|queued| {
         let token = queued.token.as_mut()?;
@@ -86,7 +86,7 @@ pub(super) fn take_jobs(
         let (number, key) = (job.on_disk.number()?, Choice::key_of(queued.message.topic()));
         let entry = GroupEntry::new(queued.message.clone(), key, job.place);
         let kept = SharedMessage { share: token.share().clone(), entry };
-        Some(Job { number, kept, origin: token.origin().map(origin_of) })
+        Some(MemberMessage { number, kept, origin: token.origin().map(origin_of) })
     });
     jobs.collect()
 }
@@ -159,7 +159,7 @@ impl StoredGroups {
     }
 }
 
-impl Storage {
+impl BrokerStorage {
     /// Drops the restored messages of shared subscriptions that came from `origins`. Those nodes saw this node go down,
     /// and have given the messages to other members.
     pub(crate) fn drop_restored_shares(&self, origins: &[u64]) {
@@ -204,7 +204,7 @@ impl Storage {
         });
     }
 
-    pub(super) fn put_jobs(&self, jobs: Vec<Job>, changes: &mut Changes, clocks: Clocks) {
+    pub(super) fn put_jobs(&self, jobs: Vec<MemberMessage>, changes: &mut Changes, clocks: Clocks) {
         jobs.iter().for_each(|job| self.put_share((job.number, &job.kept, job.origin), changes, clocks));
     }
 

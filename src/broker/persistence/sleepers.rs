@@ -6,7 +6,7 @@
 
 use std::sync::Arc;
 
-use super::Storage;
+use super::BrokerStorage;
 use crate::broker::client::Client;
 use crate::machine::clock::Clocks;
 use crate::store::Changes;
@@ -14,8 +14,8 @@ use crate::store::Changes;
 /// How many changed sessions are examined before the task yields to others.
 const TURN: usize = 256;
 
-impl Storage {
-    /// Adds the new messages of packed offline sessions to `changes`. Pass `changes` to [`Storage::take_unsaved`] next.
+impl BrokerStorage {
+    /// Adds the new messages of packed offline sessions to `changes`. Pass `changes` to [`BrokerStorage::take_unsaved`] next.
     pub async fn bundle_sleepers(&self, changes: &mut Changes) {
         if self.sleepers.counts().loose_bytes == 0 {
             return;

@@ -10,11 +10,11 @@ use parking_lot::Mutex;
 use rumormq_gossip::Stamp;
 use serde::{Deserialize, Serialize};
 
-use super::Storage;
+use super::BrokerStorage;
 use super::entries::{for_each, read_number, write};
 use crate::broker::client::{Client, ClientState};
 use crate::broker::record::{PendingWill, PortableWill};
-use crate::custody::Phase;
+use crate::custody::NodePhase;
 use crate::machine::clock;
 use crate::store::{Changes, StateFile, StoreError, Table};
 
@@ -60,7 +60,7 @@ impl SavedWill {
     }
 }
 
-impl Storage {
+impl BrokerStorage {
     /// Restores the wills that an earlier incarnation has left, and gives their clients time to connect again. Returns
     /// the highest number of a will.
     pub(super) fn restore_wills(&self, state: &StateFile, unreadable: &mut usize) -> Result<u64, StoreError> {
@@ -110,7 +110,7 @@ impl Storage {
     ) {
         let due: Vec<OrphanedWill> = {
             let mut wills = self.orphaned_wills.wills.lock();
-            if wills.is_empty() || self.context.phase() < Phase::Serving {
+            if wills.is_empty() || self.context.phase() < NodePhase::Serving {
                 return;
             }
             wills.extract_if(.., |will| will.due <= now).collect()

@@ -12,12 +12,12 @@ use crate::topic::{Topic, TopicFilter};
 
 /// The filters of the topics that this edge node sends to its hub. Their messages are marked with publisher and time.
 #[derive(Default)]
-pub struct Claims {
+pub struct HubBoundTopics {
     filters: RwLock<Vec<TopicFilter>>,
     is_on: AtomicBool,
 }
 
-impl Claims {
+impl HubBoundTopics {
     /// Sets the filters whose messages are marked with their publisher and time from now on.
     pub fn replace(&self, filters: Vec<TopicFilter>) {
         self.is_on.store(true, Ordering::Relaxed);

@@ -5,8 +5,8 @@ use std::sync::Arc;
 use super::Publishing;
 use crate::backlog::trace_name;
 use crate::broker::client::{Client, ClientState, Subscriber, Waiter, WaiterKind};
-use crate::broker::context::Batch;
-use crate::broker::persistence::Storage;
+use crate::broker::context::TurnBatch;
+use crate::broker::persistence::BrokerStorage;
 use crate::cluster::host::{Confirm, Receipt};
 use crate::cluster::wire::forward::Shares;
 use crate::cluster::{Peer, Retained};
@@ -34,7 +34,7 @@ impl Publishing {
         from: Option<&Client>,
         retained: Option<Retained>,
         publisher: Option<&Publisher<'_>>,
-        batch: &mut Batch,
+        batch: &mut TurnBatch,
     ) -> bool {
         let peers = &matches.peers;
         let is_matched = !matches.is_empty();
@@ -133,7 +133,7 @@ pub(crate) fn acknowledge(
     publisher: Option<&Publisher<'_>>,
     qos: QoS,
     reason: ReasonCode,
-    batch: &mut Batch,
+    batch: &mut TurnBatch,
 ) {
     if let Some(publisher) = publisher {
         let mut state = publisher.client.lock();
@@ -148,9 +148,9 @@ impl Publisher<'_> {
     #[inline]
     pub fn begin(
         &self,
-        storage: &Storage,
+        storage: &BrokerStorage,
         publish: &Publish<'_>,
-        batch: &mut Batch,
+        batch: &mut TurnBatch,
     ) -> Result<bool, ReasonCode> {
         let mut state = self.client.lock();
         if state.epoch != self.epoch {
@@ -183,7 +183,7 @@ impl Publisher<'_> {
         qos: QoS,
         reason: ReasonCode,
         pending: u32,
-        batch: &mut Batch,
+        batch: &mut TurnBatch,
     ) -> Option<Slot> {
         let owed = Owed { packet_id: self.packet_id, qos, reason };
         if qos == QoS::ExactlyOnce {

@@ -7,7 +7,7 @@ use rumormq_gossip::Stamp;
 
 use super::Publishing;
 use crate::broker::client::{Subscriber, Waiter, WaiterKind};
-use crate::broker::context::Batch;
+use crate::broker::context::TurnBatch;
 use crate::cluster::host::{Inbound, Receipt};
 use crate::cluster::wire::forward::Addressees;
 use crate::machine::clock;
@@ -19,7 +19,7 @@ pub struct LinkInbound {
     publishing: Weak<Publishing>,
     origin: Arc<dyn TokenOrigin>,
     matches: MatchCache<Subscriber>,
-    batch: Batch,
+    batch: TurnBatch,
 }
 
 impl Inbound for LinkInbound {
@@ -117,7 +117,7 @@ impl LinkInbound {
             publishing,
             origin,
             matches: MatchCache::new(None, MatchCache::<Subscriber>::DEFAULT_CAPACITY_BYTES),
-            batch: Batch::between_turns(clock::now()),
+            batch: TurnBatch::between_turns(clock::now()),
         }
     }
 }

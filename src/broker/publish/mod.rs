@@ -23,7 +23,7 @@ use crate::broker::context::BrokerContext;
 use crate::broker::delayed::Delayed;
 use crate::broker::delivery::Deliverer;
 use crate::broker::histories::Histories;
-use crate::broker::persistence::Storage;
+use crate::broker::persistence::BrokerStorage;
 use crate::broker::retained::RetainedMessages;
 use crate::broker::rules::RuleRunner;
 use crate::broker::shared::ShareGroups;
@@ -33,7 +33,7 @@ pub use inbound::LinkInbound;
 pub use operator::{NotPublished, Published, Unpublished};
 pub use resolved_topic::TopicResolver;
 pub use route_barrier::RouteBarrier;
-pub(crate) use submit::{RecentTopics, Rejection, Source};
+pub(crate) use submit::{PublishRejection, PublishSource, RecentTopics};
 
 /// Takes messages from their sources to their subscribers.
 pub struct Publishing {
@@ -43,7 +43,7 @@ pub struct Publishing {
     topics: Arc<TopicResolver>,
     retained: Arc<RetainedMessages>,
     delayed: Arc<Delayed>,
-    storage: Arc<Storage>,
+    storage: Arc<BrokerStorage>,
     rules: Arc<RuleRunner>,
     histories: Arc<Histories>,
     delivery: Arc<Deliverer>,
@@ -60,7 +60,7 @@ impl Publishing {
         topics: Arc<TopicResolver>,
         retained: Arc<RetainedMessages>,
         delayed: Arc<Delayed>,
-        storage: Arc<Storage>,
+        storage: Arc<BrokerStorage>,
         rules: Arc<RuleRunner>,
         histories: Arc<Histories>,
         delivery: Arc<Deliverer>,

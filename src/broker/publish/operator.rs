@@ -7,10 +7,10 @@ use std::time::Duration;
 
 use super::Publishing;
 use super::distribution::Publisher;
-use super::submit::{Rejection, Source};
+use super::submit::{PublishRejection, PublishSource};
 use crate::access::Identity;
 use crate::broker::client::{Attachment, Client, Signal};
-use crate::broker::context::Batch;
+use crate::broker::context::TurnBatch;
 use crate::broker::record::SessionRecord;
 use crate::codec;
 use crate::codec::packet::{PacketId, ProtocolVersion, Publish, QoS, ReasonCode};
@@ -123,7 +123,7 @@ impl Publishing {
             // Wait for missing routes of peers, but no longer than a client's publish would.
             let _ = tokio::time::timeout_at(deadline, caught_up).await;
         }
-        let (mut batch, mut count, mut matched) = (Batch::new(clock::now()), 0, false);
+        let (mut batch, mut count, mut matched) = (TurnBatch::new(clock::now()), 0, false);
         let submitted = messages.iter().try_for_each(|(message, cause)| {
             matched |= self.submit_as(&client, epoch, message, *cause, &mut batch)?;
             count += 1;
@@ -182,19 +182,19 @@ impl Publishing {
         epoch: u64,
         message: &Message,
         cause: Option<&RowOrigin>,
-        batch: &mut Batch,
+        batch: &mut TurnBatch,
     ) -> Result<bool, NotPublished> {
         let publisher = Publisher { client, epoch, packet_id: PacketId::MIN };
         let publisher = (message.qos > QoS::AtMostOnce).then_some(&publisher);
-        let source = Source::Operator { client, publisher, cause };
+        let source = PublishSource::Operator { client, publisher, cause };
         let result = message.with_application(|application| self.submit(source, *application, batch));
         result.ok_or(Unpublished::Topic)?.map_err(|rejection| match rejection {
-            Rejection::DiskFull => NotPublished::DiskFull,
-            Rejection::ForwardFull => NotPublished::ForwardFull,
-            Rejection::Refused(ReasonCode::NotAuthorized) => Unpublished::SystemTopic.into(),
-            Rejection::Refused(ReasonCode::PayloadFormatInvalid) => Unpublished::PayloadFormat.into(),
-            Rejection::Refused(ReasonCode::QuotaExceeded) => Unpublished::DelayedFull.into(),
-            Rejection::Refused(_) | Rejection::Forbidden => Unpublished::Topic.into(),
+            PublishRejection::DiskFull => NotPublished::DiskFull,
+            PublishRejection::ForwardFull => NotPublished::ForwardFull,
+            PublishRejection::Refused(ReasonCode::NotAuthorized) => Unpublished::SystemTopic.into(),
+            PublishRejection::Refused(ReasonCode::PayloadFormatInvalid) => Unpublished::PayloadFormat.into(),
+            PublishRejection::Refused(ReasonCode::QuotaExceeded) => Unpublished::DelayedFull.into(),
+            PublishRejection::Refused(_) | PublishRejection::Forbidden => Unpublished::Topic.into(),
         })
     }
 }

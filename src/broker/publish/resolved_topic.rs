@@ -4,13 +4,13 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use super::claims::Claims;
+use super::claims::HubBoundTopics;
 use crate::access::edge::edge_name;
 use crate::broker::client::Client;
 use crate::broker::context::BrokerContext;
 use crate::broker::delayed;
 use crate::broker::naming::{
-    Names, ROOT, Rewrite, RewriteCache, Rewritten, is_own_bridge_state, is_own_edge_state,
+    ClientNames, ROOT, Rewrite, RewriteCache, RewrittenTopic, is_own_bridge_state, is_own_edge_state,
 };
 use crate::broker::routing::Routing;
 use crate::codec::packet::{PropertySet, ReasonCode};
@@ -27,7 +27,7 @@ pub struct TopicResolver {
     /// Whether births of Sparkplug are retained as certificates, which no client may then publish.
     pub certifies: bool,
     /// On an edge node, the topics for the hub, whose messages are marked with their publisher and time.
-    pub claims: Claims,
+    pub claims: HubBoundTopics,
 }
 
 /// The final topic and the delay of a publish that is renamed or delayed.
@@ -53,7 +53,7 @@ impl TopicResolver {
         delays: bool,
         certifies: bool,
     ) -> TopicResolver {
-        TopicResolver { context, routing, rewrite, delays, certifies, claims: Claims::default() }
+        TopicResolver { context, routing, rewrite, delays, certifies, claims: HubBoundTopics::default() }
     }
 
     /// Returns whether Sparkplug births are retained as certificates. An edge node retains them even without
@@ -72,7 +72,11 @@ impl TopicResolver {
     }
 
     /// Returns the topic of a will without `$delayed/SECONDS/`, and the result of the rewrite rules for that topic.
-    pub(crate) fn rename_will<'a>(&self, topic: Topic<'a>, names: Names<'_>) -> (Topic<'a>, Rewritten) {
+    pub(crate) fn rename_will<'a>(
+        &self,
+        topic: Topic<'a>,
+        names: ClientNames<'_>,
+    ) -> (Topic<'a>, RewrittenTopic) {
         let topic = self.split_delay(topic).map_or(topic, |(_, named)| named);
         (topic, self.rewrite.topic(topic, names))
     }
@@ -106,15 +110,15 @@ impl TopicResolver {
             true => cache.look_up(named, || {
                 let identity = client.lock().record.identity.clone();
                 self.rewrite
-                    .topic(named, Names { client_id: client.own_id(), user_name: identity.username() })
+                    .topic(named, ClientNames { client_id: client.own_id(), user_name: identity.username() })
             }),
-            false => Rewritten::Same,
+            false => RewrittenTopic::Same,
         };
         let resolved = match (renamed, delay) {
-            (Rewritten::Same, None) => None,
-            (Rewritten::Same, delay) => Some(ResolvedTopic { topic: named.as_str().into(), delay }),
-            (Rewritten::To(topic), delay) => Some(ResolvedTopic { topic, delay }),
-            (Rewritten::Unfit, _) => return Err(invalid()),
+            (RewrittenTopic::Same, None) => None,
+            (RewrittenTopic::Same, delay) => Some(ResolvedTopic { topic: named.as_str().into(), delay }),
+            (RewrittenTopic::To(topic), delay) => Some(ResolvedTopic { topic, delay }),
+            (RewrittenTopic::Unfit, _) => return Err(invalid()),
         };
         let destination = resolved.as_ref().map_or(Some(topic), ResolvedTopic::topic).ok_or_else(invalid)?;
         let is_own_state = resolved.is_none()

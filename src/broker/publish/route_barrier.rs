@@ -1,5 +1,5 @@
 //! Publishes that wait because routes of a peer are missing: this node would acknowledge them although it does not know
-//! all their subscribers. All input waits here while the node is [waking](crate::custody::Waking).
+//! all their subscribers. All input waits here while the node is [waking](crate::custody::WaitAfterSuspension).
 
 use std::sync::Arc;
 use std::sync::atomic::Ordering;

@@ -10,15 +10,15 @@ use super::distribution::{Publisher, acknowledge};
 use super::resolved_topic::{ResolvedTopic, TopicResolver};
 use crate::access::acl::Refusal;
 use crate::access::callout::actions::Action;
-use crate::broker::auth::{Authorizer, Decision, Target};
+use crate::broker::auth::{Authorizer, AuthzDecision, AuthzTarget};
 use crate::broker::client::{Client, Subscriber};
-use crate::broker::context::Batch;
-use crate::broker::delayed::Entry;
+use crate::broker::context::TurnBatch;
+use crate::broker::delayed::DelayedEntry;
 use crate::broker::naming::RewriteCache;
 use crate::broker::record::{PendingWill, SessionRecord};
 use crate::cluster::RetainAt;
 use crate::codec::packet::{QoS, ReasonCode};
-use crate::custody::Phase;
+use crate::custody::NodePhase;
 use crate::machine::clock;
 use crate::message::ApplicationMessage;
 use crate::observation::trace::{self, Happening};
@@ -32,7 +32,7 @@ use crate::topic::Topic;
 const DELAYED_A_TICK: usize = 10_000;
 
 /// The source of a new message. A variant's `Client` supplies the publisher's client identifier and user name.
-pub(crate) enum Source<'a> {
+pub(crate) enum PublishSource<'a> {
     /// A client or a bridge has sent a PUBLISH.
     Connection {
         client: &'a Arc<Client>,
@@ -67,7 +67,7 @@ pub(crate) struct RecentTopics {
 
 /// The reason why a message is not accepted.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Rejection {
+pub(crate) enum PublishRejection {
     /// The publish is refused with this reason code in its acknowledgement.
     Refused(ReasonCode),
     /// An access rule denies the publish, and demands that the client is disconnected.
@@ -78,12 +78,14 @@ pub(crate) enum Rejection {
     ForwardFull,
 }
 
-impl Rejection {
+impl PublishRejection {
     /// Returns whether the node only lacks room, so that it may accept the message later.
     pub(crate) fn is_for_now(self) -> bool {
         matches!(
             self,
-            Rejection::Refused(ReasonCode::QuotaExceeded) | Rejection::DiskFull | Rejection::ForwardFull
+            PublishRejection::Refused(ReasonCode::QuotaExceeded)
+                | PublishRejection::DiskFull
+                | PublishRejection::ForwardFull
         )
     }
 }
@@ -96,14 +98,14 @@ impl Publishing {
     #[inline(always)]
     pub(crate) fn submit(
         &self,
-        mut source: Source<'_>,
+        mut source: PublishSource<'_>,
         message: ApplicationMessage<'_>,
-        batch: &mut Batch,
-    ) -> Result<bool, Rejection> {
+        batch: &mut TurnBatch,
+    ) -> Result<bool, PublishRejection> {
         self.context.activity.note();
         let (client, publisher) = source.client_and_publisher();
         let (from, router) = (client.map(|client| &**client), &*self.router);
-        let cause = if let Source::Operator { cause, .. } = source { cause } else { None };
+        let cause = if let PublishSource::Operator { cause, .. } = source { cause } else { None };
         let mut cached = source.cache_position(message.topic);
         let (resolved, time, birth, claimed);
         let (mut message, mut delay) = (message, None);
@@ -113,14 +115,14 @@ impl Publishing {
                 // Authorize first, so that a client without permission does not learn what else is wrong with the
                 // topic.
                 source.check(self, &message)?;
-                Err(Rejection::Refused(reason))
+                Err(PublishRejection::Refused(reason))
             })?;
             if let Some(resolved) = &resolved {
                 (message.topic, delay) = (resolved.topic().unwrap_or(message.topic), resolved.delay);
                 cached = source.cache_position(message.topic);
             }
             // Mark a message for the hub with its publisher and time. A delayed one was marked when first submitted.
-            if !matches!(source, Source::Delayed(_)) && self.topics.claims.concern(message.topic) {
+            if !matches!(source, PublishSource::Delayed(_)) && self.topics.claims.concern(message.topic) {
                 time = clock::cluster_ms().to_string();
                 birth = self.birth_of(&message);
                 claimed =
@@ -140,7 +142,7 @@ impl Publishing {
         }
         if let Some((delay, client)) = delay.zip(client) {
             let kept = self.delayed.push(batch.now + delay, message.to_message(), Arc::downgrade(client));
-            kept.map_err(|_| Rejection::Refused(ReasonCode::QuotaExceeded))?;
+            kept.map_err(|_| PublishRejection::Refused(ReasonCode::QuotaExceeded))?;
             acknowledge(publisher, message.qos, ReasonCode::Success, batch);
             return Ok(!source.matches(router, message.topic, cached, &mut uncached).is_empty());
         }
@@ -150,7 +152,7 @@ impl Publishing {
         let (mut retained, mut forwards) = (None, 0);
         if message.retain {
             batch.count_change();
-            let at = if let Source::Will(_, at) = source { at } else { RetainAt::Now };
+            let at = if let PublishSource::Will(_, at) = source { at } else { RetainAt::Now };
             // Drop an outdated will: its client has reconnected, and the topic has got a newer retained message since.
             if matches!(at, RetainAt::Before(later) if self.retained.is_since(message.topic, later)) {
                 return Ok(false);
@@ -187,7 +189,7 @@ impl Publishing {
 
     /// Publishes a client's will, as if the client had published it [MQTT-3.8.3-3]. Nothing happens if the client has
     /// been connected to another node since.
-    pub(crate) fn publish_will(&self, client: &Arc<Client>, will: PendingWill, batch: &mut Batch) {
+    pub(crate) fn publish_will(&self, client: &Arc<Client>, will: PendingWill, batch: &mut TurnBatch) {
         if self.context.is_will_void(client.id(), client.claim()) {
             return;
         }
@@ -202,19 +204,19 @@ impl Publishing {
                 trace::message(Happening::WillPublished, Some(client.id()), application, payload_max)
             });
             // If the will is refused, there is no client left to tell.
-            let _ = self.submit(Source::Will(client, at), *application, batch);
+            let _ = self.submit(PublishSource::Will(client, at), *application, batch);
         });
     }
 
     /// Publishes a retained message of the broker itself, which all nodes keep.
     pub fn publish_state(&self, topic: &str, payload: &[u8]) {
-        let (Ok(topic), mut batch) = (Topic::new(topic), Batch::new(clock::now())) else { return };
+        let (Ok(topic), mut batch) = (Topic::new(topic), TurnBatch::new(clock::now())) else { return };
         let message = ApplicationMessage {
             retain: true,
             ..ApplicationMessage::plain(topic, payload, QoS::AtLeastOnce)
         };
         // This cannot fail: the broker's own messages are never refused.
-        let _ = self.submit(Source::System, message, &mut batch);
+        let _ = self.submit(PublishSource::System, message, &mut batch);
         batch.finish(&self.context.metrics);
     }
 
@@ -229,7 +231,7 @@ impl Publishing {
     /// If the message is a Sparkplug birth, retains it under its certificate topic. The certificate has QoS 1, so that
     /// it is saved and replicated at once.
     #[inline(never)]
-    fn certify(&self, message: &ApplicationMessage<'_>, batch: &mut Batch) {
+    fn certify(&self, message: &ApplicationMessage<'_>, batch: &mut TurnBatch) {
         if let Some((topic, true)) = sparkplug::certificate_for(message.topic.as_str())
             && let Ok(topic) = Topic::new(&topic)
         {
@@ -240,24 +242,24 @@ impl Publishing {
                 expires_at: None,
                 ..*message
             };
-            let _ = self.submit(Source::System, certificate, batch);
+            let _ = self.submit(PublishSource::System, certificate, batch);
         }
     }
 
     /// Publishes the messages that are due.
-    pub(crate) fn publish_delayed(&self, batch: &mut Batch) {
-        if self.context.phase() < Phase::Serving {
+    pub(crate) fn publish_delayed(&self, batch: &mut TurnBatch) {
+        if self.context.phase() < NodePhase::Serving {
             return;
         }
         for _ in 0..DELAYED_A_TICK {
-            let Some(Entry { message, publisher }) = self.delayed.pop(batch.now) else { return };
+            let Some(DelayedEntry { message, publisher }) = self.delayed.pop(batch.now) else { return };
             self.context.activity.note();
             if message.is_expired(batch.now) {
                 self.context.metrics.messages_dropped.with_label_values(&["expired"]).inc();
                 continue;
             }
             let publisher = publisher.upgrade();
-            let source = Source::Delayed(publisher.as_ref());
+            let source = PublishSource::Delayed(publisher.as_ref());
             message.with_application(|application| self.submit(source, *application, batch));
         }
     }
@@ -302,17 +304,17 @@ impl Publishing {
         retain: bool,
         is_delayed: bool,
         matches: &Match<Subscriber>,
-    ) -> Result<(), Rejection> {
+    ) -> Result<(), PublishRejection> {
         let cluster = self.context.cluster().filter(|_| !is_delayed);
         let (label, rejection) = if self.storage.refuses_unsavable(retain || is_delayed, matches) {
-            ("disk_full", Rejection::DiskFull)
+            ("disk_full", PublishRejection::DiskFull)
         } else if cluster.is_some_and(|cluster| cluster.streams.refuses(&matches.peers)) {
-            ("forward_full", Rejection::ForwardFull)
+            ("forward_full", PublishRejection::ForwardFull)
         } else if !is_delayed
             && (self.context.blocks.is_full() && self.would_wait(matches)
                 || cluster.is_some_and(|it| it.streams.has_full_peer(&matches.peers)))
         {
-            ("backlog_full", Rejection::Refused(ReasonCode::QuotaExceeded))
+            ("backlog_full", PublishRejection::Refused(ReasonCode::QuotaExceeded))
         } else {
             return Ok(());
         };
@@ -327,7 +329,7 @@ impl Publishing {
         id: &str,
         claim: Stamp,
         will: PendingWill,
-        batch: &mut Batch,
+        batch: &mut TurnBatch,
     ) -> bool {
         // A claim from a clock that was ahead would outrank later claims. Then a lower claim counts as a reconnect,
         // too.
@@ -344,16 +346,15 @@ impl Publishing {
     }
 }
 
-impl<'a> Source<'a> {
+impl<'a> PublishSource<'a> {
     #[inline(always)]
     fn client_and_publisher(&self) -> (Option<&'a Arc<Client>>, Option<&'a Publisher<'a>>) {
         match *self {
-            Source::Connection { client, publisher, .. } | Source::Operator { client, publisher, .. } => {
-                (Some(client), publisher)
-            }
-            Source::Will(client, _) => (Some(client), None),
-            Source::Delayed(client) => (client, None),
-            Source::System => (None, None),
+            PublishSource::Connection { client, publisher, .. }
+            | PublishSource::Operator { client, publisher, .. } => (Some(client), publisher),
+            PublishSource::Will(client, _) => (Some(client), None),
+            PublishSource::Delayed(client) => (client, None),
+            PublishSource::System => (None, None),
         }
     }
 
@@ -365,40 +366,44 @@ impl<'a> Source<'a> {
         message: &ApplicationMessage<'_>,
     ) -> Result<Option<ResolvedTopic>, ReasonCode> {
         let (client, cache) = match self {
-            Source::Connection { client, recent, .. } => (client, &mut recent.rewrites),
-            Source::Operator { client, .. } | Source::Will(client, _) => {
+            PublishSource::Connection { client, recent, .. } => (client, &mut recent.rewrites),
+            PublishSource::Operator { client, .. } | PublishSource::Will(client, _) => {
                 (client, &mut RewriteCache::default())
             }
-            Source::Delayed(_) | Source::System => return Ok(None),
+            PublishSource::Delayed(_) | PublishSource::System => return Ok(None),
         };
         topics.resolve_topic(client, message.topic, message.properties, cache)
     }
 
     /// Checks that the source may publish to the message's topic, and that a payload marked as text is valid UTF-8.
     #[inline(always)]
-    fn check(&mut self, publishing: &Publishing, message: &ApplicationMessage<'_>) -> Result<(), Rejection> {
+    fn check(
+        &mut self,
+        publishing: &Publishing,
+        message: &ApplicationMessage<'_>,
+    ) -> Result<(), PublishRejection> {
         match self {
-            Source::Connection { client, authorizer, written, .. } => {
+            PublishSource::Connection { client, authorizer, written, .. } => {
                 let action = Action::Publish { qos: message.qos as u8, retain: message.retain };
-                let target = Target { written, resolved: Some(message.topic) };
+                let target = AuthzTarget { written, resolved: Some(message.topic) };
                 match authorizer.authorize(&publishing.permissions, client, action, target) {
-                    Decision::Allow => {}
+                    AuthzDecision::Allow => {}
                     denial => return Err(deny(publishing, client, message.topic, denial)),
                 }
             }
-            Source::Operator { .. } => {}
-            Source::Will(..) | Source::Delayed(_) | Source::System => return Ok(()),
+            PublishSource::Operator { .. } => {}
+            PublishSource::Will(..) | PublishSource::Delayed(_) | PublishSource::System => return Ok(()),
         }
         let is_text = message.properties.payload_format_indicator == Some(true);
         match is_text && std::str::from_utf8(message.payload).is_err() {
-            true => Err(Rejection::Refused(ReasonCode::PayloadFormatInvalid)),
+            true => Err(PublishRejection::Refused(ReasonCode::PayloadFormatInvalid)),
             false => Ok(()),
         }
     }
 
     #[inline(always)]
     fn cache_position(&self, topic: Topic<'_>) -> Option<usize> {
-        let Source::Connection { recent, .. } = self else { return None };
+        let PublishSource::Connection { recent, .. } = self else { return None };
         recent.matches.position(topic)
     }
 
@@ -413,7 +418,7 @@ impl<'a> Source<'a> {
         uncached: &'m mut Option<Match<Subscriber>>,
     ) -> &'m Match<Subscriber> {
         match self {
-            Source::Connection { recent, .. } => recent.matches.look_up_at(position, router, topic),
+            PublishSource::Connection { recent, .. } => recent.matches.look_up_at(position, router, topic),
             other => {
                 let subscriber = other.client_and_publisher().0.cloned().map(Subscriber);
                 uncached.insert(router.matches(topic, subscriber.as_ref()))
@@ -434,12 +439,17 @@ impl RecentTopics {
 /// Reports and counts a publish that the client may not send. A missing verdict of the authorization service counts as
 /// a denial, because the publish can no longer wait.
 #[cold]
-fn deny(publishing: &Publishing, client: &Client, topic: Topic<'_>, decision: Decision) -> Rejection {
-    let refusal = if let Decision::Deny(refusal) = decision { refusal } else { Refusal::Service };
+fn deny(
+    publishing: &Publishing,
+    client: &Client,
+    topic: Topic<'_>,
+    decision: AuthzDecision,
+) -> PublishRejection {
+    let refusal = if let AuthzDecision::Deny(refusal) = decision { refusal } else { Refusal::Service };
     publishing.context.metrics.messages_dropped.with_label_values(&["denied"]).inc();
     publishing.permissions.report_denied(client, "publish", topic.as_str(), refusal);
     match refusal {
-        Refusal::Disconnected(_) => Rejection::Forbidden,
-        _ => Rejection::Refused(ReasonCode::NotAuthorized),
+        Refusal::Disconnected(_) => PublishRejection::Forbidden,
+        _ => PublishRejection::Refused(ReasonCode::NotAuthorized),
     }
 }

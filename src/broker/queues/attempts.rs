@@ -24,7 +24,7 @@ const ISOLATION: Backoff = Backoff::from_millis(1_000, 600_000);
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
-pub(super) struct Attempts {
+pub(super) struct JobAttempts {
     pub deliveries: u32,
     /// The connections that have ended with the job in flight.
     breaks: u32,
@@ -39,7 +39,7 @@ pub(super) struct Attempts {
 
 /// The treatment of a job after a failure.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Ruling {
+pub(super) enum RetryDecision {
     /// The job returns at once to its former position in the queue.
     Return,
     /// The job is tried again after this time.
@@ -50,10 +50,10 @@ pub(super) enum Ruling {
     DeadLetter,
 }
 
-impl Attempts {
+impl JobAttempts {
     /// Reads a job's record of failed deliveries from a user property of its message.
     #[inline]
-    pub fn of(message: &Message) -> Attempts {
+    pub fn of(message: &Message) -> JobAttempts {
         message.user_property(PROPERTY).and_then(|text| serde_json::from_str(text).ok()).unwrap_or_default()
     }
 
@@ -79,32 +79,32 @@ impl Attempts {
         match self.deliveries {
             0 => message,
             count => Arc::new(
-                Attempts::clear(message).with_user_property(DELIVERY_COUNT, Some(&count.to_string())),
+                JobAttempts::clear(message).with_user_property(DELIVERY_COUNT, Some(&count.to_string())),
             ),
         }
     }
 
-    pub fn handle_failure(&mut self, failure: JobFailure, worker: u32, max_deliveries: u32) -> Ruling {
+    pub fn handle_failure(&mut self, failure: JobFailure, worker: u32, max_deliveries: u32) -> RetryDecision {
         (self.deliveries, self.last, self.worker) =
             (self.deliveries.saturating_add(1), Some(failure), worker);
         let is_break =
             matches!(failure, JobFailure::KEEP_ALIVE | JobFailure::LostAlone | JobFailure::LostInCompany);
         self.breaks = self.breaks.saturating_add(is_break.into());
         let pause = match failure {
-            JobFailure::Interrupted => return Ruling::Return,
-            JobFailure::DENIED => return Ruling::DeadLetter,
+            JobFailure::Interrupted => return RetryDecision::Return,
+            JobFailure::DENIED => return RetryDecision::DeadLetter,
             JobFailure::LostInCompany => {
                 self.in_company.handle_failure(SUSPICIOUS_BREAKS - 1, ISOLATION);
-                return Ruling::Return;
+                return RetryDecision::Return;
             }
             _ => self.alone.handle_failure(is_break.into(), SHORT_PAUSES),
         };
         match is_break {
-            true if self.breaks < SUSPICIOUS_BREAKS => Ruling::Return,
-            _ if self.alone.failures() >= max_deliveries => Ruling::DeadLetter,
-            true if pause.is_zero() => Ruling::Return,
-            true => Ruling::AwaitWitness(pause),
-            false => Ruling::Pause(pause),
+            true if self.breaks < SUSPICIOUS_BREAKS => RetryDecision::Return,
+            _ if self.alone.failures() >= max_deliveries => RetryDecision::DeadLetter,
+            true if pause.is_zero() => RetryDecision::Return,
+            true => RetryDecision::AwaitWitness(pause),
+            false => RetryDecision::Pause(pause),
         }
     }
 

@@ -6,14 +6,14 @@ use std::time::{Duration, Instant};
 
 use rumormq_gossip::IncarnationId;
 
-use super::Queues;
-use super::inbox::{Offered, Sending};
+use super::JobQueues;
+use super::inbox::{JobSendResult, OfferedJob};
 use super::mailbox::Reporter;
-use super::table::{Queue, QueueId, Table};
+use super::table::{QueueId, QueueTable, ServedQueue};
 use super::worker::{Worker, WorkerId};
 use crate::broker::client::{Client, Close};
-use crate::broker::context::Batch;
-use crate::broker::delivery::Occasion;
+use crate::broker::context::TurnBatch;
+use crate::broker::delivery::DeliveryCause;
 use crate::broker::delivery::{ReadRights, Skipped, StoredAccess, StoredSource};
 use crate::cluster::Cluster;
 use crate::cluster::wire::{MemberLoad, Rebalance};
@@ -32,9 +32,9 @@ pub(super) struct WorkerConnection {
     rights: BTreeMap<QueueId, Option<ReadRights>>,
 }
 
-impl Queues {
+impl JobQueues {
     /// Reads the present limits and workers of a queue.
-    pub(super) fn refresh(&self, table: &mut Table, id: QueueId, cluster: &Cluster, now: Instant) {
+    pub(super) fn refresh(&self, table: &mut QueueTable, id: QueueId, cluster: &Cluster, now: Instant) {
         let (queue, workers) = (&mut table.queues[usize::from(id)], &mut table.workers);
         (queue.filter, queue.limits) = self
             .permissions
@@ -73,30 +73,36 @@ impl Queues {
     }
 
     /// Sends the jobs that origins have passed to this node to the queue's local workers.
-    pub(super) fn hand_out(&self, table: &mut Table, id: QueueId, cluster: &Cluster, batch: &mut Batch) {
-        let (Queue { share, group, inbox, filter, prefix, limits, .. }, now) =
+    pub(super) fn hand_out(
+        &self,
+        table: &mut QueueTable,
+        id: QueueId,
+        cluster: &Cluster,
+        batch: &mut TurnBatch,
+    ) {
+        let (ServedQueue { share, group, inbox, filter, prefix, limits, .. }, now) =
             (&mut table.queues[usize::from(id)], batch.now);
-        let named = |job: &Offered| {
+        let named = |job: &OfferedJob| {
             let choice = self.choice(job.key, cluster);
             choice.is_firm().then(|| group.choose_member(choice, &group.connected))
         };
-        let send = |to: &mut WorkerConnection, member: usize, job: &Offered, delivery: LeaseId| {
+        let send = |to: &mut WorkerConnection, member: usize, job: &OfferedJob, delivery: LeaseId| {
             let options = group.connected[member].subscription;
             let (Some(filter), Ok(topic)) = (&*filter, Topic::new(job.message.topic())) else {
-                return Sending::Denied;
+                return JobSendResult::Denied;
             };
             let source =
                 StoredSource { subscription: share, qos: options.qos, filter, answered: &self.mailbox.wake };
             let restricted =
                 match self.delivery.check_stored(&to.client, source, to.rights.entry(id).or_default(), topic)
                 {
-                    StoredAccess::Unknown => return Sending::Blocked,
-                    StoredAccess::Denied | StoredAccess::Unanswered => return Sending::Denied,
+                    StoredAccess::Unknown => return JobSendResult::Blocked,
+                    StoredAccess::Denied | StoredAccess::Unanswered => return JobSendResult::Denied,
                     access => access == StoredAccess::ByRules,
                 };
             let token = Arc::new(DeliveryToken::of_copy(share.clone(), to.reporter.clone(), delivery.copy()));
             let sending = self.send(to, MatchOptions { restricted, ..options }, prefix, job, &token, batch);
-            if !matches!(sending, Sending::Sent) {
+            if !matches!(sending, JobSendResult::Sent) {
                 token.release();
             }
             sending
@@ -112,35 +118,36 @@ impl Queues {
         to: &WorkerConnection,
         subscription: MatchOptions,
         prefix: &str,
-        job: &Offered,
+        job: &OfferedJob,
         token: &Arc<DeliveryToken>,
-        batch: &mut Batch,
-    ) -> Sending {
+        batch: &mut TurnBatch,
+    ) -> JobSendResult {
         // Jobs use at most QoS 1, but a session saved by release 0.1.1 may have been granted QoS 2.
         let subscription = MatchOptions { qos: subscription.qos.min(QoS::AtLeastOnce), ..subscription };
         let mut state = to.client.lock();
         if state.epoch != to.epoch || !state.session.is_ready_for(subscription.qos) {
             state.is_awaited_by_queue = true;
-            return Sending::Blocked;
+            return JobSendResult::Blocked;
         }
         let delivered = Frames::with_message(&job.message, batch.now, |frames| {
-            let occasion = Occasion::Shared(token, Session::is_ready_for);
+            let occasion = DeliveryCause::Shared(token, Session::is_ready_for);
             let prefix = if subscription.is_prefixed { prefix } else { "" };
             self.delivery.deliver_stored(&to.client, state, (subscription, prefix), occasion, frames, batch)
         });
         match delivered {
-            Some(Ok(Delivered::Sent)) => Sending::Sent,
-            Some(Ok(Delivered::Dropped(DropReason::PacketTooLarge))) => Sending::TooLarge,
-            Some(Err(Skipped::Denied)) => Sending::Denied,
-            _ => Sending::Blocked,
+            Some(Ok(Delivered::Sent)) => JobSendResult::Sent,
+            Some(Ok(Delivered::Dropped(DropReason::PacketTooLarge))) => JobSendResult::TooLarge,
+            Some(Err(Skipped::Denied)) => JobSendResult::Denied,
+            _ => JobSendResult::Blocked,
         }
     }
 
     /// Does the periodic work of the workers' node: adjusts windows, enforces `ack_wait`, and asks other nodes to take
     /// jobs that wait too long.
-    pub(super) fn review_workers(&self, table: &mut Table, cluster: &Cluster, now: Instant) {
+    pub(super) fn review_workers(&self, table: &mut QueueTable, cluster: &Cluster, now: Instant) {
         let in_crews: HashSet<WorkerId> = table.queues.iter().flat_map(|queue| queue.inbox.crew()).collect();
-        let is_served = |queue: &Queue| queue.inbox.crew().any(|id| table.workers[id].is_answering(now));
+        let is_served =
+            |queue: &ServedQueue| queue.inbox.crew().any(|id| table.workers[id].is_answering(now));
         let are_served: Vec<bool> = table.queues.iter().map(is_served).collect();
         for id in table.workers.iter().map(|(id, _)| id).collect::<Vec<_>>() {
             let has_relief = table.workers[id].queues().all(|queue| are_served[usize::from(queue)]);
@@ -151,7 +158,7 @@ impl Queues {
             }
         }
         let is_me = |node: &IncarnationId| node.name == *cluster.context.name_of_node();
-        for Queue { group, inbox, .. } in &mut table.queues {
+        for ServedQueue { group, inbox, .. } in &mut table.queues {
             inbox.handle_tick(
                 |it| !is_me(it) && cluster.sets.is_gone(it),
                 |it| is_me(it) || cluster.shared.knows(it),
@@ -166,7 +173,7 @@ impl Queues {
 
     pub(super) fn rebalance(
         &self,
-        table: &mut Table,
+        table: &mut QueueTable,
         from: &IncarnationId,
         rebalance: Rebalance,
         cluster: &Cluster,
@@ -184,7 +191,7 @@ impl Queues {
     }
 }
 
-impl Table {
+impl QueueTable {
     /// Handles the outcomes of deliveries to a worker. A job that comes back neither done nor failed means that the
     /// worker's connection has ended.
     pub fn handle_answers(

@@ -7,7 +7,7 @@ use std::time::{Duration, Instant};
 
 use rumormq_gossip::IncarnationId;
 
-use super::attempts::Attempts;
+use super::attempts::JobAttempts;
 use super::table::QueueId;
 use super::worker::{SentJob, WorkerId, Workers};
 use crate::cluster::wire::{MemberLoad, Rebalance};
@@ -15,9 +15,9 @@ use crate::message::{JobFailure, LeaseId, Message, ShareOutcome, TokenOrigin};
 
 /// The jobs of one queue that wait on this node for a local worker. `handle_*` take input, and `poll_*` give output.
 /// Outcomes are reported directly to the jobs' origins.
-pub(super) struct Inbox {
+pub(super) struct JobInbox {
     queue: QueueId,
-    jobs: VecDeque<Offered>,
+    jobs: VecDeque<OfferedJob>,
     /// The connected workers, each with its index among the members of the queue's group.
     crew: Vec<(WorkerId, usize)>,
     lenders: Vec<Lender>,
@@ -30,7 +30,7 @@ pub(super) struct Inbox {
 }
 
 /// A job that its origin has passed to this node, and that no worker was sent yet.
-pub(super) struct Offered {
+pub(super) struct OfferedJob {
     origin: Arc<dyn TokenOrigin>,
     lease: LeaseId,
     /// The message as a worker gets it.
@@ -55,7 +55,7 @@ struct Lender {
 }
 
 /// The result of an attempt to send a job.
-pub(super) enum Sending {
+pub(super) enum JobSendResult {
     Sent,
     /// The session takes no message at the moment.
     Blocked,
@@ -64,17 +64,17 @@ pub(super) enum Sending {
     Denied,
 }
 
-impl Offered {
+impl OfferedJob {
     pub fn new(
         origin: Arc<dyn TokenOrigin>,
         lease: LeaseId,
         message: Arc<Message>,
         key: u64,
         since: Instant,
-    ) -> Offered {
-        let attempts = Attempts::of(&message);
+    ) -> OfferedJob {
+        let attempts = JobAttempts::of(&message);
         let (isolation, avoided) = (attempts.isolation(), attempts.avoided());
-        Offered {
+        OfferedJob {
             origin,
             lease,
             message: attempts.for_worker(message),
@@ -91,13 +91,13 @@ impl Offered {
     }
 }
 
-impl Inbox {
-    pub fn new(queue: QueueId) -> Inbox {
+impl JobInbox {
+    pub fn new(queue: QueueId) -> JobInbox {
         let (jobs, crew, lenders) = Default::default();
-        Inbox { queue, jobs, crew, lenders, has_yielded: false, asked_at: None, turn: 0 }
+        JobInbox { queue, jobs, crew, lenders, has_yielded: false, asked_at: None, turn: 0 }
     }
 
-    pub fn handle_offer(&mut self, job: Offered) {
+    pub fn handle_offer(&mut self, job: OfferedJob) {
         let (incarnation_id, round) = (job.origin.incarnation_id(), job.lease.round());
         let at =
             self.lenders.iter().position(|it| it.origin.incarnation_id() == incarnation_id).unwrap_or_else(
@@ -174,8 +174,8 @@ impl Inbox {
         &mut self,
         workers: &mut Workers<C>,
         prefetch: Option<u16>,
-        named: impl Fn(&Offered) -> Option<usize>,
-        mut send: impl FnMut(&mut C, usize, &Offered, LeaseId) -> Sending,
+        named: impl Fn(&OfferedJob) -> Option<usize>,
+        mut send: impl FnMut(&mut C, usize, &OfferedJob, LeaseId) -> JobSendResult,
         now: Instant,
     ) {
         let queue = self.queue;
@@ -227,20 +227,20 @@ impl Inbox {
             let ((id, index), delivery) = (open[at], workers.next_delivery(queue));
             let worker = &mut workers[id];
             match send(&mut worker.connection, index, job, delivery) {
-                Sending::Sent => {
-                    let Offered { origin, lease, isolation, .. } = self.take(next);
+                JobSendResult::Sent => {
+                    let OfferedJob { origin, lease, isolation, .. } = self.take(next);
                     worker.handle_sent(SentJob { delivery, origin, lease }, isolation, now);
                     self.turn = at + 1;
                     if !worker.has_room(queue, prefetch) {
                         open.remove(at);
                     }
                 }
-                Sending::TooLarge => {
+                JobSendResult::TooLarge => {
                     self.take(next)
                         .report(ShareOutcome::Failed { failure: JobFailure::TooLarge, worker: worker.name });
                 }
-                Sending::Denied => self.jobs[next].denied_to.push(id),
-                Sending::Blocked => _ = open.remove(at),
+                JobSendResult::Denied => self.jobs[next].denied_to.push(id),
+                JobSendResult::Blocked => _ = open.remove(at),
             }
         }
         let takes_jobs = !self.has_yielded && (!open.is_empty() || self.makes_progress(workers, now));
@@ -249,7 +249,7 @@ impl Inbox {
         self.lenders.iter_mut().for_each(|lender| lender.tell(u32::try_from(room).unwrap_or(u32::MAX)));
     }
 
-    fn take(&mut self, at: usize) -> Offered {
+    fn take(&mut self, at: usize) -> OfferedJob {
         self.jobs.remove(at).expect("the job is in the inbox")
     }
 

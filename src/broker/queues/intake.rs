@@ -2,25 +2,25 @@
 
 use std::sync::Arc;
 
-use super::Queues;
-use super::attempts::Attempts;
-use super::inbox::Offered;
+use super::JobQueues;
+use super::attempts::JobAttempts;
+use super::inbox::OfferedJob;
 use crate::broker::client::{Subscriber, WaiterKind};
-use crate::broker::context::Batch;
+use crate::broker::context::TurnBatch;
 use crate::cluster::wire::forward::ForwardedShare;
 use crate::codec::packet::QoS;
 use crate::message::{LeaseId, Message, ShareOutcome, TokenOrigin};
 use crate::router::ShareGroup;
 use crate::topic::SubscriptionFilter;
 
-impl Queues {
+impl JobQueues {
     /// Appends a job with QoS 1 or 2. Its publisher is answered when the job is done or stored, whichever is first.
     pub(crate) fn append(
         &self,
         group: &ShareGroup<Subscriber>,
         message: Arc<Message>,
         key: u64,
-        batch: &mut Batch,
+        batch: &mut TurnBatch,
     ) {
         let Some(cluster) = self.context.cluster() else { return };
         // Only a QoS 1 job may stay unsaved while its publisher waits for a worker. The packet identifier of a QoS 2
@@ -29,7 +29,7 @@ impl Queues {
             && message.qos == QoS::AtLeastOnce
             && self.storage.gate.is_on();
         let (job, dropped) =
-            cluster.shared.append_job(&group.share, Attempts::clear(message), key, is_awaited);
+            cluster.shared.append_job(&group.share, JobAttempts::clear(message), key, is_awaited);
         if dropped > 0 {
             self.context.metrics.messages_dropped.with_label_values(&["shared_buffer_full"]).inc_by(dropped);
         }
@@ -50,10 +50,10 @@ impl Queues {
         &ForwardedShare { filter: name, key, copy, .. }: &ForwardedShare<'_>,
         message: Arc<Message>,
         origin: Arc<dyn TokenOrigin>,
-        batch: &mut Batch,
+        batch: &mut TurnBatch,
     ) {
         if let Some(lease) = LeaseId::of_copy(copy) {
-            return self.mailbox.post_offer(name, Offered::new(origin, lease, message, key, batch.now));
+            return self.mailbox.post_offer(name, OfferedJob::new(origin, lease, message, key, batch.now));
         }
         // A job forwarded by release 0.1.1 has no lease: its origin gives it up. So this node stores the job in its own
         // queue.

@@ -27,7 +27,7 @@ const CLOSED_PERIODS: u8 = 10;
 
 /// An origin's record of which node has which job of a queue, and which jobs wait for a retry. `handle_*` take input,
 /// and `poll_*` give output.
-pub(super) struct Ledger {
+pub(super) struct LeaseLedger {
     queue: QueueId,
     serial: u64,
     /// The incarnation of this node to which the workers' nodes report the outcomes of jobs.
@@ -84,10 +84,10 @@ pub(super) struct EndedLeases {
     pub failed: Vec<(u64, JobFailure, u32)>,
 }
 
-impl Ledger {
+impl LeaseLedger {
     /// Creates an empty ledger. Its leases (delivery attempts) are numbered from `serial + 1`.
-    pub fn new(queue: QueueId, serial: u64, now: Instant) -> Ledger {
-        Ledger {
+    pub fn new(queue: QueueId, serial: u64, now: Instant) -> LeaseLedger {
+        LeaseLedger {
             queue,
             serial,
             lender: None,
@@ -248,7 +248,7 @@ impl Ledger {
         self.paused.extend(self.held.drain(..).map(|(pause, job)| ((now + pause, job.place), job)));
     }
 
-    /// Returns the failed job whose retry is most overdue, if any. It stays listed until [`Ledger::handle_retried`].
+    /// Returns the failed job whose retry is most overdue, if any. It stays listed until [`LeaseLedger::handle_retried`].
     pub fn poll_retry(&self, now: Instant) -> Option<&PausedJob> {
         self.paused.first_key_value().filter(|((until, _), _)| *until <= now).map(|(_, job)| job)
     }

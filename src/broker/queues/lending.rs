@@ -6,13 +6,13 @@ use std::time::{Duration, Instant};
 
 use rumormq_gossip::IncarnationId;
 
-use super::attempts::{Attempts, Ruling};
-use super::inbox::Offered;
-use super::ledger::{EndedLeases, Ledger, PausedJob};
+use super::attempts::{JobAttempts, RetryDecision};
+use super::inbox::OfferedJob;
+use super::ledger::{EndedLeases, LeaseLedger, PausedJob};
 use super::mailbox::Reporter;
-use super::table::Queue;
-use super::{Queues, WantedRuns};
-use crate::backlog::Entry;
+use super::table::ServedQueue;
+use super::{JobQueues, WantedRuns};
+use crate::backlog::BacklogEntry;
 use crate::broker::client::Subscriber;
 use crate::cluster::host::GroupEntry;
 use crate::cluster::shared::NamedBacklogs;
@@ -25,7 +25,7 @@ use crate::router::{ShareGroup, ShareTarget, Strategy};
 pub(super) const TURN: usize = 1000;
 
 /// A reachable node with connected workers, to which a job could be sent.
-struct Candidate {
+struct WorkerNode {
     target: ShareTarget,
     /// The node that has the workers; `None` for this node.
     peer: Option<(IncarnationId, Arc<Peer>)>,
@@ -38,11 +38,17 @@ struct Candidate {
 
 /// A job about to be sent: the chosen node, the attempt's identifier, the message, and the key for choosing a worker by
 /// hash.
-struct Loan<'a>(&'a Candidate, LeaseId, Arc<Message>, u64);
+struct Loan<'a>(&'a WorkerNode, LeaseId, Arc<Message>, u64);
 
-impl Queues {
+impl JobQueues {
     /// Sends the nodes with workers as many of the queue's jobs as they have room for. The jobs stay stored here.
-    pub(super) fn lend(&self, queue: &mut Queue, cluster: &Cluster, wanted: &mut WantedRuns, now: Instant) {
+    pub(super) fn lend(
+        &self,
+        queue: &mut ServedQueue,
+        cluster: &Cluster,
+        wanted: &mut WantedRuns,
+        now: Instant,
+    ) {
         // Send no jobs while the keeper may have taken them over, or while this node stops and would not learn their
         // outcome.
         if cluster.replicas.awaits_notice(now) || cluster.replicas.is_stopping() {
@@ -83,15 +89,15 @@ impl Queues {
     /// backlog.
     fn choose_loans<'a>(
         &self,
-        Queue { share, group, ledger, .. }: &mut Queue,
-        candidates: &'a [Candidate],
+        ServedQueue { share, group, ledger, .. }: &mut ServedQueue,
+        candidates: &'a [WorkerNode],
         jobs: &mut NamedBacklogs,
         cluster: &Cluster,
         now: Instant,
     ) -> Vec<Loan<'a>> {
         let (mut loans, mut expired) = (Vec::new(), Vec::new());
         let mut takes =
-            |ledger: &mut Ledger, job: &GroupEntry, avoided: Option<ShareTarget>, is_denied: bool| {
+            |ledger: &mut LeaseLedger, job: &GroupEntry, avoided: Option<ShareTarget>, is_denied: bool| {
                 if loans.len() + expired.len() >= TURN {
                     self.note_jobs(share);
                     return false;
@@ -119,7 +125,7 @@ impl Queues {
         while let Some(&PausedJob { place, ref node, is_denied, .. }) = ledger.poll_retry(now) {
             // Avoid the node on which the job has failed only if it has one worker, or denied access. Otherwise that
             // node picks another worker itself.
-            let has_failed = |it: &&Candidate| {
+            let has_failed = |it: &&WorkerNode| {
                 (it.workers == 1 || is_denied) && it.peer.as_ref().map(|it| &it.0) == node.as_ref()
             };
             let avoided = candidates.iter().find(has_failed).map(|it| it.target);
@@ -146,27 +152,27 @@ impl Queues {
     fn choose_node<'a>(
         &self,
         group: &ShareGroup<Subscriber>,
-        ledger: &Ledger,
-        candidates: &'a [Candidate],
+        ledger: &LeaseLedger,
+        candidates: &'a [WorkerNode],
         job: &GroupEntry,
         avoided: Option<ShareTarget>,
         cluster: &Cluster,
-    ) -> Option<&'a Candidate> {
+    ) -> Option<&'a WorkerNode> {
         let choice = self.choice(job.key, cluster);
-        let may_get = |it: &Candidate| {
+        let may_get = |it: &WorkerNode| {
             (it.limit > 0 || choice.is_firm())
                 && (it.is_near || !cluster.context.site().is_local(job.message.topic()))
         };
         // Prefer a node on which the job has not just failed, and then a node of this site.
-        let rank = |it: &Candidate| (Some(it.target) == avoided, !it.is_near);
+        let rank = |it: &WorkerNode| (Some(it.target) == avoided, !it.is_near);
         let best = candidates.iter().filter(|it| may_get(it)).map(rank).min()?;
         let find = |target| candidates.iter().find(|it| it.target == target);
-        let among = |fits: &dyn Fn(&Candidate) -> bool| {
+        let among = |fits: &dyn Fn(&WorkerNode) -> bool| {
             let admits = |target| find(target).is_some_and(|it| fits(it) && rank(it) == best && may_get(it));
             group.choose_node(choice, |members| members.connected, admits).and_then(find)
         };
-        let has_room = |it: &Candidate| ledger.borrower(it.borrower).has_room(it.limit, it.workers);
-        let has_idle = |it: &Candidate| ledger.borrower(it.borrower).lent() < it.workers && has_room(it);
+        let has_room = |it: &WorkerNode| ledger.borrower(it.borrower).has_room(it.limit, it.workers);
+        let has_idle = |it: &WorkerNode| ledger.borrower(it.borrower).lent() < it.workers && has_room(it);
         match choice.strategy {
             _ if choice.is_firm() => among(&|_| true).filter(|it| has_room(it)),
             Strategy::RoundRobin | Strategy::Random if candidates.iter().any(has_idle) => {
@@ -176,14 +182,14 @@ impl Queues {
         }
     }
 
-    fn send_loans(&self, queue: &mut Queue, loans: Vec<Loan<'_>>, cluster: &Cluster, now: Instant) {
+    fn send_loans(&self, queue: &mut ServedQueue, loans: Vec<Loan<'_>>, cluster: &Cluster, now: Instant) {
         let mut own: Option<Arc<dyn TokenOrigin>> = None;
         for Loan(to, lease, message, key) in loans {
             let Some((_, peer)) = &to.peer else {
                 let reporter =
                     || Reporter { mailbox: self.mailbox.clone(), worker: None, me: cluster.context.me() };
                 let origin = own.get_or_insert_with(|| Arc::new(reporter())).clone();
-                queue.inbox.handle_offer(Offered::new(origin, lease, message, key, now));
+                queue.inbox.handle_offer(OfferedJob::new(origin, lease, message, key, now));
                 continue;
             };
             let share = Share { share: queue.share.clone(), key, copy: lease.copy() };
@@ -195,7 +201,7 @@ impl Queues {
     /// others.
     pub(super) fn apply_reports(
         &self,
-        queue: &mut Queue,
+        queue: &mut ServedQueue,
         from: Option<&IncarnationId>,
         reports: &[(LeaseId, ShareOutcome)],
         cluster: &Cluster,
@@ -207,7 +213,7 @@ impl Queues {
             jobs.settle(&queue.share, done);
             for (place, failure, worker) in failed {
                 let Some(job) = jobs.lent(&queue.share, place) else { continue };
-                let mut attempts = Attempts::of(&job.message);
+                let mut attempts = JobAttempts::of(&job.message);
                 let paused = PausedJob {
                     place,
                     bytes: job.size(),
@@ -223,10 +229,12 @@ impl Queues {
                 let ruling = attempts.handle_failure(failure, worker, queue.limits.max_deliveries);
                 let mut message = attempts.write(&job.message);
                 match ruling {
-                    Ruling::Return => back.push(place),
-                    Ruling::Pause(pause) => queue.ledger.handle_paused(paused, pause, false, now),
-                    Ruling::AwaitWitness(pause) => queue.ledger.handle_paused(paused, pause, true, now),
-                    Ruling::DeadLetter => {
+                    RetryDecision::Return => back.push(place),
+                    RetryDecision::Pause(pause) => queue.ledger.handle_paused(paused, pause, false, now),
+                    RetryDecision::AwaitWitness(pause) => {
+                        queue.ledger.handle_paused(paused, pause, true, now)
+                    }
+                    RetryDecision::DeadLetter => {
                         note_dead_letter(queue, &message, attempts, now);
                         // A dead letter does not expire: an operator decides whether it is still wanted.
                         message.expires_at = None;
@@ -244,7 +252,7 @@ impl Queues {
     }
 
     /// Takes back the jobs of the nodes that are gone. Their workers may have got them.
-    pub(super) fn review_leases(&self, queue: &mut Queue, cluster: &Cluster, now: Instant) {
+    pub(super) fn review_leases(&self, queue: &mut ServedQueue, cluster: &Cluster, now: Instant) {
         let outcome = ShareOutcome::Failed { failure: JobFailure::Interrupted, worker: 0 };
         for (node, leases) in
             queue.ledger.handle_tick(&cluster.context.me(), |node| cluster.sets.is_gone(node), now)
@@ -256,7 +264,7 @@ impl Queues {
     }
 }
 
-fn candidates(Queue { group, ledger, .. }: &mut Queue, cluster: &Cluster) -> Vec<Candidate> {
+fn candidates(ServedQueue { group, ledger, .. }: &mut ServedQueue, cluster: &Cluster) -> Vec<WorkerNode> {
     let context = &cluster.context;
     let others = group.peers().iter().filter_map(|it| {
         Some((ShareTarget::Peer(it.peer), it.members.connected as usize, Some(context.reached(it.peer)?)))
@@ -268,7 +276,7 @@ fn candidates(Queue { group, ledger, .. }: &mut Queue, cluster: &Cluster) -> Vec
         };
         let borrower = ledger.index_of(peer.as_ref().map(|(node, _)| node));
         let limit = ledger.borrower(borrower).limit(workers, round_trip);
-        Candidate { target, peer, borrower, workers, limit, is_near }
+        WorkerNode { target, peer, borrower, workers, limit, is_near }
     };
     let all = [(ShareTarget::Here, group.connected.len(), None)].into_iter().chain(others);
     all.filter(|(_, workers, _)| *workers > 0).map(candidate).collect()
@@ -276,11 +284,11 @@ fn candidates(Queue { group, ledger, .. }: &mut Queue, cluster: &Cluster) -> Vec
 
 /// Returns the node that follows `last`. A job visits all nodes in this way, until it finds a worker that may read it.
 fn next_in_turn<'a>(
-    candidates: &'a [Candidate],
+    candidates: &'a [WorkerNode],
     last: Option<ShareTarget>,
     job: &GroupEntry,
     cluster: &Cluster,
-) -> Option<&'a Candidate> {
+) -> Option<&'a WorkerNode> {
     let (tried, further) =
         candidates.split_at(candidates.iter().position(|it| Some(it.target) == last).map_or(0, |at| at + 1));
     further
@@ -289,7 +297,7 @@ fn next_in_turn<'a>(
         .find(|it| it.limit > 0 && (it.is_near || !cluster.context.site().is_local(job.message.topic())))
 }
 
-fn note_dead_letter(queue: &mut Queue, message: &Message, attempts: Attempts, now: Instant) {
+fn note_dead_letter(queue: &mut ServedQueue, message: &Message, attempts: JobAttempts, now: Instant) {
     // The job leaves the queue without being done. So waiting publishers must be acknowledged by the next save, not by
     // the queue's progress.
     queue.turns.clear();

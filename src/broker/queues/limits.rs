@@ -2,19 +2,19 @@
 
 use std::time::{Duration, Instant};
 
-use super::Queues;
+use super::JobQueues;
 use super::lending::TURN;
-use super::table::Queue;
-use crate::backlog::{Backlog, Exit, LossReason, Receiver};
+use super::table::ServedQueue;
+use crate::backlog::{Backlog, BacklogReceiver, Exit, LossReason};
 use crate::backlog::{KeptBy, Retention};
 use crate::cluster::host::GroupEntry;
 use crate::cluster::shared::NamedBacklogs;
 use crate::machine::clock::Clocks;
 
-impl Queues {
+impl JobQueues {
     /// Drops the oldest jobs and dead letters beyond the queue's limits. Returns `false` if more are left to drop in
     /// the next pass.
-    pub(super) fn limit(&self, queue: &mut Queue, jobs: &mut NamedBacklogs, now: Instant) -> bool {
+    pub(super) fn limit(&self, queue: &mut ServedQueue, jobs: &mut NamedBacklogs, now: Instant) -> bool {
         let blocks = &self.context.blocks;
         let Retention { max_age, max_bytes } = blocks.former_limits.relax(
             (KeptBy::Queue, queue.name()),
@@ -44,7 +44,7 @@ impl Queues {
                     return false;
                 }
                 let lost = jobs.drop_oldest(share);
-                blocks.note_exit(Exit::Loss(LossReason::Limit), Receiver::Group(share), || lost);
+                blocks.note_exit(Exit::Loss(LossReason::Limit), BacklogReceiver::Group(share), || lost);
                 dropped += 1;
             }
         }

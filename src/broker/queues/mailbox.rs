@@ -8,7 +8,7 @@ use parking_lot::Mutex;
 use rumormq_gossip::IncarnationId;
 use tokio::sync::Notify;
 
-use super::inbox::Offered;
+use super::inbox::OfferedJob;
 use super::worker::WorkerId;
 use crate::broker::client::Client;
 use crate::broker::client::UnsavedTurn;
@@ -16,7 +16,7 @@ use crate::cluster::wire::Rebalance;
 use crate::message::{LeaseId, ShareOutcome, TokenOrigin};
 use crate::topic::SubscriptionFilter;
 
-pub(super) enum Event {
+pub(super) enum QueueEvent {
     /// The queue may have jobs to give out.
     Jobs(Arc<SubscriptionFilter>),
     /// The queue has new jobs up to this backlog position, whose publisher waits until they are done or saved.
@@ -24,7 +24,7 @@ pub(super) enum Event {
     /// A worker has subscribed or connected.
     Worker(Arc<SubscriptionFilter>),
     /// Other nodes have sent these jobs for this node's workers.
-    Offers(Arc<SubscriptionFilter>, Vec<Offered>),
+    Offers(Arc<SubscriptionFilter>, Vec<OfferedJob>),
     /// Deliveries to a worker have ended.
     Answers(WorkerId, Vec<(LeaseId, ShareOutcome)>),
     /// A workers' node reports the outcomes of jobs that this node has sent it. `None` stands for this node.
@@ -37,7 +37,7 @@ pub(super) enum Event {
 
 #[derive(Default)]
 pub(super) struct Mailbox {
-    events: Mutex<Vec<Event>>,
+    events: Mutex<Vec<QueueEvent>>,
     pub wake: Arc<Notify>,
 }
 
@@ -50,9 +50,9 @@ pub(super) struct Reporter {
 }
 
 impl Mailbox {
-    pub fn post(&self, event: Event) {
+    pub fn post(&self, event: QueueEvent) {
         self.merge(|last| match (last, &event) {
-            (Some(Event::Jobs(last)), Event::Jobs(share)) if last == share => None,
+            (Some(QueueEvent::Jobs(last)), QueueEvent::Jobs(share)) if last == share => None,
             _ => Some(event),
         });
     }
@@ -60,30 +60,30 @@ impl Mailbox {
     /// Makes the publisher of `turn` wait until the job at backlog position `place` is done or saved.
     pub fn post_awaited(&self, share: &Arc<SubscriptionFilter>, place: u64, turn: &Arc<UnsavedTurn>) {
         self.merge(|last| match last {
-            Some(Event::Awaited(of, last, same)) if of == share && Arc::ptr_eq(same, turn) => {
+            Some(QueueEvent::Awaited(of, last, same)) if of == share && Arc::ptr_eq(same, turn) => {
                 *last = place;
                 None
             }
             _ => {
                 turn.open_one();
-                Some(Event::Awaited(share.clone(), place, turn.clone()))
+                Some(QueueEvent::Awaited(share.clone(), place, turn.clone()))
             }
         });
     }
 
     /// Posts a job that another node has sent for the queue `name`. Ignores the job if that is not a valid queue name.
-    pub fn post_offer(&self, name: &str, job: Offered) {
+    pub fn post_offer(&self, name: &str, job: OfferedJob) {
         self.merge(|last| match last {
-            Some(Event::Offers(of, jobs)) if of.filter.as_str() == name => {
+            Some(QueueEvent::Offers(of, jobs)) if of.filter.as_str() == name => {
                 jobs.push(job);
                 None
             }
-            _ => Some(Event::Offers(Arc::new(SubscriptionFilter::of_queue(name).ok()?), vec![job])),
+            _ => Some(QueueEvent::Offers(Arc::new(SubscriptionFilter::of_queue(name).ok()?), vec![job])),
         });
     }
 
     /// Calls `merge` with the last event, and appends the event that it returns.
-    fn merge(&self, merge: impl FnOnce(Option<&mut Event>) -> Option<Event>) {
+    fn merge(&self, merge: impl FnOnce(Option<&mut QueueEvent>) -> Option<QueueEvent>) {
         let mut events = self.events.lock();
         let (was_empty, event) = (events.is_empty(), merge(events.last_mut()));
         events.extend(event);
@@ -93,7 +93,7 @@ impl Mailbox {
         }
     }
 
-    pub fn take(&self) -> Vec<Event> {
+    pub fn take(&self) -> Vec<QueueEvent> {
         std::mem::take(&mut *self.events.lock())
     }
 
@@ -111,10 +111,10 @@ impl TokenOrigin for Reporter {
         let report = (LeaseId::of_copy(copy).expect("queues have only leases"), outcome);
         self.mailbox.merge(|last| {
             match (last, self.worker) {
-                (Some(Event::Answers(of, all)), Some(worker)) if *of == worker => all.push(report),
-                (Some(Event::Reports(None, all)), None) => all.push(report),
-                (_, Some(worker)) => return Some(Event::Answers(worker, vec![report])),
-                (_, None) => return Some(Event::Reports(None, vec![report])),
+                (Some(QueueEvent::Answers(of, all)), Some(worker)) if *of == worker => all.push(report),
+                (Some(QueueEvent::Reports(None, all)), None) => all.push(report),
+                (_, Some(worker)) => return Some(QueueEvent::Answers(worker, vec![report])),
+                (_, None) => return Some(QueueEvent::Reports(None, vec![report])),
             }
             None
         });

@@ -21,7 +21,7 @@
 //! | origin | `ledger`, `attempts` | `lending`, `limits` |
 //! | workers' node | `inbox`, `worker` | `handing` |
 //!
-//! All input passes the mailbox, and one task [serves](Queues::serve) it. The lock of the table comes before all others.
+//! All input passes the mailbox, and one task [serves](JobQueues::serve) it. The lock of the table comes before all others.
 
 mod attempts;
 mod handing;
@@ -48,44 +48,44 @@ use crate::backlog::Run;
 use crate::broker::auth::Permissions;
 use crate::broker::client::Client;
 use crate::broker::client::Subscriber;
-use crate::broker::context::{Batch, BrokerContext};
+use crate::broker::context::{BrokerContext, TurnBatch};
 use crate::broker::delivery::Deliverer;
-use crate::broker::persistence::Storage;
+use crate::broker::persistence::BrokerStorage;
 use crate::broker::settings::QueueConfig;
 use crate::cluster::Cluster;
 use crate::cluster::wire::Rebalance;
 use crate::message::{LeaseId, ShareOutcome};
 use crate::router::{Choice, Router, Strategy};
 use crate::topic::SubscriptionFilter;
-use mailbox::{Event, Mailbox};
+use mailbox::{Mailbox, QueueEvent};
 pub use orders::{QueueNumbers, ShownJob};
-use table::Table;
+use table::QueueTable;
 
 /// The paged-out ranges of jobs (runs) that have to be loaded, each with the key of its backlog.
 pub type WantedRuns = Vec<(Arc<SubscriptionFilter>, Run)>;
 
 /// The queues of one node: the jobs that were published here, and the workers that are connected here.
-pub struct Queues {
+pub struct JobQueues {
     context: Arc<BrokerContext>,
     permissions: Arc<Permissions>,
-    storage: Arc<Storage>,
+    storage: Arc<BrokerStorage>,
     delivery: Arc<Deliverer>,
     router: Arc<Router<Subscriber>>,
     strategy: Strategy,
     mailbox: Arc<Mailbox>,
-    table: Mutex<Table>,
+    table: Mutex<QueueTable>,
     is_in_use: AtomicBool,
 }
 
-impl Queues {
+impl JobQueues {
     pub(crate) fn new(
         context: Arc<BrokerContext>,
         permissions: Arc<Permissions>,
-        storage: Arc<Storage>,
+        storage: Arc<BrokerStorage>,
         delivery: Arc<Deliverer>,
         router: Arc<Router<Subscriber>>,
-    ) -> Queues {
-        Queues {
+    ) -> JobQueues {
+        JobQueues {
             strategy: context.limits().shared_strategy,
             context,
             permissions,
@@ -121,18 +121,18 @@ impl Queues {
 
     /// Notes that a queue may have jobs to give out.
     pub(crate) fn note_jobs(&self, share: &Arc<SubscriptionFilter>) {
-        self.mailbox.post(Event::Jobs(share.clone()));
+        self.mailbox.post(QueueEvent::Jobs(share.clone()));
     }
 
     /// Notes that a queue has a new worker, or one with a new connection.
     pub(crate) fn note_worker(&self, share: &SubscriptionFilter) {
-        self.mailbox.post(Event::Worker(Arc::new(share.clone())));
+        self.mailbox.post(QueueEvent::Worker(Arc::new(share.clone())));
     }
 
     /// Notes that a client has missed its Keep Alive. Call this before its connection ends.
     pub fn note_keep_alive_missed(&self, client: &Arc<Client>, epoch: u64) {
         if self.is_in_use() {
-            self.mailbox.post(Event::KeepAliveMissed(client.clone(), epoch));
+            self.mailbox.post(QueueEvent::KeepAliveMissed(client.clone(), epoch));
         }
     }
 
@@ -143,12 +143,12 @@ impl Queues {
 
     /// Handles another node's reports on the jobs that this node has sent to its workers.
     pub(crate) fn handle_reports(&self, from: &IncarnationId, reports: Vec<(LeaseId, ShareOutcome)>) {
-        self.mailbox.post(Event::Reports(Some(from.clone()), reports));
+        self.mailbox.post(QueueEvent::Reports(Some(from.clone()), reports));
     }
 
     /// Handles another node's question whether this node has free workers, or its answer to such a question.
     pub(crate) fn handle_rebalance(&self, from: &IncarnationId, rebalance: Rebalance) {
-        self.mailbox.post(Event::Rebalance(from.clone(), rebalance));
+        self.mailbox.post(QueueEvent::Rebalance(from.clone(), rebalance));
     }
 
     /// Returns whether this node has had a job or a worker.
@@ -159,11 +159,11 @@ impl Queues {
     /// Makes the next call of `serve` do the periodic work.
     pub(crate) fn handle_tick(&self) {
         if self.is_in_use() {
-            self.mailbox.post(Event::Tick);
+            self.mailbox.post(QueueEvent::Tick);
         }
     }
 
-    /// Waits until [`Queues::serve`] has work.
+    /// Waits until [`JobQueues::serve`] has work.
     pub async fn changed(&self) {
         self.mailbox.changed().await;
     }
@@ -171,7 +171,7 @@ impl Queues {
     /// Handles the pending events, and gives out jobs. Returns the paged-out ranges of jobs to load; pass each to
     /// [`BrokerContext::handle_group_loaded`] when it is read.
     pub fn serve(&self, cluster: &Cluster, now: Instant) -> WantedRuns {
-        let (mut table, mut batch, mut wanted) = (self.table.lock(), Batch::new(now), Vec::new());
+        let (mut table, mut batch, mut wanted) = (self.table.lock(), TurnBatch::new(now), Vec::new());
         self.is_in_use.store(true, Ordering::Relaxed);
         self.read_mailbox(&mut table, cluster, now);
         let mut due = Vec::from_iter(std::mem::take(&mut table.due));
@@ -187,26 +187,26 @@ impl Queues {
         wanted
     }
 
-    fn read_mailbox(&self, table: &mut Table, cluster: &Cluster, now: Instant) {
+    fn read_mailbox(&self, table: &mut QueueTable, cluster: &Cluster, now: Instant) {
         // Two passes: a worker's answer to a job of this node posts a report, which the second pass handles.
         for _ in 0..2 {
             self.mailbox.take().into_iter().for_each(|event| self.handle_event(table, event, cluster, now));
         }
     }
 
-    fn handle_event(&self, table: &mut Table, event: Event, cluster: &Cluster, now: Instant) {
+    fn handle_event(&self, table: &mut QueueTable, event: QueueEvent, cluster: &Cluster, now: Instant) {
         match event {
-            Event::Jobs(share) => _ = self.open(table, &share, now),
-            Event::Awaited(share, place, turn) => {
+            QueueEvent::Jobs(share) => _ = self.open(table, &share, now),
+            QueueEvent::Awaited(share, place, turn) => {
                 self.open(table, &share, now).turns.push_back((place, turn))
             }
-            Event::Worker(share) => self.open(table, &share, now).is_crew_stale = true,
-            Event::Offers(share, jobs) => {
+            QueueEvent::Worker(share) => self.open(table, &share, now).is_crew_stale = true,
+            QueueEvent::Offers(share, jobs) => {
                 let inbox = &mut self.open(table, &share, now).inbox;
                 jobs.into_iter().for_each(|job| inbox.handle_offer(job));
             }
-            Event::Answers(worker, answers) => table.handle_answers(worker, answers, cluster, now),
-            Event::Reports(from, reports) => {
+            QueueEvent::Answers(worker, answers) => table.handle_answers(worker, answers, cluster, now),
+            QueueEvent::Reports(from, reports) => {
                 for reports in reports.chunk_by(|one, next| one.0.queue() == next.0.queue()) {
                     let Some(queue) = table.queues.get_mut(usize::from(reports[0].0.queue())) else {
                         continue;
@@ -215,9 +215,9 @@ impl Queues {
                     self.apply_reports(queue, from.as_ref(), reports, cluster, now);
                 }
             }
-            Event::Rebalance(from, rebalance) => self.rebalance(table, &from, rebalance, cluster, now),
-            Event::KeepAliveMissed(client, epoch) => table.handle_keep_alive_missed(&client, epoch, now),
-            Event::Tick => {
+            QueueEvent::Rebalance(from, rebalance) => self.rebalance(table, &from, rebalance, cluster, now),
+            QueueEvent::KeepAliveMissed(client, epoch) => table.handle_keep_alive_missed(&client, epoch, now),
+            QueueEvent::Tick => {
                 self.review_workers(table, cluster, now);
                 for queue in &mut table.queues {
                     self.review_leases(queue, cluster, now);

@@ -3,13 +3,13 @@
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use super::attempts::Attempts;
+use super::attempts::JobAttempts;
 use super::handing::WorkerConnection;
 use super::lending::TURN;
-use super::table::Queue;
+use super::table::ServedQueue;
 use super::worker::Workers;
-use super::{Queues, WantedRuns};
-use crate::backlog::{BacklogSize, EndReason, Exit, Receiver};
+use super::{JobQueues, WantedRuns};
+use crate::backlog::{BacklogReceiver, BacklogSize, EndReason, Exit};
 use crate::cluster::Cluster;
 use crate::cluster::host::GroupEntry;
 use crate::cluster::shared::NamedBacklogs;
@@ -57,7 +57,7 @@ pub struct ShownJob {
     pub reason: Option<String>,
 }
 
-impl Queues {
+impl JobQueues {
     /// Returns the statistics of a queue on this node.
     pub fn numbers(&self, name: &str) -> QueueNumbers {
         self.with_queue(name, |queue, workers, cluster| {
@@ -127,7 +127,7 @@ impl Queues {
         entries.thin_sort_by_key(|entry| entry.place);
         messages.extend(entries.into_iter().map(|entry| entry.message));
         let shown = |message: Arc<Message>| {
-            let attempts = Attempts::of(&message);
+            let attempts = JobAttempts::of(&message);
             ShownJob { message, deliveries: attempts.deliveries, reason: attempts.reason() }
         };
         messages.into_iter().take(count).map(shown).collect()
@@ -139,7 +139,7 @@ impl Queues {
         self.with_queue(name, |queue, _, cluster| {
             let unsent = &queue.inbox.purge();
             cluster.shared.with_backlogs(|jobs| {
-                let (count, receiver) = (paused(queue, jobs).count(), Receiver::Group(&queue.share));
+                let (count, receiver) = (paused(queue, jobs).count(), BacklogReceiver::Group(&queue.share));
                 let messages = jobs.all_lent(&queue.share).map(|job| &job.message).chain(unsent);
                 self.context
                     .blocks
@@ -166,7 +166,7 @@ impl Queues {
             let count = backlog.len();
             self.context
                 .blocks
-                .note_exit(DISCARDED, Receiver::Group(share), || backlog.publishes(0..=u64::MAX));
+                .note_exit(DISCARDED, BacklogReceiver::Group(share), || backlog.publishes(0..=u64::MAX));
             backlog.remove_through(u64::MAX - 1, drop);
             self.storage.gate.wake_writer();
             count
@@ -192,10 +192,10 @@ impl Queues {
         })
     }
 
-    /// Moves further dead letters back into the queue, if an operator's [retry](Queues::retry) is not complete.
+    /// Moves further dead letters back into the queue, if an operator's [retry](JobQueues::retry) is not complete.
     pub(super) fn move_retried_letters(
         &self,
-        queue: &Queue,
+        queue: &ServedQueue,
         jobs: &mut NamedBacklogs,
         wanted: &mut WantedRuns,
         now: Instant,
@@ -212,11 +212,11 @@ impl Queues {
         }
     }
 
-    fn move_loaded_letters(&self, queue: &Queue, jobs: &mut NamedBacklogs, now: Instant) {
+    fn move_loaded_letters(&self, queue: &ServedQueue, jobs: &mut NamedBacklogs, now: Instant) {
         let mut letters = Vec::new();
         jobs.lend(&queue.dead, |letter| {
             let goes = letter.place < queue.retries_before && letters.len() < TURN;
-            letters.extend(goes.then(|| (letter.place, Attempts::clear(letter.message.clone()))));
+            letters.extend(goes.then(|| (letter.place, JobAttempts::clear(letter.message.clone()))));
             goes
         });
         if !letters.is_empty() {
@@ -234,7 +234,7 @@ impl Queues {
     fn with_queue<T: Default>(
         &self,
         name: &str,
-        work: impl FnOnce(&mut Queue, &Workers<WorkerConnection>, &Cluster) -> T,
+        work: impl FnOnce(&mut ServedQueue, &Workers<WorkerConnection>, &Cluster) -> T,
     ) -> T {
         let Some((cluster, share)) = self.context.cluster().zip(SubscriptionFilter::of_queue(name).ok())
         else {
@@ -248,6 +248,6 @@ impl Queues {
     }
 }
 
-fn paused<'a>(queue: &'a Queue, jobs: &'a NamedBacklogs) -> impl Iterator<Item = &'a GroupEntry> {
+fn paused<'a>(queue: &'a ServedQueue, jobs: &'a NamedBacklogs) -> impl Iterator<Item = &'a GroupEntry> {
     queue.ledger.paused().filter_map(|job| jobs.lent(&queue.share, job.place))
 }

@@ -4,10 +4,10 @@ use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::Arc;
 use std::time::Instant;
 
-use super::Queues;
+use super::JobQueues;
 use super::handing::WorkerConnection;
-use super::inbox::Inbox;
-use super::ledger::Ledger;
+use super::inbox::JobInbox;
+use super::ledger::LeaseLedger;
 use super::worker::Workers;
 use crate::broker::client::{Subscriber, UnsavedTurn};
 use crate::broker::naming::JOBS;
@@ -21,19 +21,19 @@ use crate::topic::TopicFilter;
 /// name, so no worker can read that backlog.
 const DEAD: &str = "/dead";
 
-/// The index of a queue in the [`Table`].
+/// The index of a queue in the [`QueueTable`].
 pub(super) type QueueId = u16;
 
 #[derive(Default)]
-pub(super) struct Table {
-    pub queues: Vec<Queue>,
+pub(super) struct QueueTable {
+    pub queues: Vec<ServedQueue>,
     ids: BTreeMap<String, QueueId>,
     pub workers: Workers<WorkerConnection>,
     /// The queues that the next call of `serve` has to work on.
     pub due: BTreeSet<QueueId>,
 }
 
-pub(super) struct Queue {
+pub(super) struct ServedQueue {
     pub id: QueueId,
     /// The key of the backlog with the queue's jobs. `dead` is the key of its dead letters.
     pub share: Arc<SubscriptionFilter>,
@@ -49,8 +49,8 @@ pub(super) struct Queue {
     pub group: Arc<ShareGroup<Subscriber>>,
     /// Whether the inbox's list of workers has to be rebuilt, because a worker has connected or disconnected.
     pub is_crew_stale: bool,
-    pub ledger: Ledger,
-    pub inbox: Inbox,
+    pub ledger: LeaseLedger,
+    pub inbox: JobInbox,
     /// The bursts of publishes whose publishers wait until the jobs are done or saved, each with the backlog position
     /// of its last job.
     pub turns: VecDeque<(u64, Arc<UnsavedTurn>)>,
@@ -59,20 +59,20 @@ pub(super) struct Queue {
     pub warnings: LogThrottle<10>,
 }
 
-impl Queue {
+impl ServedQueue {
     pub fn name(&self) -> &str {
         self.share.filter.as_str()
     }
 }
 
-impl Queues {
+impl JobQueues {
     /// Finds or adds the queue whose jobs or dead letters have the key `share`, and marks it to be served.
     pub(super) fn open<'a>(
         &self,
-        table: &'a mut Table,
+        table: &'a mut QueueTable,
         share: &SubscriptionFilter,
         now: Instant,
-    ) -> &'a mut Queue {
+    ) -> &'a mut ServedQueue {
         let name = share.filter.as_str();
         let name = name.strip_suffix(DEAD).filter(|name| !name.is_empty()).unwrap_or(name);
         let id = table.ids.get(name).copied().unwrap_or_else(|| self.add(table, name, share, now));
@@ -82,8 +82,8 @@ impl Queues {
     }
 
     /// Adds a queue to the table. Reuses the slot of an idle queue that the cluster has forgotten, if there is one.
-    fn add(&self, table: &mut Table, name: &str, share: &SubscriptionFilter, now: Instant) -> QueueId {
-        let is_forgotten = |queue: &Queue| {
+    fn add(&self, table: &mut QueueTable, name: &str, share: &SubscriptionFilter, now: Instant) -> QueueId {
+        let is_forgotten = |queue: &ServedQueue| {
             queue.ledger.is_idle()
                 && queue.inbox.is_unused()
                 && self.permissions.tables.queue(queue.name()).is_none()
@@ -93,7 +93,7 @@ impl Queues {
         let id = QueueId::try_from(at).expect("the cluster remembers fewer queues");
         // The name can be invalid only if a faulty peer has sent it. Then `share` serves as the key.
         let key = |name: &str| Arc::new(SubscriptionFilter::of_queue(name).unwrap_or_else(|_| share.clone()));
-        let queue = Queue {
+        let queue = ServedQueue {
             id,
             share: key(name),
             dead: key(&format!("{name}{DEAD}")),
@@ -103,8 +103,12 @@ impl Queues {
             limits: QueueLimits::default(),
             group: self.group(share),
             is_crew_stale: true,
-            ledger: Ledger::new(id, table.queues.get(at).map_or(0, |former| former.ledger.serial()), now),
-            inbox: Inbox::new(id),
+            ledger: LeaseLedger::new(
+                id,
+                table.queues.get(at).map_or(0, |former| former.ledger.serial()),
+                now,
+            ),
+            inbox: JobInbox::new(id),
             turns: VecDeque::new(),
             retries_before: 0,
             warnings: LogThrottle::default(),

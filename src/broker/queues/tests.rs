@@ -3,17 +3,17 @@
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use super::attempts::{Attempts, Ruling};
-use super::inbox::{Inbox, Offered, Sending};
-use super::ledger::{EndedLeases, Ledger, PausedJob};
+use super::attempts::{JobAttempts, RetryDecision};
+use super::inbox::{JobInbox, JobSendResult, OfferedJob};
+use super::ledger::{EndedLeases, LeaseLedger, PausedJob};
 use super::worker::{Worker, Workers};
 use crate::message::{JobFailure, LeaseId, Message, OtherNode};
 use crate::topic::Topic;
 
 struct Stand {
-    ledger: Ledger,
+    ledger: LeaseLedger,
     origin: Arc<OtherNode>,
-    inbox: Inbox,
+    inbox: JobInbox,
     workers: Workers<()>,
     now: Instant,
 }
@@ -22,29 +22,29 @@ fn job() -> Message {
     Message::new(Topic::new("t").unwrap(), "")
 }
 
-fn after(failures: &[JobFailure]) -> Attempts {
-    let mut attempts = Attempts::default();
+fn after(failures: &[JobFailure]) -> JobAttempts {
+    let mut attempts = JobAttempts::default();
     failures.iter().for_each(|failure| _ = attempts.handle_failure(*failure, 0, 20));
     attempts
 }
 
 impl Stand {
     fn new(count: usize) -> Stand {
-        let (mut inbox, mut workers, now) = (Inbox::new(0), Workers::default(), Instant::now());
+        let (mut inbox, mut workers, now) = (JobInbox::new(0), Workers::default(), Instant::now());
         inbox.handle_crew(
             (0..count).map(|at| (workers.insert(|id| Worker::new((), id as u32, 1024, now)), at)).collect(),
         );
-        Stand { ledger: Ledger::new(0, 0, now), origin: OtherNode::new(), inbox, workers, now }
+        Stand { ledger: LeaseLedger::new(0, 0, now), origin: OtherNode::new(), inbox, workers, now }
     }
 
     /// Lends the job at this place, which is also its key. It has not arrived yet.
-    fn lend(&mut self, place: u64, attempts: Attempts) -> Offered {
+    fn lend(&mut self, place: u64, attempts: JobAttempts) -> OfferedJob {
         let index = self.ledger.index_of(None);
         let lease = self.ledger.handle_lent(index, place, 1);
-        Offered::new(self.origin.clone(), lease, Arc::new(attempts.write(&job())), place, self.now)
+        OfferedJob::new(self.origin.clone(), lease, Arc::new(attempts.write(&job())), place, self.now)
     }
 
-    fn offer(&mut self, places: impl IntoIterator<Item = u64>, attempts: Attempts) {
+    fn offer(&mut self, places: impl IntoIterator<Item = u64>, attempts: JobAttempts) {
         for place in places {
             let job = self.lend(place, attempts);
             self.inbox.handle_offer(job);
@@ -56,9 +56,9 @@ impl Stand {
         self.now += Duration::from_millis(ms);
         self.workers[0].handle_tick(false, self.now);
         let mut sent = Vec::new();
-        let send = |(): &mut (), worker, job: &Offered, _| {
+        let send = |(): &mut (), worker, job: &OfferedJob, _| {
             sent.push((worker, job.key));
-            Sending::Sent
+            JobSendResult::Sent
         };
         self.inbox.hand_out(&mut self.workers, None, |_| None, send, self.now);
         sent
@@ -81,7 +81,7 @@ impl Stand {
 fn a_window_grows_with_quick_answers_and_not_with_slow_ones() {
     for (ms_a_job, window) in [(500, 4), (10, 10), (1, 100)] {
         let mut stand = Stand::new(1);
-        stand.offer(0..500, Attempts::default());
+        stand.offer(0..500, JobAttempts::default());
         for _ in 0..200 {
             stand.sent_after(ms_a_job);
             stand.acknowledge(0);
@@ -97,7 +97,7 @@ fn a_window_grows_with_quick_answers_and_not_with_slow_ones() {
 #[test]
 fn a_silent_worker_gets_its_batch_within_its_receive_maximum() {
     let mut stand = Stand::new(1);
-    stand.offer(0..2000, Attempts::default());
+    stand.offer(0..2000, JobAttempts::default());
     assert_eq!([(); 14].map(|()| stand.sent_after(1000).len()).iter().sum::<usize>(), 32, "it may be busy");
     assert_eq!([(); 7].map(|()| stand.sent_after(10_000).len()), [32, 64, 128, 256, 512, 0, 0]);
 }
@@ -106,7 +106,7 @@ fn a_silent_worker_gets_its_batch_within_its_receive_maximum() {
 fn suspects_go_alone_unless_the_worker_stays_silent() {
     let mut stand = Stand::new(1);
     stand.offer(1..=3, after(&[JobFailure::LostInCompany; 3]));
-    stand.offer([4], Attempts::default());
+    stand.offer([4], JobAttempts::default());
     assert_eq!(stand.sent_after(0), [(0, 1)]);
     stand.acknowledge(0);
     assert_eq!((stand.sent_after(0), stand.sent_after(1999)), (vec![(0, 2)], vec![]));
@@ -118,7 +118,7 @@ fn suspects_go_alone_unless_the_worker_stays_silent() {
 fn a_refused_job_waits_for_another_worker_unless_that_has_stalled() {
     let mut stand = Stand::new(2);
     stand.offer(1..=5, after(&[JobFailure::Refused(0x80)]));
-    stand.offer([6], Attempts::default());
+    stand.offer([6], JobAttempts::default());
     assert_eq!(stand.sent_after(0), [(1, 1), (1, 2), (1, 3), (1, 4), (0, 6)]);
     stand.acknowledge(0);
     assert_eq!(stand.sent_after(10_000), [(0, 5)]);
@@ -127,15 +127,15 @@ fn a_refused_job_waits_for_another_worker_unless_that_has_stalled() {
 #[test]
 fn a_job_under_way_does_not_overtake_those_that_return() {
     let mut stand = Stand::new(1);
-    stand.offer([1], Attempts::default());
+    stand.offer([1], JobAttempts::default());
     stand.sent_after(0);
     stand.reports();
-    let under_way = stand.lend(2, Attempts::default());
+    let under_way = stand.lend(2, JobAttempts::default());
     stand.inbox.begin_round();
     assert_eq!(stand.reports().unsent, [2]);
     stand.inbox.handle_offer(under_way);
     assert_eq!((stand.sent_after(0), stand.reports()), (vec![], EndedLeases::default()));
-    stand.offer([2], Attempts::default());
+    stand.offer([2], JobAttempts::default());
     assert_eq!(stand.sent_after(0), [(0, 2)]);
 }
 
@@ -145,11 +145,19 @@ fn only_a_failure_of_its_own_condemns_a_job() {
     let rulings = [(); 3].map(|()| attempts.handle_failure(JobFailure::LostAlone, 0, 3));
     assert_eq!(
         rulings,
-        [Ruling::Return, Ruling::AwaitWitness(Duration::from_millis(100)), Ruling::DeadLetter]
+        [
+            RetryDecision::Return,
+            RetryDecision::AwaitWitness(Duration::from_millis(100)),
+            RetryDecision::DeadLetter
+        ]
     );
-    assert_eq!(after(&[]).handle_failure(JobFailure::LostAlone, 0, 1), Ruling::Return, "a plain restart");
+    assert_eq!(
+        after(&[]).handle_failure(JobFailure::LostAlone, 0, 1),
+        RetryDecision::Return,
+        "a plain restart"
+    );
     let message = Arc::new(attempts.write(&job()));
-    assert_eq!(Attempts::of(&message), attempts);
+    assert_eq!(JobAttempts::of(&message), attempts);
     assert_eq!(attempts.for_worker(message).properties().user_properties, [("x-delivery-count", "103")]);
 }
 
@@ -162,7 +170,7 @@ fn a_job_that_ends_connections_waits_until_another_has_passed() {
         true,
         stand.now,
     );
-    stand.offer([2], Attempts::default());
+    stand.offer([2], JobAttempts::default());
     stand.sent_after(60_000);
     stand.ledger.handle_backlog(true, stand.now);
     assert!(stand.ledger.poll_retry(stand.now).is_none());

@@ -37,7 +37,7 @@ pub struct Ancestry {
     pub notes: ForkNotes,
     /// Set if the session was recovered from a disk or a replica, until its client connects or it is merged with an
     /// instance from another node.
-    pub fresh: Option<Fresh>,
+    pub fresh: Option<RecoveryPoint>,
     /// Whether the client has connected to this instance of the session. Only then do saved changes make it rank higher
     /// in a merge.
     #[serde(skip)]
@@ -74,7 +74,7 @@ pub struct ForkNotes {
 /// The point at which a session was recovered from a disk or a replica. Messages that it gets later also go from their
 /// origins to the session's owner.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
-pub struct Fresh {
+pub struct RecoveryPoint {
     /// The number of the session's last message when it was recovered from a disk or a replica.
     pub last: u64,
     /// This node's origin number, if the session was restored from this node's disk. The node may not know the routes
@@ -230,7 +230,7 @@ mod tests {
         for (last, is_merged, is_fresh) in [(9, false, true), (9, true, false), (5, true, false)] {
             let mut owner = Ancestry::EMPTY.clone();
             owner.version.advance(5, || 1);
-            let fresh = Some(Fresh { last: 5, restored_on: Some(1), since: None, is_merged: false });
+            let fresh = Some(RecoveryPoint { last: 5, restored_on: Some(1), since: None, is_merged: false });
             let mut stale = Ancestry { fresh, ..owner.clone() };
             stale.version.fork();
             stale.version.advance(last, || 2);

@@ -16,15 +16,15 @@ mod session_record;
 mod timers;
 
 pub use image::{PortableWill, SessionHead, SessionImage};
-pub use lineage::{Ancestry, ForkNotes, Fresh};
+pub use lineage::{Ancestry, ForkNotes, RecoveryPoint};
 pub use losses::report_loss;
-pub use owed_retained::{Correction, OwedRetained, RetainedSearch};
+pub use owed_retained::{Correction, OwedRetained, RetainedCursor};
 pub use packed_record::PackedRecord;
 pub use portable_record::PortableRecord;
-pub use readings::{Reading, Readings};
+pub use readings::{ReplayProgress, SessionReplays};
 pub(super) use session_record::protocol;
 pub use session_record::{ConnectionRecord, PendingWill, SessionRecord};
-pub use timers::{Due, TimerKey, Timers};
+pub use timers::{SessionTimerKind, TimerKey, Timers};
 
 #[cfg(any(test, fuzzing))]
 pub(crate) use image::fuzz;

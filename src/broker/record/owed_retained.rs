@@ -19,7 +19,7 @@ pub struct OwedRetained {
     /// subscriptions.
     pub waiting: BTreeSet<TopicFilter>,
     /// The filter whose messages are being sent.
-    pub current: Option<Box<(TopicFilter, RetainedSearch)>>,
+    pub current: Option<Box<(TopicFilter, RetainedCursor)>>,
     /// Changes of retained messages that the client may have missed. They are sent when the client can take more.
     pub corrections: Sparse<OwedCorrections>,
 }
@@ -72,7 +72,7 @@ impl OwedRetained {
 /// A running search for the retained messages that a filter matches. It holds only their slots in the trie, so that it
 /// does not keep the messages in memory.
 #[derive(Debug)]
-pub struct RetainedSearch {
+pub struct RetainedCursor {
     /// The count of retained publishes when the search began. Later ones are skipped, because the subscriber got them
     /// live.
     pub(crate) live: u64,
@@ -81,7 +81,7 @@ pub struct RetainedSearch {
     pub(crate) rest: router::Search,
 }
 
-impl RetainedSearch {
+impl RetainedCursor {
     /// Returns whether all messages have been found and taken.
     pub fn is_over(&self) -> bool {
         self.found.is_empty() && self.rest.is_over()

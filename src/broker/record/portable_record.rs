@@ -6,7 +6,7 @@ use std::time::Duration;
 use serde::{Deserialize, Serialize};
 
 use super::lineage::Lineage;
-use super::readings::Readings;
+use super::readings::SessionReplays;
 use super::session_record::SessionRecord;
 use crate::access::{Identity, ListenerScope};
 use crate::cluster::host::MalformedSession;
@@ -34,7 +34,7 @@ pub struct PortableRecord {
     /// The progress of subscriptions to histories. If there is any, it is encoded after `scope`, for which an empty
     /// name then stands for `None`.
     #[serde(skip)]
-    pub readings: Readings,
+    pub readings: SessionReplays,
 }
 
 /// Subscriptions with their filters as text.
@@ -52,7 +52,7 @@ impl PortableRecord {
             is_node: record.identity.is_node(),
             lineage: (*began, *unconfirmed, unsubscribed.map(SubscriptionFilter::to_string).collect()),
             scope: record.identity.scope().map(|scope| ListenerScope::clone(scope)),
-            readings: Readings::clone(&record.readings),
+            readings: SessionReplays::clone(&record.readings),
         }
     }
 

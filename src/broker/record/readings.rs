@@ -12,12 +12,12 @@ use crate::sparse::Empty;
 use crate::topic::{SubscriptionFilter, Topic, TopicFilter};
 
 /// The progress of each of a session's subscriptions to histories, by the filter that the client has subscribed to.
-pub type Readings = BTreeMap<TopicFilter, Reading>;
+pub type SessionReplays = BTreeMap<TopicFilter, ReplayProgress>;
 
 /// The progress of one subscription to a history. A record counts as read once it is queued in the session, because the
 /// progress is saved and moved with the session.
 #[derive(Clone, Debug, Serialize, Deserialize)]
-pub struct Reading {
+pub struct ReplayProgress {
     /// The point in the history from which the client has asked to replay.
     pub start: Start,
     /// The timestamp of the subscription. Records that the history had dropped by then do not count as missed.
@@ -31,15 +31,15 @@ pub struct Reading {
     pub task: Option<(u64, Arc<Notify>)>,
 }
 
-impl Empty for Readings {
-    const EMPTY: &'static Readings = &BTreeMap::new();
+impl Empty for SessionReplays {
+    const EMPTY: &'static SessionReplays = &BTreeMap::new();
 }
 
-impl Reading {
+impl ReplayProgress {
     /// Creates the progress of a subscription to a history that is made at `now`.
-    pub fn new(start: Start, now: u64) -> Reading {
+    pub fn new(start: Start, now: u64) -> ReplayProgress {
         let position = Position::above(start.floor(now));
-        Reading { start, began: now, position, awaits_last: start == Start::Last, task: None }
+        ReplayProgress { start, began: now, position, awaits_last: start == Start::Last, task: None }
     }
 }
 
@@ -64,14 +64,14 @@ impl SessionRecord {
     }
 
     /// Merges in the history progress of another instance of the session, for the subscriptions that this instance has.
-    pub fn merge_readings(&mut self, others: Readings) {
+    pub fn merge_readings(&mut self, others: SessionReplays) {
         for (filter, other) in others {
             if self.subscriptions.contains_key(&filter.clone().into()) {
                 let own = self
                     .readings
                     .allocate()
                     .entry(filter)
-                    .or_insert_with(|| Reading { task: None, ..other.clone() });
+                    .or_insert_with(|| ReplayProgress { task: None, ..other.clone() });
                 own.position.merge(&other.position);
                 own.began = own.began.min(other.began);
             }

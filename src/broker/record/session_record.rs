@@ -8,12 +8,12 @@ use std::time::{Duration, Instant};
 
 use super::lineage::Lineage;
 use super::owed_retained::OwedRetained;
-use super::readings::Readings;
+use super::readings::SessionReplays;
 use super::timers::TimerKey;
 use crate::access::Identity;
 use crate::backlog::{Exit, LossReason};
 use crate::codec::packet::{ProtocolVersion, Will};
-use crate::custody::Phase;
+use crate::custody::NodePhase;
 use crate::log_throttle::LogThrottle;
 use crate::machine::clock;
 use crate::message::{ApplicationMessage, Message};
@@ -31,7 +31,7 @@ pub struct SessionRecord {
     /// Retained messages still to be sent to new subscriptions.
     pub owed_retained: OwedRetained,
     /// The progress of those subscriptions that read a history.
-    pub readings: Sparse<Readings>,
+    pub readings: Sparse<SessionReplays>,
     /// Limits how often dropped messages of this client are logged. `None` until the first drop.
     pub(crate) loss_log: Option<Box<LogThrottle<60>>>,
     /// The will, which is published if the connection is lost.
@@ -149,8 +149,8 @@ impl SessionRecord {
     /// Classifies messages that the session drops as lost, or only possibly lost. Another node may have them too while
     /// the session moves, and until this starting node (see `phase`) has learned which of its sessions were continued
     /// elsewhere.
-    pub fn loss(&self, reason: LossReason, phase: Phase) -> Exit {
-        match self.departs || self.was_shipped || phase < Phase::Serving {
+    pub fn loss(&self, reason: LossReason, phase: NodePhase) -> Exit {
+        match self.departs || self.was_shipped || phase < NodePhase::Serving {
             true => Exit::PossibleLoss(reason),
             false => Exit::Loss(reason),
         }

@@ -10,7 +10,7 @@ pub struct TimerKey(pub(super) Instant, pub(super) u64);
 
 /// The kind of a timer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Due {
+pub enum SessionTimerKind {
     /// The Will Delay Interval has passed.
     Will,
     /// The Session Expiry Interval has passed.
@@ -22,7 +22,7 @@ pub enum Due {
 /// Timers of clients. `C` is the client. Each client has at most one timer of each kind.
 #[derive(Debug)]
 pub struct Timers<C> {
-    entries: BTreeMap<TimerKey, (Due, C)>,
+    entries: BTreeMap<TimerKey, (SessionTimerKind, C)>,
     count: u64,
 }
 
@@ -41,7 +41,7 @@ impl<C> Default for Timers<C> {
 
 impl<C> Timers<C> {
     /// Sets a timer.
-    pub fn set(&mut self, at: Instant, due: Due, client: C) -> TimerKey {
+    pub fn set(&mut self, at: Instant, due: SessionTimerKind, client: C) -> TimerKey {
         self.count += 1;
         let key = TimerKey(at, self.count);
         self.entries.insert(key, (due, client));
@@ -61,7 +61,7 @@ impl<C> Timers<C> {
     }
 
     /// Takes the next timer that is due at `now`.
-    pub fn pop(&mut self, now: Instant) -> Option<(TimerKey, Due, C)> {
+    pub fn pop(&mut self, now: Instant) -> Option<(TimerKey, SessionTimerKind, C)> {
         if !self.has_due(now) {
             return None;
         }

@@ -23,17 +23,17 @@ use parking_lot::RwLock;
 use rumormq_gossip::{Entry, Stamp};
 
 use crate::broker::context::BrokerContext;
-use crate::broker::record::RetainedSearch;
+use crate::broker::record::RetainedCursor;
 use crate::broker::settings::Limits;
 use crate::cluster::host::{HybridTime, RetainedSource};
-use crate::custody::Phase;
+use crate::custody::NodePhase;
 use crate::machine::clock;
 use crate::message::ApplicationMessage;
 use crate::router::{self, RetainedSlot, RetainedTrie};
 use crate::topic::{Topic, TopicFilter};
-use ahead::Ahead;
+use ahead::EarlyRetained;
 pub use lapses::{FORWARD_WITHIN, Lapse, LapseId, Lapses};
-use value::Summary;
+use value::RetainedMetadata;
 pub use value::summary;
 
 /// The retained message of each topic.
@@ -49,7 +49,7 @@ pub struct RetainedMessages {
 
 #[derive(Default)]
 struct RetainedStore {
-    topics: RetainedTrie<Box<StoredMessage>>,
+    topics: RetainedTrie<Box<IndexedRetained>>,
     /// When to check the messages that expire.
     due: BTreeSet<(Instant, RetainedSlot)>,
     /// Counts the retained publishes that were also delivered live to this node's subscribers.
@@ -57,11 +57,11 @@ struct RetainedStore {
     /// Number of messages that have not expired, and the memory that they take.
     visible: usize,
     bytes: usize,
-    ahead: Ahead,
+    ahead: EarlyRetained,
     lapses: Lapses,
 }
 
-struct StoredMessage {
+struct IndexedRetained {
     entry: Entry,
     /// The value of the counter `live` when the topic's last retained publish was delivered live; 0 if none was.
     number: u64,
@@ -186,7 +186,7 @@ impl RetainedMessages {
 
     /// Returns whether the node has caught up with its cluster since its start. Until then, all messages are new to it.
     fn is_serving(&self) -> bool {
-        self.context.cluster().is_some_and(|cluster| cluster.context.phase() >= Phase::Serving)
+        self.context.cluster().is_some_and(|cluster| cluster.context.phase() >= NodePhase::Serving)
     }
 
     /// Read-locks the lapses: the topics whose subscribers may have missed the current retained message.
@@ -251,8 +251,8 @@ impl RetainedMessages {
     }
 
     /// Begins a search for the messages that a filter matches.
-    pub(super) fn search(&self) -> RetainedSearch {
-        RetainedSearch {
+    pub(super) fn search(&self) -> RetainedCursor {
+        RetainedCursor {
             live: self.kept.read().live,
             found: VecDeque::new(),
             rest: router::Search::default(),
@@ -260,7 +260,7 @@ impl RetainedMessages {
     }
 
     /// Continues the search by a limited step, if no found messages are left. `filter` must be the same in all calls.
-    pub(super) fn search_on(&self, filter: &TopicFilter, search: &mut RetainedSearch) {
+    pub(super) fn search_on(&self, filter: &TopicFilter, search: &mut RetainedCursor) {
         if search.found.is_empty() {
             let kept = self.kept.read();
             kept.topics.search_on(filter, &mut search.rest, &mut search.found, PIECE, STEPS);
@@ -269,7 +269,7 @@ impl RetainedMessages {
 
     /// Takes the next message that was found. Messages that have expired are skipped, and those for which a later one
     /// was published since.
-    pub(super) fn take_found(&self, search: &mut RetainedSearch, now: Instant) -> Option<FoundMessage> {
+    pub(super) fn take_found(&self, search: &mut RetainedCursor, now: Instant) -> Option<FoundMessage> {
         let kept = self.kept.read();
         while let Some(place) = search.found.pop_front() {
             let Some(held) = kept.topics.at(place) else { continue };
@@ -286,7 +286,7 @@ impl RetainedMessages {
         &self,
         filter: Option<&TopicFilter>,
         now: Instant,
-        mut visit: impl FnMut(&Summary<'_>, Option<Instant>),
+        mut visit: impl FnMut(&RetainedMetadata<'_>, Option<Instant>),
     ) {
         self.for_each_stored(filter, now, |held| {
             value::summary(&held.entry).iter().for_each(|it| visit(it, held.due))
@@ -315,7 +315,7 @@ impl RetainedMessages {
         &self,
         filter: Option<&TopicFilter>,
         now: Instant,
-        mut visit: impl FnMut(&StoredMessage),
+        mut visit: impl FnMut(&IndexedRetained),
     ) {
         let (all, mut rest) = (TopicFilter::everything(), router::Search::default());
         if filter.is_none() {
@@ -381,7 +381,7 @@ impl RetainedStore {
             time.now + Duration::from_millis(ends_ms.saturating_sub(time.stamp_ms))
         });
         let former = former.and_then(|place| self.forget(place));
-        let held = StoredMessage { entry: entry.clone(), number, due, expired: false };
+        let held = IndexedRetained { entry: entry.clone(), number, due, expired: false };
         self.bytes += footprint(&held.entry);
         self.visible += 1;
         let (place, _) = self.topics.insert(topic, Box::new(held));
@@ -427,7 +427,7 @@ impl RetainedStore {
     }
 }
 
-impl StoredMessage {
+impl IndexedRetained {
     fn is_visible(&self, now: Instant) -> bool {
         !self.expired && self.due.is_none_or(|at| at > now)
     }

@@ -15,7 +15,7 @@ use crate::topic::Topic;
 
 /// The start of an encoded retained message. The payload follows it.
 #[derive(Debug, Serialize, Deserialize)]
-struct Head<'a> {
+struct RetainedHeader<'a> {
     qos: u8,
     /// Message Expiry Interval of the publish.
     lifetime_secs: Option<u32>,
@@ -25,7 +25,7 @@ struct Head<'a> {
 
 /// Encodes a message.
 pub fn write(application: &ApplicationMessage<'_>, now: Instant) -> Vec<u8> {
-    let head = Head {
+    let head = RetainedHeader {
         qos: application.qos as u8,
         lifetime_secs: remaining_expiry_secs(application.expires_at, now),
         properties: CarriedProperties::of(application.properties),
@@ -38,7 +38,7 @@ pub fn write(application: &ApplicationMessage<'_>, now: Instant) -> Vec<u8> {
 
 /// The properties of a retained message, without its payload.
 #[derive(Clone, Copy, Debug)]
-pub struct Summary<'a> {
+pub struct RetainedMetadata<'a> {
     /// The topic.
     pub topic: Topic<'a>,
     /// QoS of the publish.
@@ -53,9 +53,9 @@ pub struct Summary<'a> {
 
 /// Returns the properties of an entry's message, or `None` if its topic was cleared, or a peer has sent an invalid
 /// message.
-pub fn summary(entry: &Entry) -> Option<Summary<'_>> {
+pub fn summary(entry: &Entry) -> Option<RetainedMetadata<'_>> {
     let (head, payload) = split(entry)?;
-    Some(Summary {
+    Some(RetainedMetadata {
         topic: topic(entry)?,
         qos: qos(head.qos)?,
         lifetime: head.lifetime_secs.map(|secs| Duration::from_secs(secs.into())),
@@ -74,7 +74,7 @@ pub fn with_application<R>(
     let (head, payload) = split(entry)?;
     let properties = CarriedProperties::read(head.properties).ok()?;
     let shared = (payload.len() >= SHARED_PAYLOAD_MIN).then(|| {
-        let value = Bytes::from_owner(Value(entry.clone()));
+        let value = Bytes::from_owner(EntryBytes(entry.clone()));
         value.slice(value.len() - payload.len()..)
     });
     let application = ApplicationMessage {
@@ -92,9 +92,9 @@ pub fn with_application<R>(
 }
 
 /// Keeps the bytes of an entry while a payload in them is needed.
-struct Value(Entry);
+struct EntryBytes(Entry);
 
-impl AsRef<[u8]> for Value {
+impl AsRef<[u8]> for EntryBytes {
     fn as_ref(&self) -> &[u8] {
         self.0.value().unwrap_or_default()
     }
@@ -110,7 +110,7 @@ pub fn payload(entry: Option<&Entry>) -> &[u8] {
     entry.and_then(split).map_or(&[], |(_, payload)| payload)
 }
 
-fn split(entry: &Entry) -> Option<(Head<'_>, &[u8])> {
+fn split(entry: &Entry) -> Option<(RetainedHeader<'_>, &[u8])> {
     postcard::take_from_bytes(entry.value()?).ok()
 }
 

@@ -12,7 +12,7 @@ use crate::access::lane::Lane;
 use crate::broker::auth::Operation;
 use crate::broker::client::{Client, Subscriber};
 use crate::broker::naming::JOBS;
-use crate::broker::naming::{Names, Rewritten, is_system};
+use crate::broker::naming::{ClientNames, RewrittenTopic, is_system};
 use crate::codec::packet::{QoS, ReasonCode, RetainHandling, SubscriptionOptions};
 use crate::history::{Request, history_named_in};
 use crate::machine::clock;
@@ -75,11 +75,11 @@ impl Routing {
         }
         match self
             .rewrite
-            .filter(&filter, Names { client_id: client.own_id(), user_name: identity.username() })
+            .filter(&filter, ClientNames { client_id: client.own_id(), user_name: identity.username() })
         {
-            Rewritten::Same => Ok(filter),
-            Rewritten::To(text) => TopicFilter::parse(&text).map_err(|_| ReasonCode::TopicFilterInvalid),
-            Rewritten::Unfit => Err(ReasonCode::TopicFilterInvalid),
+            RewrittenTopic::Same => Ok(filter),
+            RewrittenTopic::To(text) => TopicFilter::parse(&text).map_err(|_| ReasonCode::TopicFilterInvalid),
+            RewrittenTopic::Unfit => Err(ReasonCode::TopicFilterInvalid),
         }
     }
 
@@ -300,7 +300,7 @@ impl Routing {
             return Vec::new();
         }
         let identity = client.lock().record.identity.clone();
-        let names = Names { client_id: client.own_id(), user_name: identity.username() };
+        let names = ClientNames { client_id: client.own_id(), user_name: identity.username() };
         self.auto_subscribe
             .iter()
             .filter_map(|each| Some((each.topic.fill(names, None)?, each.options)))

@@ -7,9 +7,9 @@ use std::time::Duration;
 use bytes::Bytes;
 
 use super::RuleRunner;
-use crate::backlog::{BacklogSize, Exit, LossReason, Publishes, Receiver};
+use crate::backlog::{BacklogReceiver, BacklogSize, Exit, LossReason, Publishes};
 use crate::cluster::host::SharedMessage;
-use crate::custody::Phase;
+use crate::custody::NodePhase;
 use crate::machine::clock::{self, Clocks};
 use crate::message::{Message, PublishId};
 use crate::rules::{Row, SinkKeys};
@@ -40,7 +40,7 @@ impl RuleRunner {
             Ok(letter) => _ = self.keep_row(&keys.dead, letter.into()),
             Err(_) => self.context.blocks.note_exit(
                 Exit::Loss(LossReason::Limit),
-                Receiver::Group(&keys.dead),
+                BacklogReceiver::Group(&keys.dead),
                 || Publishes::unnamed(1),
             ),
         }
@@ -66,7 +66,8 @@ impl RuleRunner {
         bytes: usize,
     ) -> Vec<StoredRow> {
         // Return no rows until the node is serving: after a restart, its keeper may have taken the backlog over.
-        let Some(cluster) = self.context.cluster().filter(|_| self.context.phase() >= Phase::Serving) else {
+        let Some(cluster) = self.context.cluster().filter(|_| self.context.phase() >= NodePhase::Serving)
+        else {
             return Vec::new();
         };
         let (blocks, window) = (&self.context.blocks, 3 * self.context.blocks.budget().run_bytes());
@@ -107,7 +108,9 @@ impl RuleRunner {
     pub fn remove_rows(&self, key: &Arc<SubscriptionFilter>, through: u64, exit: Exit) -> usize {
         let remove = |backlog: &mut crate::backlog::Backlog<_>| {
             let before = backlog.len();
-            self.context.blocks.note_exit(exit, Receiver::Group(key), || backlog.publishes(0..=through));
+            self.context
+                .blocks
+                .note_exit(exit, BacklogReceiver::Group(key), || backlog.publishes(0..=through));
             backlog.remove_through(through.min(u64::MAX - 1), drop);
             before - backlog.len()
         };

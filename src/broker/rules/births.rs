@@ -19,11 +19,11 @@ const ENTRY_BYTES: usize = 200;
 
 pub(super) struct Certificates {
     retained: Arc<RetainedMessages>,
-    remembered: Mutex<Remembered>,
+    remembered: Mutex<BirthCache>,
 }
 
 #[derive(Default)]
-struct Remembered {
+struct BirthCache {
     /// The decoded births by certificate topic, each with the stamp of the retained certificate.
     births: HashMap<String, (Stamp, Arc<Birth>)>,
     /// The previous birth for each certificate topic. Data that has waited on an edge node may still refer to it.
@@ -59,7 +59,7 @@ impl Certificates {
         let birth = value::with_application(&entry, None, |it| Arc::new(Birth::read(it.payload)))?;
         let mut remembered = self.remembered.lock();
         if remembered.bytes > REMEMBERED_MAX {
-            *remembered = Remembered::default();
+            *remembered = BirthCache::default();
         }
         remembered.bytes += 2 * (ENTRY_BYTES + topic.len()) + birth.bytes;
         if let Some((_, former)) = remembered.births.insert(topic.to_owned(), (entry.stamp(), birth.clone()))

@@ -19,7 +19,7 @@ use tokio::sync::watch;
 
 use crate::broker::client::Subscriber;
 use crate::broker::context::BrokerContext;
-use crate::broker::persistence::Storage;
+use crate::broker::persistence::BrokerStorage;
 use crate::broker::retained::RetainedMessages;
 use crate::router::Router;
 use crate::rules::{RowIds, RuleConfig, RuleEvent, RuleSet};
@@ -31,7 +31,7 @@ pub(super) use events::ClientFields;
 pub struct RuleRunner {
     context: Arc<BrokerContext>,
     router: Arc<Router<Subscriber>>,
-    storage: Arc<Storage>,
+    storage: Arc<BrokerStorage>,
     certificates: Certificates,
     set: RwLock<Arc<RuleSet>>,
     /// A bit for each event that has a rule.
@@ -45,7 +45,7 @@ impl RuleRunner {
     pub(super) fn new(
         context: Arc<BrokerContext>,
         router: Arc<Router<Subscriber>>,
-        storage: Arc<Storage>,
+        storage: Arc<BrokerStorage>,
         retained: Arc<RetainedMessages>,
     ) -> RuleRunner {
         let ids = Mutex::new(RowIds::new(getrandom::u64().unwrap_or_default()));

@@ -12,7 +12,7 @@ use super::events::ClientFields;
 use crate::access::edge::edge_name;
 use crate::backlog::trace_name;
 use crate::broker::client::{Client, Subscriber};
-use crate::broker::context::{Batch, TracedPublish};
+use crate::broker::context::{TracedPublish, TurnBatch};
 use crate::machine::clock;
 use crate::message::ApplicationMessage;
 use crate::observation::trace::{self, Happening};
@@ -27,7 +27,7 @@ use crate::sparkplug::Birth;
 const ROWS_MAX: (usize, usize) = (100_000, 64 << 20);
 
 /// The number of rows that a rule has made, or the reason why it has made none.
-type Verdict = Result<usize, RuleFailure>;
+type RuleRunResult = Result<usize, RuleFailure>;
 
 impl RuleRunner {
     /// Runs the SQL rules that match a new message, or the rules for dropped messages if it has no receiver. If a sink
@@ -40,7 +40,7 @@ impl RuleRunner {
         matches: &Match<Subscriber>,
         (from, cause): (Option<&Client>, Option<&RowOrigin>),
         traced: Option<&mut TracedPublish>,
-        batch: &mut Batch,
+        batch: &mut TurnBatch,
     ) {
         let set;
         let (event, rules) = if matches.is_empty() && !message.topic.as_str().starts_with("$SYS/") {
@@ -68,7 +68,7 @@ impl RuleRunner {
             batch.note_change(&self.storage.gate, true);
         }
         let summary = || {
-            let describe = |(rule, verdict): (&Arc<Rule>, &Verdict)| match verdict {
+            let describe = |(rule, verdict): (&Arc<Rule>, &RuleRunResult)| match verdict {
                 Ok(1) => format!("{}: 1 row", rule.name),
                 Ok(rows) => format!("{}: {rows} rows", rule.name),
                 Err(failure) => format!("{}: failed, {failure}", rule.name),
@@ -118,7 +118,7 @@ impl RuleRunner {
         rules: &[Arc<Rule>],
         input: &Input<'_>,
         cause: Option<&RowOrigin>,
-    ) -> SmallVec<[Verdict; 4]> {
+    ) -> SmallVec<[RuleRunResult; 4]> {
         let client = if let Value::Text(id) = input.field("clientid") { id } else { Default::default() };
         let run = |rule: &Arc<Rule>| {
             let mut origin = cause
@@ -144,7 +144,7 @@ impl RuleRunner {
         input: &Input<'_>,
         origin: RowOrigin,
         mut next_id: impl FnMut() -> RowId,
-    ) -> Verdict {
+    ) -> RuleRunResult {
         rule.counts.matched.fetch_add(1, Relaxed);
         let (mut rows, mut bytes) = (SmallVec::<[Bytes; 1]>::new(), 0);
         let origin = RowOrigin {

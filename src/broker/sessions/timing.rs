@@ -5,7 +5,7 @@ use std::time::Instant;
 
 use super::Sessions;
 use crate::broker::client::{Client, ClientState, Close};
-use crate::broker::record::{Due, TimerKey};
+use crate::broker::record::{SessionTimerKind, TimerKey};
 use crate::machine::clock;
 
 impl Sessions {
@@ -16,14 +16,14 @@ impl Sessions {
 
     /// Lets the session end at this time.
     pub(crate) fn set_expiry_timer_at(&self, client: &Arc<Client>, state: &mut ClientState, at: Instant) {
-        let timer = self.set_timer(at, Due::SessionExpiry, client);
+        let timer = self.set_timer(at, SessionTimerKind::SessionExpiry, client);
         state.record.timers.allocate().expiry = Some(timer);
         state.note_record_unsaved();
     }
 
     /// Lets the will be published at this time.
     pub(crate) fn set_will_timer(&self, client: &Arc<Client>, state: &mut ClientState, due: Instant) {
-        let timer = self.set_timer(due, Due::Will, client);
+        let timer = self.set_timer(due, SessionTimerKind::Will, client);
         state.record.timers.allocate().will = Some(timer);
         state.note_record_unsaved();
     }
@@ -46,7 +46,7 @@ impl Sessions {
     }
 
     /// Sets a timer of a client.
-    pub(crate) fn set_timer(&self, at: Instant, due: Due, client: &Arc<Client>) -> TimerKey {
+    pub(crate) fn set_timer(&self, at: Instant, due: SessionTimerKind, client: &Arc<Client>) -> TimerKey {
         self.context.activity.note();
         self.timers.lock().set(at, due, Arc::downgrade(client))
     }
@@ -64,7 +64,7 @@ impl Sessions {
     }
 
     /// Removes and returns the earliest timer if it is due.
-    pub(crate) fn pop_timer(&self, now: Instant) -> Option<(TimerKey, Due, Weak<Client>)> {
+    pub(crate) fn pop_timer(&self, now: Instant) -> Option<(TimerKey, SessionTimerKind, Weak<Client>)> {
         self.timers.lock().pop(now)
     }
 
@@ -75,7 +75,7 @@ impl Sessions {
         let left = ends_at.duration_since(clock::wall()).unwrap_or_default();
         // If the expiry is too far away for an `Instant`, the token gets no timer.
         let Some(due) = clock::now().checked_add(left) else { return };
-        let timer = self.set_timer(due, Due::TokenExpiry, client);
+        let timer = self.set_timer(due, SessionTimerKind::TokenExpiry, client);
         self.cancel_timer(state.record.timers.allocate().token.replace(timer));
     }
 }

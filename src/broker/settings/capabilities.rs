@@ -5,7 +5,7 @@ use std::str::FromStr;
 use std::time::Duration;
 
 use crate::access::Identity;
-use crate::broker::naming::{Names, Template};
+use crate::broker::naming::{ClientNames, Template};
 use crate::codec::packet::{Connect, PropertySet, Publish, QoS, ReasonCode, Subscribe, Will};
 use crate::topic::{SubscriptionFilter, Topic};
 
@@ -107,7 +107,7 @@ impl Capabilities {
     ) -> Option<String> {
         let asked = connect.properties.request_response_information == Some(true);
         let template = &self.response_topic.as_ref().filter(|_| asked)?.template;
-        template.fill(Names { client_id, user_name: identity.username() }, None)
+        template.fill(ClientNames { client_id, user_name: identity.username() }, None)
     }
 
     /// Checks that a client's will could be published [MQTT-3.2.2-12, MQTT-3.2.2-13].

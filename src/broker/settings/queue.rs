@@ -4,14 +4,14 @@ use std::fmt;
 
 use serde::{Deserialize, Serialize};
 
-use crate::backlog::{Budget, Retention};
+use crate::backlog::{BacklogBudget, Retention};
 use crate::topic::{TopicFilter, check_name};
 use crate::unit::{ByteSize, TimeSpan};
 
 /// A table `[[queue]]`: a shared subscription that collects messages while it has no member. A program makes one by
 /// deserializing such a table.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
-#[serde(try_from = "Fields")]
+#[serde(try_from = "QueueFields")]
 pub struct QueueConfig {
     pub(crate) name: String,
     pub(crate) terms: QueueTerms,
@@ -41,7 +41,7 @@ pub(crate) struct QueueLimits {
 
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
-struct Fields {
+struct QueueFields {
     name: String,
     filter: String,
     max_age: Option<TimeSpan>,
@@ -74,7 +74,7 @@ impl fmt::Debug for QueueTerms {
 
 impl QueueLimits {
     /// Returns the limits by which jobs are deleted on a node with this budget.
-    pub fn retention(&self, budget: Budget) -> Retention {
+    pub fn retention(&self, budget: BacklogBudget) -> Retention {
         Retention {
             max_age: std::time::Duration::from_secs(self.max_age_secs),
             max_bytes: self.max_bytes.unwrap_or(budget.disk.unwrap_or(budget.memory) / 2),
@@ -94,11 +94,11 @@ impl Default for QueueLimits {
     }
 }
 
-impl TryFrom<Fields> for QueueConfig {
+impl TryFrom<QueueFields> for QueueConfig {
     type Error = String;
 
-    fn try_from(fields: Fields) -> Result<QueueConfig, String> {
-        let (limits, Fields { name, filter, .. }) = (fields.limits(), fields);
+    fn try_from(fields: QueueFields) -> Result<QueueConfig, String> {
+        let (limits, QueueFields { name, filter, .. }) = (fields.limits(), fields);
         check_name(&name)?;
         if filter.starts_with('$') {
             return Err(format!("queue {name}: filter {filter:?} begins with $: write a plain filter"));
@@ -110,7 +110,7 @@ impl TryFrom<Fields> for QueueConfig {
     }
 }
 
-impl Fields {
+impl QueueFields {
     fn limits(&self) -> Result<QueueLimits, String> {
         let count = |key: &str, count: Option<u64>| {
             let checked = |count| u16::try_from(count).ok().filter(|count| *count > 0);

@@ -5,7 +5,7 @@ use std::time::{Duration, Instant};
 
 use super::ShareGroups;
 use crate::backlog::Run;
-use crate::broker::context::Batch;
+use crate::broker::context::TurnBatch;
 use crate::cluster::host::{GroupEntry, SharedMessage};
 use crate::cluster::shared::SharedCopies;
 use crate::topic::SubscriptionFilter;
@@ -37,7 +37,7 @@ impl ShareGroups {
             }
             return None;
         };
-        let (mut batch, mut given) = (Batch::new(now), 0);
+        let (mut batch, mut given) = (TurnBatch::new(now), 0);
         while let Some(entry) = first_of(shared, share).filter(|_| given < TURN) {
             let (place, room) = (entry.place, self.room(&group, entry.message.qos));
             let kept = SharedMessage { share: share.clone(), entry };

@@ -11,11 +11,11 @@ use std::time::Instant;
 use rumormq_gossip::IncarnationId;
 
 use super::ShareGroups;
-use super::offer::Offer;
-use super::room::Room;
-use crate::backlog::{EndReason, Exit, LossReason, Publishes, Receiver};
+use super::offer::MemberOffer;
+use super::room::MemberCapacity;
+use crate::backlog::{BacklogReceiver, EndReason, Exit, LossReason, Publishes};
 use crate::broker::client::{Client, Subscriber};
-use crate::broker::context::Batch;
+use crate::broker::context::TurnBatch;
 use crate::cluster::Peer;
 use crate::cluster::host::SharedMessage;
 use crate::cluster::wire::forward::{ForwardedShare, Share};
@@ -29,7 +29,7 @@ use crate::session::{Delivered, DropReason};
 use crate::topic::{ShareName, SubscriptionFilter};
 
 /// The result of looking for a group member that takes a message.
-enum Outcome {
+enum MemberOfferOutcome {
     /// A session on this node has the message.
     Delivered,
     /// This other node is to choose a member.
@@ -44,14 +44,14 @@ enum Outcome {
 
 /// The deliveries of one publish to groups for which another node has to choose the member.
 #[derive(Default)]
-pub(crate) struct ForOthers {
+pub(crate) struct SharesToForward {
     pub shares: Vec<(Arc<Peer>, Share)>,
     pub message: Option<Arc<Message>>,
 }
 
 impl ShareGroups {
     /// Gives messages that a session could not deliver to other members.
-    pub(crate) fn pass_on(&self, messages: Vec<QueuedMessage>, batch: &mut Batch) {
+    pub(crate) fn pass_on(&self, messages: Vec<QueuedMessage>, batch: &mut TurnBatch) {
         for queued in messages {
             // Skip the jobs of queues: a job returns to its origin when its delivery token is dropped.
             let Some(token) = queued.token.as_ref().filter(|token| !token.is_lease()) else { continue };
@@ -64,7 +64,7 @@ impl ShareGroups {
             let key = self.choice_key(queued.message.topic(), None);
             let delivered = Frames::with_message(&queued.message, batch.now, |frames| {
                 !group.is_queue()
-                    && Offer::new(self, frames, key, token, Room::unlimited(), batch)
+                    && MemberOffer::new(self, frames, key, token, MemberCapacity::unlimited(), batch)
                         .give_connected(&group)
                         .is_ok()
             });
@@ -85,7 +85,9 @@ impl ShareGroups {
             true => Exit::End(EndReason::Expired),
             false => self.exit_without_member(share),
         };
-        self.context.blocks.note_exit(exit, Receiver::Group(share), || Publishes::one(message.publish));
+        self.context
+            .blocks
+            .note_exit(exit, BacklogReceiver::Group(share), || Publishes::one(message.publish));
     }
 
     /// Chooses a member for each group that a publish matches. Returns the deliveries to forward to other nodes.
@@ -97,8 +99,8 @@ impl ShareGroups {
         matches: &Match<Subscriber>,
         from: Option<&Client>,
         message: Option<Arc<Message>>,
-        batch: &mut Batch,
-    ) -> ForOthers {
+        batch: &mut TurnBatch,
+    ) -> SharesToForward {
         let mut frames = Frames::new(application, batch.now);
         frames.set_message(message);
         publish.inspect(|publish| frames.set_publish(*publish));
@@ -117,35 +119,42 @@ impl ShareGroups {
                 continue;
             }
             let outcome = if application.qos != QoS::AtMostOnce && self.has_backlog(&group.share) {
-                Outcome::Waits
+                MemberOfferOutcome::Waits
             } else {
                 let room = self.room(group, application.qos);
-                self.offer(group, &mut Offer::new(self, &mut frames, key, &group.token, room, batch), None)
+                self.offer(
+                    group,
+                    &mut MemberOffer::new(self, &mut frames, key, &group.token, room, batch),
+                    None,
+                )
             };
             let mut keep = |holder: Option<&IncarnationId>| {
                 self.keep(SharedMessage::new(frames.message().clone(), group.share.clone(), key), holder)
             };
             match outcome {
-                Outcome::Delivered | Outcome::Denied => {}
-                Outcome::Dropped(reason) => {
+                MemberOfferOutcome::Delivered | MemberOfferOutcome::Denied => {}
+                MemberOfferOutcome::Dropped(reason) => {
                     batch.count_delivered(Delivered::Dropped(reason), application.qos);
                     if reason == DropReason::QueueFull {
-                        let (exit, receiver) = (Exit::Loss(LossReason::Limit), Receiver::Group(&group.share));
+                        let (exit, receiver) =
+                            (Exit::Loss(LossReason::Limit), BacklogReceiver::Group(&group.share));
                         self.context.blocks.note_exit(exit, receiver, || Publishes::one(publish));
                     }
                 }
                 // No publisher waits for another site, so the message is stored before it goes there.
-                Outcome::Forward(_, peer) if application.qos != QoS::AtMostOnce && !peer.is_awaited() => {
+                MemberOfferOutcome::Forward(_, peer)
+                    if application.qos != QoS::AtMostOnce && !peer.is_awaited() =>
+                {
                     keep(None);
                     self.context.cluster().inspect(|cluster| cluster.shared.note_room(&group.share));
                     batch.note_change(&self.storage.gate, true);
                 }
-                Outcome::Forward(incarnation_id, peer) => {
+                MemberOfferOutcome::Forward(incarnation_id, peer) => {
                     let copy =
                         if application.qos == QoS::AtMostOnce { 0 } else { keep(Some(&incarnation_id)).copy };
                     shares.push((peer, Share { share: group.share.clone(), key, copy }));
                 }
-                Outcome::Waits => {
+                MemberOfferOutcome::Waits => {
                     if keep(None).has_sealed {
                         self.storage.wait_if_congested(batch);
                     }
@@ -153,15 +162,15 @@ impl ShareGroups {
                 }
             }
         }
-        ForOthers { shares, message: frames.take_message() }
+        SharesToForward { shares, message: frames.take_message() }
     }
 
     /// Chooses another member for a message that has come back undelivered, but none on the node `except`.
-    pub(crate) fn share(&self, kept: SharedMessage, except: Option<&IncarnationId>, batch: &mut Batch) {
+    pub(crate) fn share(&self, kept: SharedMessage, except: Option<&IncarnationId>, batch: &mut TurnBatch) {
         let left = match self.group(&kept.share) {
             Some(group) if group.is_queue() => Some(kept),
             // Ignore the members' room: returned messages have fitted into a member's queue before, so they are few.
-            Some(group) => self.give_kept(&group, kept, Room::unlimited(), except, batch),
+            Some(group) => self.give_kept(&group, kept, MemberCapacity::unlimited(), except, batch),
             None if self.has_backlog(&kept.share) => Some(kept),
             None => return self.note_unwanted_share(&kept.share, &kept.entry.message, batch.now),
         };
@@ -176,9 +185,9 @@ impl ShareGroups {
         &self,
         group: &ShareGroup<Subscriber>,
         kept: SharedMessage,
-        room: Room,
+        room: MemberCapacity,
         except: Option<&IncarnationId>,
-        batch: &mut Batch,
+        batch: &mut TurnBatch,
     ) -> Option<SharedMessage> {
         let (message, key) = (kept.entry.message.clone(), kept.entry.key);
         if message.is_expired(batch.now) {
@@ -186,16 +195,19 @@ impl ShareGroups {
             return None;
         }
         let outcome = Frames::with_message(&message, batch.now, |frames| {
-            self.offer(group, &mut Offer::new(self, frames, key, &group.token, room, batch), except)
+            self.offer(group, &mut MemberOffer::new(self, frames, key, &group.token, room, batch), except)
         });
         match outcome? {
             // Keep the message: a member may be moving to another node, and a full queue refuses only new publishes.
-            Outcome::Waits | Outcome::Dropped(DropReason::Offline | DropReason::QueueFull) => {
+            MemberOfferOutcome::Waits
+            | MemberOfferOutcome::Dropped(DropReason::Offline | DropReason::QueueFull) => {
                 return Some(kept);
             }
-            Outcome::Delivered | Outcome::Denied => {}
-            Outcome::Dropped(reason) => batch.count_delivered(Delivered::Dropped(reason), message.qos),
-            Outcome::Forward(incarnation_id, peer) => {
+            MemberOfferOutcome::Delivered | MemberOfferOutcome::Denied => {}
+            MemberOfferOutcome::Dropped(reason) => {
+                batch.count_delivered(Delivered::Dropped(reason), message.qos)
+            }
+            MemberOfferOutcome::Forward(incarnation_id, peer) => {
                 self.forward_kept(kept, &incarnation_id, peer, batch.now)
             }
         }
@@ -233,7 +245,7 @@ impl ShareGroups {
         matches: &Match<Subscriber>,
         share: &ForwardedShare<'_>,
         origin: &Arc<dyn TokenOrigin>,
-        batch: &mut Batch,
+        batch: &mut TurnBatch,
     ) -> bool {
         let is_it = |SubscriptionFilter { share: name, filter }: &SubscriptionFilter| {
             filter.as_str() == share.filter && name.as_ref().is_some_and(|name| name.as_str() == share.name)
@@ -256,7 +268,9 @@ impl ShareGroups {
                 return false;
             };
             let exit = Exit::End(EndReason::SessionEnded);
-            self.context.blocks.note_exit(exit, Receiver::Group(&closed), || Publishes::one(Some(publish)));
+            self.context
+                .blocks
+                .note_exit(exit, BacklogReceiver::Group(&closed), || Publishes::one(Some(publish)));
             origin.report(share.copy, ShareOutcome::Consumed);
             return true;
         };
@@ -266,10 +280,10 @@ impl ShareGroups {
         };
         let mut frames = Frames::new(application, batch.now);
         frames.set_publish(publish);
-        let mut offer = Offer::new(self, &mut frames, share.key, &token, self.room_here(group), batch);
+        let mut offer = MemberOffer::new(self, &mut frames, share.key, &token, self.room_here(group), batch);
         let mut result = offer.give_connected(group);
         // Members without room may now get the message, too: the origin already limits how much it sends here.
-        offer.room = Room::unlimited();
+        offer.room = MemberCapacity::unlimited();
         if result.is_err() && offer.is_full {
             result = offer.give_connected(group);
         }
@@ -300,9 +314,9 @@ impl ShareGroups {
     fn offer(
         &self,
         group: &ShareGroup<Subscriber>,
-        offer: &mut Offer<'_, '_>,
+        offer: &mut MemberOffer<'_, '_>,
         except: Option<&IncarnationId>,
-    ) -> Outcome {
+    ) -> MemberOfferOutcome {
         let cluster = self.context.cluster();
         let reached = |index| {
             cluster
@@ -334,7 +348,7 @@ impl ShareGroups {
                     && !admits(ShareTarget::Peer(it.peer))
             };
             if durable && has_sites && !is_local && group.peers().iter().any(is_connected_afar) {
-                return Outcome::Waits;
+                return MemberOfferOutcome::Waits;
             }
             let choice = match offer.choice.strategy {
                 Strategy::RoundRobin | Strategy::Random if durable => {
@@ -354,13 +368,14 @@ impl ShareGroups {
                     && (count(&group.members().unrestricted()) > 0 || group.peers().iter().any(has_near));
             let admits = |target| admits(target) && (!stays || is_here(target));
             // If the strategy assigns the message to one fixed member, the message waits for it even if it is full.
-            let may_get = |room: &Room, target| admits(target) && (choice.is_firm() || !room.is_full(target));
+            let may_get =
+                |room: &MemberCapacity, target| admits(target) && (choice.is_firm() || !room.is_full(target));
             let mut chosen = group.choose_node(choice, count, |target| may_get(&offer.room, target));
             if chosen == Some(ShareTarget::Here) {
                 let delivered = if durable { offer.give_offline(group) } else { offer.give_connected(group) };
                 match delivered {
-                    Ok(()) => return Outcome::Delivered,
-                    Err(_) if offer.is_full && choice.is_firm() => return Outcome::Waits,
+                    Ok(()) => return MemberOfferOutcome::Delivered,
+                    Err(_) if offer.is_full && choice.is_firm() => return MemberOfferOutcome::Waits,
                     Err(why) => reason = why,
                 }
                 let elsewhere = |target| target != ShareTarget::Here && may_get(&offer.room, target);
@@ -369,24 +384,24 @@ impl ShareGroups {
             if let Some(ShareTarget::Peer(index)) = chosen.filter(|target| !offer.room.is_full(*target))
                 && let Some((incarnation_id, peer)) = reached(index)
             {
-                return Outcome::Forward(incarnation_id, peer);
+                return MemberOfferOutcome::Forward(incarnation_id, peer);
             }
             let is_full =
                 |it: &PeerMembers| count(&it.members) > 0 && offer.room.is_full(ShareTarget::Peer(it.peer));
             if offer.is_full || group.peers().iter().any(is_full) {
-                return Outcome::Waits;
+                return MemberOfferOutcome::Waits;
             }
         }
         match at_most_once || group.peers().iter().all(|it| is_local && !is_near(it.peer)) {
-            true if offer.is_denied && reason == DropReason::Offline => Outcome::Denied,
-            true => Outcome::Dropped(reason),
-            false => Outcome::Waits,
+            true if offer.is_denied && reason == DropReason::Offline => MemberOfferOutcome::Denied,
+            true => MemberOfferOutcome::Dropped(reason),
+            false => MemberOfferOutcome::Waits,
         }
     }
 
     /// Gives the shared messages of a client whose connection has closed to other members, if these are connected.
     /// Jobs that 0.1.1 has put into the session return to their queue.
-    pub(crate) fn leave_to_others(&self, client: &Arc<Client>, batch: &mut Batch) {
+    pub(crate) fn leave_to_others(&self, client: &Arc<Client>, batch: &mut TurnBatch) {
         self.note_presence(client, batch.now);
         // The client may have left the group meanwhile and still have its messages.
         let shares = client.lock().session.shares();

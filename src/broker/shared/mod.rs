@@ -4,7 +4,7 @@
 //! and B chooses `w2`. If `w2` disconnects without acknowledging the QoS 1 message, `w1` gets it.
 //!
 //! A QoS 1 or 2 message stays with some node until a member has acknowledged it. The folder does not know how messages
-//! travel between nodes. It passes the messages of declared queues on to [`Queues`].
+//! travel between nodes. It passes the messages of declared queues on to [`JobQueues`].
 
 mod backlogs;
 mod closed;
@@ -20,8 +20,8 @@ use std::sync::Arc;
 use crate::broker::client::Subscriber;
 use crate::broker::context::BrokerContext;
 use crate::broker::delivery::Deliverer;
-use crate::broker::persistence::Storage;
-use crate::broker::queues::Queues;
+use crate::broker::persistence::BrokerStorage;
+use crate::broker::queues::JobQueues;
 use crate::router::{Router, Strategy};
 use closed::ClosedGroups;
 use held_shares::HeldShares;
@@ -30,8 +30,8 @@ use rebalancing::CrowdedGroups;
 /// The groups of shared subscriptions.
 pub struct ShareGroups {
     context: Arc<BrokerContext>,
-    pub(super) queues: Arc<Queues>,
-    storage: Arc<Storage>,
+    pub(super) queues: Arc<JobQueues>,
+    storage: Arc<BrokerStorage>,
     delivery: Arc<Deliverer>,
     router: Arc<Router<Subscriber>>,
     strategy: Strategy,
@@ -43,8 +43,8 @@ pub struct ShareGroups {
 impl ShareGroups {
     pub(crate) fn new(
         context: Arc<BrokerContext>,
-        queues: Arc<Queues>,
-        storage: Arc<Storage>,
+        queues: Arc<JobQueues>,
+        storage: Arc<BrokerStorage>,
         delivery: Arc<Deliverer>,
         router: Arc<Router<Subscriber>>,
     ) -> ShareGroups {

@@ -4,11 +4,11 @@ use std::sync::Arc;
 
 use super::ShareGroups;
 use super::rebalancing::CrowdedGroups;
-use super::room::Room;
+use super::room::MemberCapacity;
 use crate::broker::client::Subscriber;
-use crate::broker::context::Batch;
-use crate::broker::delivery::{Deliverer, Occasion, Skipped};
-use crate::broker::persistence::Storage;
+use crate::broker::context::TurnBatch;
+use crate::broker::delivery::{Deliverer, DeliveryCause, Skipped};
+use crate::broker::persistence::BrokerStorage;
 use crate::codec::packet::QoS;
 use crate::message::DeliveryToken;
 use crate::router::{Choice, ShareGroup, ShareMember};
@@ -16,33 +16,33 @@ use crate::session::frames::Frames;
 use crate::session::{Delivered, DropReason, Session};
 
 /// An attempt to give one message to one member of a group.
-pub(super) struct Offer<'a, 'f> {
+pub(super) struct MemberOffer<'a, 'f> {
     delivery: &'a Deliverer,
-    storage: &'a Storage,
+    storage: &'a BrokerStorage,
     crowded: &'a CrowdedGroups,
     pub frames: &'a mut Frames<'f>,
     pub choice: Choice,
     token: &'a Arc<DeliveryToken>,
-    batch: &'a mut Batch,
+    batch: &'a mut TurnBatch,
     /// Only members with room get the message.
-    pub room: Room,
+    pub room: MemberCapacity,
     /// Whether a member was skipped because it may not read the message.
     pub is_denied: bool,
     /// Whether a member was skipped because it has no room.
     pub is_full: bool,
 }
 
-impl<'a, 'f> Offer<'a, 'f> {
+impl<'a, 'f> MemberOffer<'a, 'f> {
     pub fn new(
         shares: &'a ShareGroups,
         frames: &'a mut Frames<'f>,
         key: u64,
         token: &'a Arc<DeliveryToken>,
-        room: Room,
-        batch: &'a mut Batch,
+        room: MemberCapacity,
+        batch: &'a mut TurnBatch,
     ) -> Self {
         let (delivery, storage, choice) = (&*shares.delivery, &*shares.storage, shares.choice(key));
-        Offer {
+        MemberOffer {
             delivery,
             storage,
             crowded: &shares.crowded,
@@ -97,7 +97,7 @@ impl<'a, 'f> Offer<'a, 'f> {
         self.queue(in_turn, |_, qos| qos > QoS::AtMostOnce, true)
     }
 
-    /// Like [`Offer::give`], but skips members whose queues are full. With `is_firm`, stops at the first full member.
+    /// Like [`MemberOffer::give`], but skips members whose queues are full. With `is_firm`, stops at the first full member.
     fn queue<'m>(
         &mut self,
         members: impl Iterator<Item = &'m ShareMember<Subscriber>>,
@@ -129,7 +129,7 @@ impl<'a, 'f> Offer<'a, 'f> {
         is_fit: fn(&Session, QoS) -> bool,
         mut reason: DropReason,
     ) -> Result<(), DropReason> {
-        let occasion = Occasion::Shared(self.token, is_fit);
+        let occasion = DeliveryCause::Shared(self.token, is_fit);
         for ShareMember { subscriber: Subscriber(client), subscription, .. } in members {
             let mut state = client.lock();
             self.storage.tie_member(client, &mut state);

@@ -16,7 +16,7 @@ const LEAST_PART: usize = 16;
 
 /// The limits that decide whether a group's members, here and on other nodes, may be given another message.
 #[derive(Debug)]
-pub(super) struct Room {
+pub(super) struct MemberCapacity {
     /// The bytes that the queue of a member may have, with a connection and without one.
     connected: usize,
     offline: usize,
@@ -24,10 +24,10 @@ pub(super) struct Room {
     full: SmallVec<[PeerIndex; 4]>,
 }
 
-impl Room {
+impl MemberCapacity {
     /// Returns room for any number of messages.
-    pub fn unlimited() -> Room {
-        Room { connected: usize::MAX, offline: usize::MAX, full: SmallVec::new() }
+    pub fn unlimited() -> MemberCapacity {
+        MemberCapacity { connected: usize::MAX, offline: usize::MAX, full: SmallVec::new() }
     }
 
     /// Returns whether a member of this node has room.
@@ -44,7 +44,7 @@ impl Room {
 
 impl ShareGroups {
     /// Returns how many bytes each of the group's members on this node may have queued.
-    pub(super) fn room_here(&self, group: &ShareGroup<Subscriber>) -> Room {
+    pub(super) fn room_here(&self, group: &ShareGroup<Subscriber>) -> MemberCapacity {
         let (blocks, cluster) = (&self.context.blocks, self.context.cluster());
         let members = group.peers().iter().map(|peer| peer.members.connected as usize).sum::<usize>();
         let (run_bytes, members) = (blocks.budget().run_bytes(), members + group.connected.len());
@@ -52,16 +52,16 @@ impl ShareGroups {
         let is_short = blocks.loose_bytes() + cluster.map_or(0, |it| it.shared.held_bytes())
             > blocks.budget().loose_max();
         let offline = if is_short { least } else { whole };
-        Room { connected: (whole / members.max(1)).max(least), offline, full: SmallVec::new() }
+        MemberCapacity { connected: (whole / members.max(1)).max(least), offline, full: SmallVec::new() }
     }
 
     /// Returns the queue limits of the group's members here, and the peers that are full, for a message with this QoS.
-    pub(super) fn room(&self, group: &ShareGroup<Subscriber>, qos: QoS) -> Room {
+    pub(super) fn room(&self, group: &ShareGroup<Subscriber>, qos: QoS) -> MemberCapacity {
         // If access rules restrict members, avoid the backlog: a message that only an offline member may read would
         // block the messages behind it.
         let may_wait = qos != QoS::AtMostOnce && !group.is_restricted();
         let Some(cluster) = self.context.cluster().filter(|it| may_wait && !it.shared.is_limited()) else {
-            return Room::unlimited();
+            return MemberCapacity::unlimited();
         };
         let mut room = self.room_here(group);
         if group.peers().is_empty() {

@@ -4,19 +4,19 @@
 use std::sync::Arc;
 use std::time::Instant;
 
-use super::Subscriptions;
-use super::subscription::{Requested, Subscribed};
+use super::SubscriptionManager;
+use super::subscription::{RequestedFilter, SubscribeProgress};
 use crate::broker::client::Client;
-use crate::broker::context::Batch;
+use crate::broker::context::TurnBatch;
 use crate::broker::naming::JOBS;
 use crate::codec::packet::{RetainHandling, SubscriptionOptions};
 use crate::router::MatchOptions;
 use crate::topic::SubscriptionFilter;
 
-impl Subscriptions {
+impl SubscriptionManager {
     /// Subscribes all connected clients again to those plain filters that name a newly declared queue or history.
     pub fn renew_all_premature(self: &Arc<Self>, now: Instant) {
-        let mut batch = Batch::new(now);
+        let mut batch = TurnBatch::new(now);
         for client in self.sessions.awake() {
             let epoch =
                 Some(client.lock()).filter(|state| state.attachment.is_some()).map(|state| state.epoch);
@@ -28,7 +28,7 @@ impl Subscriptions {
     }
 
     /// Subscribes a client again to each plain filter that now names a queue or a history.
-    pub(crate) fn renew_premature(self: &Arc<Self>, client: &Arc<Client>, epoch: u64, batch: &mut Batch) {
+    pub(crate) fn renew_premature(self: &Arc<Self>, client: &Arc<Client>, epoch: u64, batch: &mut TurnBatch) {
         let candidates = Vec::from_iter(
             client
                 .lock()
@@ -47,9 +47,9 @@ impl Subscriptions {
                 retain_handling: RetainHandling::DoNotSend,
             };
             // The service at `acl_url` is asked when jobs and records are handed out.
-            let requested = Requested { text, options, is_forbidden: false };
+            let requested = RequestedFilter { text, options, is_forbidden: false };
             self.add_subscriptions(
-                Subscribed { identifier, ..Subscribed::new(client, epoch, None) },
+                SubscribeProgress { identifier, ..SubscribeProgress::new(client, epoch, None) },
                 &mut std::iter::once(requested),
                 1,
                 batch,

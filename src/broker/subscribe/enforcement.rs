@@ -3,23 +3,23 @@
 use std::sync::Arc;
 use std::time::Instant;
 
-use super::Subscriptions;
+use super::SubscriptionManager;
 use crate::access::Identity;
-use crate::backlog::Receiver;
+use crate::backlog::BacklogReceiver;
 use crate::broker::client::{Client, ClientState, Close};
-use crate::broker::context::Batch;
+use crate::broker::context::TurnBatch;
 use crate::broker::delivery::exit_of_unreadable;
 use crate::machine::clock;
 use crate::router::MatchOptions;
 use crate::topic::Topic;
 
-impl Subscriptions {
+impl SubscriptionManager {
     /// Applies the current access rules to all subscriptions, and removes queued messages that clients may no longer
     /// read. If the node refuses subscriptions that match more than the client may read, those end, and their clients
     /// are disconnected, because there is no other way to tell them. Returns the number of ended subscriptions. It
     /// looks at every session, so it takes some time.
     pub fn apply_rules(&self) -> usize {
-        let mut batch = Batch::new(clock::now());
+        let mut batch = TurnBatch::new(clock::now());
         let ended = self.sessions.clients().map(|client| {
             let refuses = self.permissions.access().refuses_wide_subscriptions();
             let ended = self.apply_rules_to(&client, refuses, &mut batch);
@@ -41,7 +41,7 @@ impl Subscriptions {
             return;
         }
         let (mut batch, refuses) =
-            (Batch::new(clock::now()), self.permissions.access().refuses_wide_subscriptions());
+            (TurnBatch::new(clock::now()), self.permissions.access().refuses_wide_subscriptions());
         for client in
             self.sessions.clients().filter(|it| it.has_any(|user| users.contains(user), |_| false, |_| false))
         {
@@ -56,7 +56,7 @@ impl Subscriptions {
 
     /// Applies the current access rules to the client's subscriptions. With `refuses`, a subscription ends if it
     /// matches topics that the client may not read. Returns the number of ended subscriptions.
-    pub(crate) fn apply_rules_to(&self, client: &Arc<Client>, refuses: bool, batch: &mut Batch) -> usize {
+    pub(crate) fn apply_rules_to(&self, client: &Arc<Client>, refuses: bool, batch: &mut TurnBatch) -> usize {
         // A client that subscribes meanwhile has either finished with the former rules, or will be checked with the
         // current ones.
         let changing = client.change_subscriptions();
@@ -87,7 +87,7 @@ impl Subscriptions {
 
     /// Gives the session of an edge the subscriptions of its grant, and no others.
     pub fn apply_grant(self: &Arc<Self>, client: &Arc<Client>) {
-        let (mut batch, epoch) = (Batch::new(clock::now()), client.lock().epoch);
+        let (mut batch, epoch) = (TurnBatch::new(clock::now()), client.lock().epoch);
         self.auto_subscribe(client, epoch, &mut batch);
         self.apply_rules_to(client, false, &mut batch);
         batch.finish(&self.context.metrics);
@@ -95,7 +95,7 @@ impl Subscriptions {
 
     /// Removes messages from the client's queue that it may not read any more. Other members of a shared subscription
     /// may get them.
-    fn remove_unreadable(&self, client: &Client, batch: &mut Batch) {
+    fn remove_unreadable(&self, client: &Client, batch: &mut TurnBatch) {
         let automatic = self.routing.automatic_filters(client);
         let mut state = client.lock();
         let ClientState { record, session, .. } = &mut *state;
@@ -110,7 +110,7 @@ impl Subscriptions {
         state.attachment.iter().for_each(|attachment| attachment.signal.waker.wake());
         drop(state);
         let own = || taken.iter().filter(|it| it.token.is_none()).map(|it| it.message.publish).collect();
-        self.context.blocks.note_exit(exit_of_unreadable(client), Receiver::Client(client.id()), own);
+        self.context.blocks.note_exit(exit_of_unreadable(client), BacklogReceiver::Client(client.id()), own);
         self.shares.pass_on(taken, batch);
     }
 
@@ -118,7 +118,7 @@ impl Subscriptions {
     /// access rules may differ from those of the node that queued them.
     pub(crate) fn remove_unreadable_after_move(&self, client: &Client, now: Instant) {
         if client.lock().record.subscriptions.values().any(|subscription| subscription.restricted) {
-            let mut batch = Batch::new(now);
+            let mut batch = TurnBatch::new(now);
             self.remove_unreadable(client, &mut batch);
             batch.finish(&self.context.metrics);
         }
@@ -127,7 +127,7 @@ impl Subscriptions {
     /// Applies the access rules of a reconnecting client, from its JWT and its connection, to its session before queued
     /// messages are sent. Subscriptions that match more than the rules allow stay, even where a new one would be
     /// refused: the client could not be told.
-    pub(crate) fn adopt_rules(&self, client_id: &str, identity: &Identity, batch: &mut Batch) {
+    pub(crate) fn adopt_rules(&self, client_id: &str, identity: &Identity, batch: &mut TurnBatch) {
         let Some(client) = self.sessions.find(client_id) else { return };
         let mut state = client.lock();
         let former = &state.record.identity;
@@ -156,7 +156,7 @@ impl Subscriptions {
         self.sessions.set_token_timer(client, &mut state);
         drop(state);
         if has_rules {
-            let mut batch = Batch::new(clock::now());
+            let mut batch = TurnBatch::new(clock::now());
             let refuses = self.permissions.access().refuses_wide_subscriptions();
             self.apply_rules_to(client, refuses, &mut batch);
             batch.finish(&self.context.metrics);

@@ -6,21 +6,21 @@
 
 use std::sync::Arc;
 
-use super::Subscriptions;
-use super::subscription::{Requested, Subscribed};
+use super::SubscriptionManager;
+use super::subscription::{RequestedFilter, SubscribeProgress};
 use crate::broker::client::Client;
-use crate::broker::context::Batch;
+use crate::broker::context::TurnBatch;
 use crate::broker::naming::DIVERTED;
 use crate::codec::packet::{QoS, RetainHandling, SubscriptionOptions};
 use crate::machine::clock;
 use crate::router::MatchOptions;
 
-impl Subscriptions {
+impl SubscriptionManager {
     /// Makes the ordinary session of a bridge or an edge skip exactly these filters, which its urgent session carries.
     /// Returns `false` if the call has to be repeated: other nodes still replay earlier messages, which the urgent
     /// session may not have.
     pub fn divert(self: &Arc<Self>, client: &Arc<Client>, filters: &[String]) -> bool {
-        let mut batch = Batch::new(clock::now());
+        let mut batch = TurnBatch::new(clock::now());
         let parsed = filters
             .iter()
             .filter_map(|text| Some((self.routing.requested_filter(client, text).ok()?.0, text)));
@@ -43,10 +43,13 @@ impl Subscriptions {
         let (qos, retain_handling) = (QoS::AtMostOnce, RetainHandling::DoNotSend);
         let options = SubscriptionOptions { qos, no_local: true, retain_as_published: true, retain_handling };
         let new = wanted.iter().filter(|(filter, _)| !present.contains_key(filter));
-        let new: Vec<_> = new.map(|(_, text)| Requested { text, options, is_forbidden: false }).collect();
+        let new: Vec<_> =
+            new.map(|(_, text)| RequestedFilter { text, options, is_forbidden: false }).collect();
         if !new.is_empty() {
-            let subscribed =
-                Subscribed { identifier: Some(DIVERTED), ..Subscribed::new(client, epoch, None) };
+            let subscribed = SubscribeProgress {
+                identifier: Some(DIVERTED),
+                ..SubscribeProgress::new(client, epoch, None)
+            };
             self.add_subscriptions(subscribed, &mut new.into_iter(), usize::MAX, &mut batch);
         }
         batch.finish(&self.context.metrics);

@@ -6,21 +6,21 @@ use std::vec;
 
 use smol_str::SmolStr;
 
-use super::Subscriptions;
-use super::subscription::{Requested, Subscribed};
-use super::unsubscription::Unsubscribed;
+use super::SubscriptionManager;
+use super::subscription::{RequestedFilter, SubscribeProgress};
+use super::unsubscription::UnsubscribeProgress;
 use crate::broker::client::Client;
-use crate::broker::context::{Batch, CHANGES_A_TURN};
+use crate::broker::context::{CHANGES_A_TURN, TurnBatch};
 use crate::codec::packet::{Subscribe, Unsubscribe};
 use crate::history::Request;
 
 /// A partly handled SUBSCRIBE or UNSUBSCRIBE: its answer so far, and the filters that are left.
 pub(crate) enum LongRequest {
-    Subscribe(Subscribed, vec::IntoIter<Requested<SmolStr>>),
-    Unsubscribe(Unsubscribed, vec::IntoIter<SmolStr>),
+    Subscribe(SubscribeProgress, vec::IntoIter<RequestedFilter<SmolStr>>),
+    Unsubscribe(UnsubscribeProgress, vec::IntoIter<SmolStr>),
 }
 
-impl Subscriptions {
+impl SubscriptionManager {
     /// Adds subscriptions. When other nodes have the routes, SUBACK is sent, followed by the matching retained
     /// messages. Filters for which `is_forbidden` holds are refused. Returns the rest of a request that is too long for
     /// one call.
@@ -30,20 +30,20 @@ impl Subscriptions {
         epoch: u64,
         subscribe: &Subscribe<'_>,
         is_forbidden: &mut dyn FnMut(&str) -> bool,
-        batch: &mut Batch,
+        batch: &mut TurnBatch,
     ) -> Option<LongRequest> {
         let taken = subscribe.filters.iter().take(self.context.limits().max_filters_per_subscribe);
         let mut filters =
-            taken.map(|&(text, options)| Requested { text, options, is_forbidden: is_forbidden(text) });
-        let subscribed = Subscribed {
+            taken.map(|&(text, options)| RequestedFilter { text, options, is_forbidden: is_forbidden(text) });
+        let subscribed = SubscribeProgress {
             identifier: subscribe.properties.subscription_identifiers.first().copied(),
             offset: (subscribe.properties.user_properties.iter())
                 .find_map(|(name, value)| (*name == Request::OFFSET).then(|| (*value).into())),
             surplus: subscribe.filters.len() - filters.len(),
-            ..Subscribed::new(client, epoch, Some(subscribe.packet_id))
+            ..SubscribeProgress::new(client, epoch, Some(subscribe.packet_id))
         };
         let subscribed = self.add_subscriptions(subscribed, &mut filters, CHANGES_A_TURN, batch)?;
-        let rest = filters.map(|Requested { text, options, is_forbidden }| Requested {
+        let rest = filters.map(|RequestedFilter { text, options, is_forbidden }| RequestedFilter {
             text: text.into(),
             options,
             is_forbidden,
@@ -57,12 +57,12 @@ impl Subscriptions {
         client: &Arc<Client>,
         epoch: u64,
         unsubscribe: &Unsubscribe<'_>,
-        batch: &mut Batch,
+        batch: &mut TurnBatch,
     ) -> Option<LongRequest> {
         let mut filters = unsubscribe.filters.iter();
         let reasons = Vec::with_capacity(filters.len());
         let answer =
-            Unsubscribed { client: client.clone(), epoch, packet_id: unsubscribe.packet_id, reasons };
+            UnsubscribeProgress { client: client.clone(), epoch, packet_id: unsubscribe.packet_id, reasons };
         let answer = self.remove_subscriptions(answer, &mut filters, batch)?;
         Some(LongRequest::Unsubscribe(answer, filters.map(SmolStr::new).collect::<Vec<_>>().into_iter()))
     }
@@ -71,7 +71,11 @@ impl Subscriptions {
 impl LongRequest {
     /// Handles the next filters. Returns the request unless these were the last ones.
     #[cold]
-    pub fn proceed(self, subscriptions: &Arc<Subscriptions>, batch: &mut Batch) -> Option<LongRequest> {
+    pub fn proceed(
+        self,
+        subscriptions: &Arc<SubscriptionManager>,
+        batch: &mut TurnBatch,
+    ) -> Option<LongRequest> {
         Some(match self {
             LongRequest::Subscribe(answer, mut filters) => {
                 let answer = subscriptions.add_subscriptions(answer, &mut filters, CHANGES_A_TURN, batch)?;

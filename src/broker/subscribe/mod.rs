@@ -27,7 +27,7 @@ use crate::broker::system::SystemTopics;
 pub(crate) use long_request::LongRequest;
 
 /// Adds and ends subscriptions.
-pub struct Subscriptions {
+pub struct SubscriptionManager {
     context: Arc<BrokerContext>,
     topics: Arc<TopicResolver>,
     sessions: Arc<Sessions>,
@@ -41,7 +41,7 @@ pub struct Subscriptions {
     applying_rights: parking_lot::Mutex<()>,
 }
 
-impl Subscriptions {
+impl SubscriptionManager {
     #[expect(clippy::too_many_arguments, reason = "these are the parts that it uses")]
     pub(super) fn new(
         context: Arc<BrokerContext>,
@@ -53,8 +53,8 @@ impl Subscriptions {
         shares: Arc<ShareGroups>,
         system: Arc<SystemTopics>,
         histories: Arc<Histories>,
-    ) -> Subscriptions {
-        Subscriptions {
+    ) -> SubscriptionManager {
+        SubscriptionManager {
             context,
             topics,
             sessions,

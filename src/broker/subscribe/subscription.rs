@@ -4,17 +4,17 @@ use std::num::NonZeroU32;
 use std::sync::Arc;
 use std::time::Instant;
 
-use super::Subscriptions;
+use super::SubscriptionManager;
 use super::declared::reads_in_other_form;
 use crate::access::acl::Refusal;
 use crate::access::edge::edge_name;
 use crate::access::lane::Lane;
 use crate::broker::client::{Client, Close, Subscriber};
-use crate::broker::context::Batch;
 use crate::broker::context::IncidentKind;
+use crate::broker::context::TurnBatch;
 use crate::broker::naming::JOBS;
 use crate::broker::naming::{is_system, lane_of};
-use crate::broker::record::Reading;
+use crate::broker::record::ReplayProgress;
 use crate::broker::routing::{AlreadyClaimed, EDGE_OPTIONS};
 use crate::broker::settings::Limits;
 use crate::codec::packet::{
@@ -26,7 +26,7 @@ use crate::router::MatchOptions;
 use crate::topic::{ShareName, SubscriptionFilter, TopicFilter, discouraged_character};
 
 /// A filter of a SUBSCRIBE.
-pub(crate) struct Requested<Text> {
+pub(crate) struct RequestedFilter<Text> {
     pub(super) text: Text,
     pub(super) options: SubscriptionOptions,
     /// Whether the authorization service (`acl_url`) forbids the filter.
@@ -35,7 +35,7 @@ pub(crate) struct Requested<Text> {
 
 /// The results of a SUBSCRIBE's filters so far. SUBACK waits until other nodes have the routes. For a persistent
 /// session, SUBACK also waits until the change is saved, like all output.
-pub(crate) struct Subscribed {
+pub(crate) struct SubscribeProgress {
     pub(super) client: Arc<Client>,
     pub(super) epoch: u64,
     /// `None` for automatic subscriptions, which get no SUBACK.
@@ -58,9 +58,9 @@ pub(crate) struct Subscribed {
     pub(super) surplus: usize,
 }
 
-impl Subscribed {
-    pub(super) fn new(client: &Arc<Client>, epoch: u64, packet_id: Option<PacketId>) -> Subscribed {
-        Subscribed {
+impl SubscribeProgress {
+    pub(super) fn new(client: &Arc<Client>, epoch: u64, packet_id: Option<PacketId>) -> SubscribeProgress {
+        SubscribeProgress {
             client: client.clone(),
             epoch,
             packet_id,
@@ -77,32 +77,35 @@ impl Subscribed {
     }
 }
 
-impl Subscriptions {
+impl SubscriptionManager {
     /// Adds the automatic subscriptions of a client that has just connected. Bridges get none: they would not pass the
     /// messages on, and as members of a group they would take them from others.
-    pub(crate) fn auto_subscribe(self: &Arc<Self>, client: &Arc<Client>, epoch: u64, batch: &mut Batch) {
+    pub(crate) fn auto_subscribe(self: &Arc<Self>, client: &Arc<Client>, epoch: u64, batch: &mut TurnBatch) {
         let automatic = self.routing.automatic(client);
         if automatic.is_empty() || client.lock().record.identity.is_node() {
             return;
         }
-        let mut filters =
-            automatic.into_iter().map(|(text, options)| Requested { text, options, is_forbidden: false });
-        self.add_subscriptions(Subscribed::new(client, epoch, None), &mut filters, usize::MAX, batch);
+        let mut filters = automatic.into_iter().map(|(text, options)| RequestedFilter {
+            text,
+            options,
+            is_forbidden: false,
+        });
+        self.add_subscriptions(SubscribeProgress::new(client, epoch, None), &mut filters, usize::MAX, batch);
     }
 
     /// Handles up to `at_most` of the `filters`. Returns `subscribed` if some are left, and schedules SUBACK otherwise.
     pub(super) fn add_subscriptions(
         self: &Arc<Self>,
-        mut subscribed: Subscribed,
-        filters: &mut impl ExactSizeIterator<Item = Requested<impl AsRef<str>>>,
+        mut subscribed: SubscribeProgress,
+        filters: &mut impl ExactSizeIterator<Item = RequestedFilter<impl AsRef<str>>>,
         at_most: usize,
-        batch: &mut Batch,
-    ) -> Option<Subscribed> {
+        batch: &mut TurnBatch,
+    ) -> Option<SubscribeProgress> {
         let (client, now) = (subscribed.client.clone(), batch.now);
         let changing = client.change_subscriptions();
         let limits = self.context.limits();
         let announced = subscribed.granted.len();
-        for Requested { text, options, is_forbidden } in filters.take(at_most) {
+        for RequestedFilter { text, options, is_forbidden } in filters.take(at_most) {
             batch.count_change();
             let granted = if is_forbidden {
                 self.permissions.report_denied(&client, "subscribe", text.as_ref(), Refusal::Service);
@@ -132,7 +135,12 @@ impl Subscriptions {
     }
 
     /// Sends SUBACK when other nodes have the route with this sequence number, or at once if there is none.
-    fn answer_when_routed(self: &Arc<Self>, mut subscribed: Subscribed, sequence: Option<u64>, now: Instant) {
+    fn answer_when_routed(
+        self: &Arc<Self>,
+        mut subscribed: SubscribeProgress,
+        sequence: Option<u64>,
+        now: Instant,
+    ) {
         debug_assert!(subscribed.new.is_empty(), "the cluster was not told of a new filter");
         let client = &subscribed.client;
         if subscribed.too_many > 0 {
@@ -157,7 +165,7 @@ impl Subscriptions {
 
     fn subscribe_one(
         &self,
-        subscribed: &mut Subscribed,
+        subscribed: &mut SubscribeProgress,
         limits: &Limits,
         text: &str,
         mut options: SubscriptionOptions,
@@ -307,7 +315,7 @@ impl Subscriptions {
                 .record
                 .readings
                 .allocate()
-                .insert(filter.filter.clone(), Reading::new(start, self.histories.now()));
+                .insert(filter.filter.clone(), ReplayProgress::new(start, self.histories.now()));
         }
         state.record.lineage.unconfirmed &= subscribed.packet_id.is_none();
         state.record.lineage.note_changed(&filter, true);
@@ -336,7 +344,7 @@ impl Subscriptions {
     }
 
     /// Tells the client, the log and the client's diagnosis why a subscription to a queue or a history is refused.
-    fn explain_refusal(&self, subscribed: &mut Subscribed, text: &str, problem: String) {
+    fn explain_refusal(&self, subscribed: &mut SubscribeProgress, text: &str, problem: String) {
         tracing::info!(client = subscribed.client.id(), filter = ?text, "subscription refused: {problem}");
         self.context.incidents.note(
             subscribed.client.id(),
@@ -356,15 +364,16 @@ impl Subscriptions {
     }
 
     /// Sends SUBACK. `missed` is the number of live nodes that have not confirmed the routes in time.
-    fn finish_subscribe(&self, subscribed: Subscribed, missed: usize, now: Instant) {
-        let Subscribed { client, epoch, packet_id, reasons, retained, granted, problem, .. } = subscribed;
+    fn finish_subscribe(&self, subscribed: SubscribeProgress, missed: usize, now: Instant) {
+        let SubscribeProgress { client, epoch, packet_id, reasons, retained, granted, problem, .. } =
+            subscribed;
         let shared: Vec<_> = granted.into_iter().filter(|filter| filter.share.is_some()).collect();
         let reason = (missed > 0).then(|| {
             self.context.metrics.suback_timeouts.inc();
             format!("{missed} nodes of the cluster have not confirmed the route yet")
         });
         let reason = problem.or(reason);
-        let mut batch = Batch::new(now);
+        let mut batch = TurnBatch::new(now);
         let mut state = client.lock();
         if state.epoch != epoch {
             return;
@@ -430,9 +439,9 @@ mod tests {
         for (asked, told) in [(None, true), (Some(true), true), (Some(false), false)] {
             let broker = Broker::new(Limits::default());
             let ClientConnection { client, epoch, .. } = connect(&broker, asked);
-            let subscribed = Subscribed {
+            let subscribed = SubscribeProgress {
                 reasons: vec![ReasonCode::Success],
-                ..Subscribed::new(&client, epoch, Some(PacketId::MIN))
+                ..SubscribeProgress::new(&client, epoch, Some(PacketId::MIN))
             };
             broker.subscriptions.finish_subscribe(subscribed, 2, Instant::now());
             let mut state = client.lock();
@@ -475,11 +484,11 @@ mod tests {
         assert!(
             broker
                 .subscriptions
-                .subscribe(&client, epoch, &subscribe, &mut |_| false, &mut Batch::new(now))
+                .subscribe(&client, epoch, &subscribe, &mut |_| false, &mut TurnBatch::new(now))
                 .is_none()
         );
         let taken = client.lock().session.outbox().len();
-        let mut batch = Batch::new(now);
+        let mut batch = TurnBatch::new(now);
         assert!(client.lock().owes_retained);
         broker.delivery.send_retained(&client, epoch, &mut batch);
         let mut state = client.lock();
@@ -492,7 +501,7 @@ mod tests {
         let broker = Broker::new(Limits::default());
         let ClientConnection { client, .. } = connect(&broker, None);
         client.lock().owe_retained(vec![TopicFilter::parse("#").expect("a filter")]);
-        let mut batch = Batch::new(Instant::now());
+        let mut batch = TurnBatch::new(Instant::now());
         broker.endings.end_session(&client, client.lock(), &mut batch);
         let state = client.lock();
         assert!(!state.owes_retained && state.record.owed_retained.is_empty());

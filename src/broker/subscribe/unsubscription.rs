@@ -6,32 +6,32 @@ use std::time::Instant;
 
 use parking_lot::MutexGuard;
 
-use super::Subscriptions;
+use super::SubscriptionManager;
 use super::declared::reads_in_other_form;
 use crate::access::edge::edge_name;
 use crate::access::lane::Lane;
 use crate::broker::client::{Client, Close};
-use crate::broker::context::{Batch, CHANGES_A_TURN};
+use crate::broker::context::{CHANGES_A_TURN, TurnBatch};
 use crate::broker::naming::lane_of;
 use crate::codec::packet::{Packet, PacketId, Properties, ReasonCode, ReasonCodes};
 use crate::topic::SubscriptionFilter;
 
 /// The results of an UNSUBSCRIBE's filters so far.
-pub(crate) struct Unsubscribed {
+pub(crate) struct UnsubscribeProgress {
     pub(super) client: Arc<Client>,
     pub(super) epoch: u64,
     pub(super) packet_id: PacketId,
     pub(super) reasons: Vec<ReasonCode>,
 }
 
-impl Subscriptions {
+impl SubscriptionManager {
     /// Handles the next `filters`. Returns `unsubscribed` if some are left, and sends UNSUBACK otherwise.
     pub(super) fn remove_subscriptions(
         &self,
-        mut unsubscribed: Unsubscribed,
+        mut unsubscribed: UnsubscribeProgress,
         filters: &mut impl ExactSizeIterator<Item: AsRef<str>>,
-        batch: &mut Batch,
-    ) -> Option<Unsubscribed> {
+        batch: &mut TurnBatch,
+    ) -> Option<UnsubscribeProgress> {
         let (client, now) = (&unsubscribed.client, batch.now);
         let changing = client.change_subscriptions();
         if client.lock().epoch != unsubscribed.epoch {
@@ -64,7 +64,7 @@ impl Subscriptions {
         if filters.len() > 0 {
             return Some(unsubscribed);
         }
-        let Unsubscribed { client, epoch, packet_id, reasons } = unsubscribed;
+        let UnsubscribeProgress { client, epoch, packet_id, reasons } = unsubscribed;
         let answer = ReasonCodes { packet_id, reasons, properties: Properties::NONE };
         let mut state = client.lock();
         if state.epoch == epoch && state.session.send(&Packet::UnsubAck(answer)) {

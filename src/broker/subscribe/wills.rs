@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use super::Subscriptions;
+use super::SubscriptionManager;
 use crate::access::Identity;
 use crate::access::acl::Refusal;
 use crate::access::actions::Actions;
@@ -10,10 +10,10 @@ use crate::access::edge::edge_name;
 use crate::access::rules::Rules;
 use crate::broker::auth::Operation;
 use crate::broker::client::Client;
-use crate::broker::naming::{Names, Rewritten};
+use crate::broker::naming::{ClientNames, RewrittenTopic};
 use crate::topic::Topic;
 
-impl Subscriptions {
+impl SubscriptionManager {
     /// Checks that a client may have a will with this topic, and with the QoS and retain flag in `publish`. Rewrite
     /// rules are applied first. The error is [`Refusal::NotAllowed`] if no valid topic results.
     pub(crate) fn check_will_topic(
@@ -29,11 +29,11 @@ impl Subscriptions {
             return Ok(());
         }
         let (topic, renamed) =
-            self.topics.rename_will(topic, Names { client_id, user_name: identity.username() });
+            self.topics.rename_will(topic, ClientNames { client_id, user_name: identity.username() });
         match &renamed {
-            Rewritten::Same => check(topic),
-            Rewritten::To(text) => check(Topic::new(text).map_err(|_| Refusal::NotAllowed)?),
-            Rewritten::Unfit => Err(Refusal::NotAllowed),
+            RewrittenTopic::Same => check(topic),
+            RewrittenTopic::To(text) => check(Topic::new(text).map_err(|_| Refusal::NotAllowed)?),
+            RewrittenTopic::Unfit => Err(Refusal::NotAllowed),
         }
     }
 

@@ -6,7 +6,7 @@ use crate::broker::auth::Permissions;
 use crate::broker::client::Subscriber;
 use crate::broker::context::BrokerContext;
 use crate::broker::delayed::Delayed;
-use crate::broker::persistence::Storage;
+use crate::broker::persistence::BrokerStorage;
 use crate::broker::retained::RetainedMessages;
 use crate::broker::sessions::Sessions;
 use crate::router::Router;
@@ -48,7 +48,7 @@ pub struct CensusTaker {
     permissions: Arc<Permissions>,
     retained: Arc<RetainedMessages>,
     delayed: Arc<Delayed>,
-    storage: Arc<Storage>,
+    storage: Arc<BrokerStorage>,
 }
 
 impl CensusTaker {
@@ -59,7 +59,7 @@ impl CensusTaker {
         permissions: Arc<Permissions>,
         retained: Arc<RetainedMessages>,
         delayed: Arc<Delayed>,
-        storage: Arc<Storage>,
+        storage: Arc<BrokerStorage>,
     ) -> CensusTaker {
         CensusTaker { context, router, sessions, permissions, retained, delayed, storage }
     }

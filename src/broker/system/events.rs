@@ -11,7 +11,7 @@ use super::SystemTopics;
 use crate::access::Identity;
 use crate::access::client_id::{own_id, split_id};
 use crate::broker::client::Client;
-use crate::broker::context::Batch;
+use crate::broker::context::TurnBatch;
 use crate::broker::record::{ConnectionRecord, protocol};
 use crate::broker::rules::ClientFields;
 use crate::codec::packet::Connect;
@@ -26,7 +26,7 @@ impl SystemTopics {
         client: &Client,
         epoch: u64,
         connect: &Connect<'_>,
-        batch: &mut Batch,
+        batch: &mut TurnBatch,
     ) {
         if self.rules.listen_to(RuleEvent::Connected) {
             let mut state = client.lock();
@@ -55,7 +55,7 @@ impl SystemTopics {
         identity: &Identity,
         connection: Option<ConnectionRecord>,
         reason: &str,
-        batch: &mut Batch,
+        batch: &mut TurnBatch,
     ) {
         if self.rules.listen_to(RuleEvent::Disconnected) {
             let fields = ClientFields(client_id, identity, connection.as_ref());
@@ -80,7 +80,7 @@ impl SystemTopics {
         if has_rules == [false; 2] && (self.interval.is_zero() || !self.router.has_system_filters()) {
             return;
         }
-        let mut batch = Batch::new(now);
+        let mut batch = TurnBatch::new(now);
         for filter in filters {
             let state = client.lock();
             let subscription = state.record.subscriptions.get(filter).copied();
@@ -118,7 +118,7 @@ impl SystemTopics {
         batch.finish(&self.context.metrics);
     }
 
-    fn announce(&self, client_id: &str, event: &str, batch: &mut Batch, payload: impl FnOnce() -> Value) {
+    fn announce(&self, client_id: &str, event: &str, batch: &mut TurnBatch, payload: impl FnOnce() -> Value) {
         if self.interval.is_zero() || !self.router.has_system_filters() {
             return;
         }

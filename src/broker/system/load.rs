@@ -4,10 +4,10 @@ use std::time::Instant;
 
 use super::counts::SystemCounts;
 
-type Count = fn(&SystemCounts) -> u64;
+type CounterGetter = fn(&SystemCounts) -> u64;
 
 /// The averaged counters, by their name below `$SYS/broker/load/`.
-const AVERAGED: [(&str, Count); 9] = [
+const AVERAGED: [(&str, CounterGetter); 9] = [
     ("messages/received", |counts| counts.packets_received),
     ("messages/sent", |counts| counts.publishes_sent),
     ("publish/received", |counts| counts.publishes_received),

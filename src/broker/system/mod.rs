@@ -24,9 +24,9 @@ use std::time::{Duration, Instant};
 use parking_lot::Mutex;
 
 use crate::broker::client::{Client, Subscriber};
-use crate::broker::context::{Batch, BrokerContext};
-use crate::broker::delivery::{Deliverer, Occasion};
-use crate::broker::publish::{Publishing, Source};
+use crate::broker::context::{BrokerContext, TurnBatch};
+use crate::broker::delivery::{Deliverer, DeliveryCause};
+use crate::broker::publish::{PublishSource, Publishing};
 use crate::broker::rules::RuleRunner;
 use crate::broker::sessions::Sessions;
 use crate::codec::packet::QoS;
@@ -37,7 +37,7 @@ use crate::session::frames::Frames;
 use crate::topic::{SubscriptionFilter, Topic, TopicFilter};
 pub use census::{Census, CensusTaker};
 use load::Loads;
-use values::Values;
+use values::SystemValues;
 
 /// The values below `$SYS`, and when they were looked up.
 pub struct SystemTopics {
@@ -53,13 +53,13 @@ pub struct SystemTopics {
     started: Instant,
     /// No other lock is held when this one is taken. It stays held while the values are looked up, so that clients that
     /// subscribe meanwhile wait for them.
-    state: Mutex<State>,
+    state: Mutex<SystemTopicsState>,
 }
 
 /// The topic `$SYS/sites/NAME/state` of another site, and its payload.
 type SiteState = (String, &'static str);
 
-struct State {
+struct SystemTopicsState {
     /// When to publish the values next.
     next: Instant,
     loads: Loads,
@@ -67,7 +67,7 @@ struct State {
     /// The topics of the other sites with the values that were last published.
     sites: Vec<SiteState>,
     /// The latest values, and when they were looked up.
-    values: Option<(Instant, Arc<Values>)>,
+    values: Option<(Instant, Arc<SystemValues>)>,
 }
 
 impl SystemTopics {
@@ -84,7 +84,7 @@ impl SystemTopics {
         interval: Duration,
     ) -> SystemTopics {
         let started = clock::now();
-        let state = State {
+        let state = SystemTopicsState {
             next: started + interval,
             loads: Loads::default(),
             clients_maximum: 0,
@@ -111,7 +111,7 @@ impl SystemTopics {
     }
 
     /// Publishes changed site states, and the `$SYS` values if their interval has passed.
-    pub(crate) fn publish_system(&self, batch: &mut Batch) {
+    pub(crate) fn publish_system(&self, batch: &mut TurnBatch) {
         self.publish_site_states(batch);
         let mut state = self.state.lock();
         if self.interval.is_zero() || state.next > batch.now {
@@ -133,9 +133,9 @@ impl SystemTopics {
     }
 
     /// Publishes a topic and its value for subscribers on all nodes.
-    fn submit_system(&self, value: (&str, &str), batch: &mut Batch) {
+    fn submit_system(&self, value: (&str, &str), batch: &mut TurnBatch) {
         // Messages of the broker are never refused.
-        let _ = message(value).map(|message| self.publishing.submit(Source::System, message, batch));
+        let _ = message(value).map(|message| self.publishing.submit(PublishSource::System, message, batch));
     }
 
     /// Sends the matching values to a new subscription, like retained messages [MQTT-3.3.1-9].
@@ -144,7 +144,7 @@ impl SystemTopics {
         client: &Arc<Client>,
         epoch: u64,
         filter: &TopicFilter,
-        batch: &mut Batch,
+        batch: &mut TurnBatch,
     ) {
         let (values, sites) = self.present_values(batch.now);
         let key = SubscriptionFilter { share: None, filter: filter.clone() };
@@ -155,8 +155,14 @@ impl SystemTopics {
             let subscription = state.record.subscriptions.get(&key).copied();
             let Some(subscription) = subscription.filter(|_| state.epoch == epoch) else { return };
             let frames = &mut Frames::new(&message, batch.now);
-            let _ =
-                self.delivery.deliver_copy(client, state, &subscription, Occasion::Retained, frames, batch);
+            let _ = self.delivery.deliver_copy(
+                client,
+                state,
+                &subscription,
+                DeliveryCause::Retained,
+                frames,
+                batch,
+            );
         }
     }
 
@@ -172,7 +178,7 @@ impl SystemTopics {
 
     /// Returns the `$SYS` values, refreshed if older than the interval or `None` if disabled, and the states of other
     /// sites.
-    fn present_values(&self, now: Instant) -> (Option<Arc<Values>>, Vec<SiteState>) {
+    fn present_values(&self, now: Instant) -> (Option<Arc<SystemValues>>, Vec<SiteState>) {
         let mut state = self.state.lock();
         let fresh = |at: Instant| now.saturating_duration_since(at) < self.interval;
         let values = match &state.values {
@@ -186,7 +192,12 @@ impl SystemTopics {
         (values, state.sites.clone())
     }
 
-    fn look_up_values(&self, state: &mut State, counts: counts::SystemCounts, now: Instant) -> Arc<Values> {
+    fn look_up_values(
+        &self,
+        state: &mut SystemTopicsState,
+        counts: counts::SystemCounts,
+        now: Instant,
+    ) -> Arc<SystemValues> {
         state.clients_maximum = state.clients_maximum.max(counts.clients);
         let uptime = now.saturating_duration_since(self.started);
         let values = Arc::new(self.values(&counts, state.clients_maximum, &state.loads, uptime));

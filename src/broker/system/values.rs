@@ -8,12 +8,12 @@ use super::load::Loads;
 use crate::machine::clock;
 
 /// The `$SYS` topics with their values at one moment.
-pub struct Values {
+pub struct SystemValues {
     of_node: Vec<(String, String)>,
     of_cluster: Vec<(String, String)>,
 }
 
-impl Values {
+impl SystemValues {
     /// Returns Mosquitto's topics, for subscribers of this node.
     pub fn of_node(&self) -> impl Iterator<Item = (&str, &str)> {
         self.of_node.iter().map(|(topic, value)| (topic.as_str(), value.as_str()))
@@ -33,7 +33,7 @@ impl SystemTopics {
         maximum: usize,
         loads: &Loads,
         uptime: Duration,
-    ) -> Values {
+    ) -> SystemValues {
         let census = self.census.take();
         let disconnected = counts.clients.saturating_sub(counts.connected);
         let stored = census.retained_messages + census.queued + census.inflight;
@@ -94,7 +94,7 @@ impl SystemTopics {
         .map(|(name, value)| (format!("$SYS/brokers/{node}/{name}"), value))
         .collect();
         of_cluster.push(("$SYS/brokers".to_owned(), self.context.live_nodes().join(",")));
-        Values { of_node, of_cluster }
+        SystemValues { of_node, of_cluster }
     }
 }
 

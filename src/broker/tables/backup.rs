@@ -2,7 +2,7 @@
 
 use rumormq_gossip::Stamp;
 
-use super::catalog::{Imported, Row, TableSpec, Winner};
+use super::catalog::{ClusterTableRow, ConflictRule, Imported, TableSpec};
 use super::revisions::REVISION;
 use super::users::USER;
 use super::{BansFull, ClusterTables, UserRefused};
@@ -68,10 +68,10 @@ impl ClusterTables {
     /// right was taken away.
     pub fn export(&self, key: &str) -> Option<String> {
         let ((table, name), (value, stamp)) = (TableSpec::of(key)?, self.stored(key)?);
-        let exported = (table.backup?.export)(self, Row { key, name, value: &value, stamp });
+        let exported = (table.backup?.export)(self, ClusterTableRow { key, name, value: &value, stamp });
         exported
             .filter(|it| !it.is_empty())
-            .or((table.winner == Winner::LaterChangeOrWithdrawal).then(String::new))
+            .or((table.winner == ConflictRule::LaterChangeOrWithdrawal).then(String::new))
     }
 
     /// Imports a row of a backup, unless the cluster has its key or has deleted it. Returns whether the row is
@@ -82,18 +82,19 @@ impl ClusterTables {
     pub fn import(&self, key: &str, value: &str) -> Result<bool, AccessNotRestored> {
         let (table, name) = TableSpec::of(key).ok_or(AccessNotRestored::Unknown)?;
         let import = table.backup.ok_or(AccessNotRestored::Unknown)?.import;
-        let is_vacant =
-            self.stored(key).is_none_or(|(own, _)| own.is_empty() && table.winner == Winner::AnyLaterWrite);
+        let is_vacant = self
+            .stored(key)
+            .is_none_or(|(own, _)| own.is_empty() && table.winner == ConflictRule::AnyLaterWrite);
         let entries = match value {
-            "" if table.winner == Winner::LaterChangeOrWithdrawal && !self.is_changed_here(key) => {
+            "" if table.winner == ConflictRule::LaterChangeOrWithdrawal && !self.is_changed_here(key) => {
                 vec![(key.to_owned(), Vec::new())]
             }
             _ if is_vacant => {
-                import(self, Row { key, name, value: value.as_bytes(), stamp: Stamp::default() })?
+                import(self, ClusterTableRow { key, name, value: value.as_bytes(), stamp: Stamp::default() })?
             }
             _ => Vec::new(),
         };
-        let write = if table.winner == Winner::AnyLaterWrite {
+        let write = if table.winner == ConflictRule::AnyLaterWrite {
             ClusterTables::write_encoded
         } else {
             ClusterTables::write_weakly
@@ -112,13 +113,13 @@ impl ClusterTables {
         self.stored(key).is_some_and(|(_, stamp)| stamp.ms() > 0)
     }
 
-    pub(super) fn import_operator(&self, row: Row<'_>) -> Imported {
+    pub(super) fn import_operator(&self, row: ClusterTableRow<'_>) -> Imported {
         let entries = row.text().and_then(|value| self.team.operators.restore(row.key, &value));
         Ok(entries.ok_or(AccessNotRestored::Unknown)??)
     }
 
     /// Imports the removal of an operator, unless this cluster has written its own operator of the same name.
-    pub(super) fn import_operator_removal(&self, row: Row<'_>) -> Imported {
+    pub(super) fn import_operator_removal(&self, row: ClusterTableRow<'_>) -> Imported {
         let (name, _) = row.name.split_once('/').ok_or(AccessNotRestored::Unknown)?;
         row.imported_if(!self.is_changed_here(&format!("{OPERATOR}{name}")))
     }

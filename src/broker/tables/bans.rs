@@ -1,6 +1,6 @@
 //! The table of bans. `ban/TARGET` has a [`Ban`].
 
-use super::catalog::{Imported, Row};
+use super::catalog::{ClusterTableRow, Imported};
 use super::{AccessNotRestored, ClusterTables, to_json};
 use crate::access::bans::{Ban, BanTarget};
 use crate::machine::clock;
@@ -79,7 +79,7 @@ impl ClusterTables {
         if self.bans.len() >= max && self.bans.get(target).is_none() { Err(BansFull(max)) } else { Ok(()) }
     }
 
-    pub(super) fn apply_ban(&self, row: Row<'_>) -> Option<u64> {
+    pub(super) fn apply_ban(&self, row: ClusterTableRow<'_>) -> Option<u64> {
         let target = BanTarget::parse(row.name)?;
         let ban = serde_json::from_slice::<Ban>(row.value).inspect_err(|_| self.bans.remove(&target)).ok()?;
         let until_ms = ban.until_ms;
@@ -99,7 +99,7 @@ impl ClusterTables {
         }
     }
 
-    pub(super) fn import_ban(&self, row: Row<'_>) -> Imported {
+    pub(super) fn import_ban(&self, row: ClusterTableRow<'_>) -> Imported {
         let has_ended = serde_json::from_slice::<Ban>(row.value)?.has_ended(clock::cluster_ms());
         if !has_ended {
             self.check_room_for_ban(&BanTarget::parse(row.name).ok_or(AccessNotRestored::Unknown)?)?;

@@ -16,17 +16,17 @@ pub(super) const MONTH_MS: u64 = 30 * 24 * 3600 * 1000;
 pub(super) struct TableSpec {
     /// The beginning of the table's keys.
     pub prefix: &'static str,
-    pub winner: Winner,
+    pub winner: ConflictRule,
     pub withdrawal: Withdrawal,
     /// `None` if backups leave the table out.
     pub backup: Option<BackupSpec>,
     /// Applies a row to the table. Returns when the row expires, in milliseconds since 1970.
-    pub apply: fn(&ClusterTables, Row<'_>) -> Option<u64>,
+    pub apply: fn(&ClusterTables, ClusterTableRow<'_>) -> Option<u64>,
 }
 
 /// The latest value of one key of a replicated table.
 #[derive(Clone, Copy)]
-pub(super) struct Row<'a> {
+pub(super) struct ClusterTableRow<'a> {
     pub key: &'a str,
     /// The key without the table's prefix.
     pub name: &'a str,
@@ -38,7 +38,7 @@ pub(super) struct Row<'a> {
 /// The rule for which write to a key wins a conflict. Of two changes by operators, the later one always wins. A
 /// decision that must also beat later changes, such as the removal of an operator, has a key of its own.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Winner {
+pub(super) enum ConflictRule {
     /// The later write, even if it is an import.
     AnyLaterWrite,
     /// The later change by an operator. An import never replaces one.
@@ -63,9 +63,9 @@ pub(super) type Imported = Result<Vec<TeamEntry>, AccessNotRestored>;
 #[derive(Clone, Copy)]
 pub(super) struct BackupSpec {
     /// Returns a row's value for a backup, or `None` if the row no longer counts.
-    pub export: fn(&ClusterTables, Row<'_>) -> Option<String>,
+    pub export: fn(&ClusterTables, ClusterTableRow<'_>) -> Option<String>,
     /// Checks a row of a backup whose key this cluster lacks.
-    pub import: fn(&ClusterTables, Row<'_>) -> Imported,
+    pub import: fn(&ClusterTables, ClusterTableRow<'_>) -> Imported,
 }
 
 const VERBATIM: BackupSpec =
@@ -75,7 +75,7 @@ const OF_RIGHTS: BackupSpec = BackupSpec { import: ClusterTables::import_rights,
 /// All replicated tables. A key belongs to the first table whose prefix it has.
 #[rustfmt::skip]
 const TABLES: &[TableSpec] = {
-    use {ClusterTables as T, Winner::*, Withdrawal::*};
+    use {ClusterTables as T, ConflictRule::*, Withdrawal::*};
     &[
         table(users::USER, LaterChangeOrWithdrawal, Forever, T::apply_user)
             .in_backups(BackupSpec { import: T::import_user, ..VERBATIM }),
@@ -105,9 +105,9 @@ const TABLES: &[TableSpec] = {
 
 const fn table(
     prefix: &'static str,
-    winner: Winner,
+    winner: ConflictRule,
     withdrawal: Withdrawal,
-    apply: fn(&ClusterTables, Row<'_>) -> Option<u64>,
+    apply: fn(&ClusterTables, ClusterTableRow<'_>) -> Option<u64>,
 ) -> TableSpec {
     TableSpec { prefix, winner, withdrawal, backup: None, apply }
 }
@@ -123,7 +123,7 @@ impl TableSpec {
     }
 }
 
-impl Row<'_> {
+impl ClusterTableRow<'_> {
     pub fn text(self) -> Option<String> {
         String::from_utf8(self.value.to_vec()).ok()
     }
@@ -135,11 +135,11 @@ impl Row<'_> {
     }
 }
 
-fn apply_to_team(tables: &ClusterTables, row: Row<'_>) -> Option<u64> {
+fn apply_to_team(tables: &ClusterTables, row: ClusterTableRow<'_>) -> Option<u64> {
     tables.team.show(row.key, row.value, row.stamp)
 }
 
-fn apply_loss_report(tables: &ClusterTables, row: Row<'_>) -> Option<u64> {
+fn apply_loss_report(tables: &ClusterTables, row: ClusterTableRow<'_>) -> Option<u64> {
     tables.context.blocks.losses.show(row.key.as_bytes(), row.value);
     None
 }

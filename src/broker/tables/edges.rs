@@ -1,6 +1,6 @@
 //! The edges of this cluster, their grants and their secrets. All nodes have them, in the replicated set.
 //!
-//! `edge/NAME` has an [`EdgeRecord`], and `edge/NAME/DIGEST` an [`Enrolment`] for the secret with this digest. Each
+//! `edge/NAME` has an [`EdgeRecord`], and `edge/NAME/DIGEST` an [`EnrolmentRecord`] for the secret with this digest. Each
 //! enrolment has its own key, so if two edge nodes use one enrolment token during a partition, both uses are kept.
 
 use std::collections::BTreeMap;
@@ -12,7 +12,7 @@ use serde::{Deserialize, Serialize};
 use subtle::ConstantTimeEq;
 
 use super::ClusterTables;
-use super::catalog::Row;
+use super::catalog::ClusterTableRow;
 use crate::access::edge::{EDGE_CLIENTS, EdgeTopics, GrantConfig, edge_name};
 use crate::access::token_text::digest;
 use crate::codec::packet::Connect;
@@ -42,7 +42,7 @@ struct EdgeRecord {
 /// The first use of an enrolment token by an edge node.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
-struct Enrolment {
+struct EnrolmentRecord {
     token: String,
     at_ms: u64,
     /// Whether two edge nodes have connected with this enrolment's secret.
@@ -50,16 +50,16 @@ struct Enrolment {
 }
 
 #[derive(Debug, Default)]
-struct Entry {
+struct RegisteredEdge {
     record: EdgeRecord,
     /// The enrolments, by the digest of the edge node's secret.
-    enrolments: BTreeMap<String, Enrolment>,
+    enrolments: BTreeMap<String, EnrolmentRecord>,
 }
 
 #[derive(Debug, Default)]
 pub(super) struct EdgeRegister {
     grants: RwLock<Vec<Arc<GrantConfig>>>,
-    edges: RwLock<BTreeMap<String, Entry>>,
+    edges: RwLock<BTreeMap<String, RegisteredEdge>>,
     /// Counts the changes of `grants` and `edges`.
     version: AtomicU64,
     /// Held from checking that an enrolment token or an edge's name is unused until its use is written.
@@ -109,13 +109,13 @@ pub enum EdgeRefused {
     Full,
 }
 
-impl Entry {
+impl RegisteredEdge {
     fn is_in_force(&self) -> bool {
         !self.record.token.is_empty()
     }
 
     /// Returns the enrolments that were made with the edge's current enrolment token. Only the earliest may connect.
-    fn boxes(&self) -> impl Iterator<Item = (&String, &Enrolment)> {
+    fn boxes(&self) -> impl Iterator<Item = (&String, &EnrolmentRecord)> {
         self.enrolments.iter().filter(|(_, it)| self.is_in_force() && it.token == self.record.token)
     }
 
@@ -125,7 +125,10 @@ impl Entry {
 }
 
 impl ClusterTables {
-    pub(super) fn apply_edge(&self, Row { name: key, value, .. }: Row<'_>) -> Option<u64> {
+    pub(super) fn apply_edge(
+        &self,
+        ClusterTableRow { name: key, value, .. }: ClusterTableRow<'_>,
+    ) -> Option<u64> {
         let (name, secret) = key.split_once('/').map_or((key, None), |(name, secret)| (name, Some(secret)));
         let mut edges = self.edges.edges.write();
         let entry = edges.entry(name.to_owned()).or_default();
@@ -139,13 +142,13 @@ impl ClusterTables {
     }
 
     /// Returns the row for a backup, unless its edge is revoked.
-    pub(super) fn export_edge(&self, row: Row<'_>) -> Option<String> {
+    pub(super) fn export_edge(&self, row: ClusterTableRow<'_>) -> Option<String> {
         row.text().filter(|_| row.name.split('/').next().is_some_and(|name| self.has_edge(name)))
     }
 
     /// Returns whether there is such an edge, which is not revoked.
     pub fn has_edge(&self, name: &str) -> bool {
-        self.edges.edges.read().get(name).is_some_and(Entry::is_in_force)
+        self.edges.edges.read().get(name).is_some_and(RegisteredEdge::is_in_force)
     }
 }
 
@@ -221,11 +224,11 @@ impl ClusterTables {
     }
 
     fn replace_edge(&self, name: &str, record: &EdgeRecord) {
-        let secrets = |entry: &Entry| entry.enrolments.keys().cloned().collect::<Vec<_>>();
+        let secrets = |entry: &RegisteredEdge| entry.enrolments.keys().cloned().collect::<Vec<_>>();
         let former = self.edges.edges.read().get(name).map(secrets);
         self.write(&format!("{EDGE}{name}"), Some(record));
         for secret in former.into_iter().flatten() {
-            self.write(&format!("{EDGE}{name}/{secret}"), None::<&Enrolment>);
+            self.write(&format!("{EDGE}{name}/{secret}"), None::<&EnrolmentRecord>);
         }
     }
 
@@ -253,9 +256,10 @@ impl ClusterTables {
         let (secret, token) = (digest(secret.as_bytes()), digest(token.as_bytes()));
         let is_equal = |one: &str, other: &str| bool::from(one.as_bytes().ct_eq(other.as_bytes()));
         let deciding = register.deciding.lock();
-        let is_unused = |entry: &Entry| entry.secret().is_none() && is_equal(&entry.record.token, &token);
+        let is_unused =
+            |entry: &RegisteredEdge| entry.secret().is_none() && is_equal(&entry.record.token, &token);
         if register.edges.read().get(name).is_some_and(is_unused) {
-            let enrolment = Enrolment { token, at_ms: clock::cluster_ms(), is_cloned: false };
+            let enrolment = EnrolmentRecord { token, at_ms: clock::cluster_ms(), is_cloned: false };
             self.write(&format!("{EDGE}{name}/{secret}"), Some(&enrolment));
             tracing::info!(edge = name, "an edge node has enrolled");
         }
@@ -267,7 +271,10 @@ impl ClusterTables {
     pub fn note_cloned_edge(&self, EdgeRights { name, secret, .. }: &EdgeRights) {
         let enrolment = self.edges.edges.read().get(name).and_then(|it| it.enrolments.get(secret).cloned());
         if let Some(enrolment) = enrolment.filter(|it| !it.is_cloned) {
-            self.write(&format!("{EDGE}{name}/{secret}"), Some(&Enrolment { is_cloned: true, ..enrolment }));
+            self.write(
+                &format!("{EDGE}{name}/{secret}"),
+                Some(&EnrolmentRecord { is_cloned: true, ..enrolment }),
+            );
             tracing::error!(
                 edge = name,
                 "two edge nodes have the secret of this edge, or its disk is an older copy: give each edge node its own enrolment token"
@@ -279,7 +286,7 @@ impl ClusterTables {
     pub fn edges(&self) -> Vec<KnownEdge> {
         let register = &self.edges;
         let grants = register.grants.read().clone();
-        let known = |(name, entry): (&String, &Entry)| {
+        let known = |(name, entry): (&String, &RegisteredEdge)| {
             let EdgeRecord { grant, added_ms, .. } = entry.record.clone();
             let fault = match entry.boxes().count() {
                 2.. => Some("two edge nodes have used its enrolment token"),

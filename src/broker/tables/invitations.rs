@@ -11,7 +11,7 @@ use parking_lot::RwLock;
 use serde::{Deserialize, Serialize};
 
 use super::ClusterTables;
-use super::catalog::Row;
+use super::catalog::ClusterTableRow;
 use crate::thin::ThinCollect;
 
 pub(super) const INVITATION: &str = "invitation/";
@@ -63,7 +63,10 @@ fn replace<'a, T: serde::de::DeserializeOwned>(
 }
 
 impl ClusterTables {
-    pub(super) fn apply_invitation(&self, Row { name, value, .. }: Row<'_>) -> Option<u64> {
+    pub(super) fn apply_invitation(
+        &self,
+        ClusterTableRow { name, value, .. }: ClusterTableRow<'_>,
+    ) -> Option<u64> {
         let expires_ms = match name.contains('/') {
             true => replace(&mut self.invitations.uses.write(), name, value)?.expires_ms,
             false => replace(&mut self.invitations.records.write(), name, value)?.expires_ms,
@@ -71,7 +74,7 @@ impl ClusterTables {
         Some(expires_ms.saturating_add(EXPIRED_KEPT_MS))
     }
 
-    pub(super) fn apply_uninformed(&self, row: Row<'_>) -> Option<u64> {
+    pub(super) fn apply_uninformed(&self, row: ClusterTableRow<'_>) -> Option<u64> {
         Some(replace(&mut self.invitations.uninformed.write(), row.name, row.value)?.expires_ms)
     }
 

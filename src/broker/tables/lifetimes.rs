@@ -5,7 +5,7 @@ use std::time::{Duration, Instant};
 
 use rumormq_gossip::Stamp;
 
-use super::catalog::{MONTH_MS, Row, TableSpec, Withdrawal};
+use super::catalog::{ClusterTableRow, MONTH_MS, TableSpec, Withdrawal};
 
 /// The most tombstones of deleted keys that are kept without expiry. Beyond this number, the oldest are forgotten.
 const WITHDRAWALS_MAX: usize = 1_000_000;
@@ -29,7 +29,7 @@ impl Lifetimes {
     pub fn insert(
         &mut self,
         table: &TableSpec,
-        Row { key, value, stamp, .. }: Row<'_>,
+        ClusterTableRow { key, value, stamp, .. }: ClusterTableRow<'_>,
         mut expires_ms: Option<u64>,
     ) {
         match (value, table.withdrawal) {
@@ -89,7 +89,7 @@ mod tests {
             let (table, name) = TableSpec::of(key).unwrap();
             lifetimes.insert(
                 table,
-                Row { key, name, value: value.as_bytes(), stamp: Stamp::at_ms(at_ms) },
+                ClusterTableRow { key, name, value: value.as_bytes(), stamp: Stamp::at_ms(at_ms) },
                 *expires_ms,
             );
         }

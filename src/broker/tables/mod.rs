@@ -31,7 +31,7 @@ use crate::machine::clock;
 use crate::team::{Team, TeamEntry};
 pub use backup::{AccessNotRestored, BackupKey};
 pub use bans::BansFull;
-use catalog::{Row, TableSpec};
+use catalog::{ClusterTableRow, TableSpec};
 pub use edges::{EdgeRefused, EdgeRights, KnownEdge};
 pub use invitations::InvitationRecord;
 pub use revisions::Revision;
@@ -46,7 +46,7 @@ pub struct ClusterTables {
     new_bans: Mutex<Vec<BanTarget>>,
     users: Mutex<users::UserTable>,
     pub(super) rights: user_rights::RightsRegister,
-    revisions: revisions::Revisions,
+    revisions: revisions::RevisionTable,
     queues: queues::KnownQueues,
     edges: edges::EdgeRegister,
     invitations: invitations::InvitationRegister,
@@ -78,7 +78,7 @@ impl ClusterTables {
         let Ok(key) = str::from_utf8(key) else { return };
         let Some((table, name)) = TableSpec::of(key) else { return };
         let (value, stamp) = entry.unwrap_or_default();
-        let row = Row { key, name, value, stamp };
+        let row = ClusterTableRow { key, name, value, stamp };
         let expires_ms = (table.apply)(self, row);
         let mut lifetimes = self.lifetimes.lock();
         lifetimes.remove(key);

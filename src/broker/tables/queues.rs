@@ -8,7 +8,7 @@ use std::collections::BTreeMap;
 use parking_lot::RwLock;
 
 use super::ClusterTables;
-use super::catalog::Row;
+use super::catalog::ClusterTableRow;
 use crate::broker::settings::{QueueConfig, QueueTerms};
 use crate::thin::ThinCollect;
 
@@ -22,7 +22,7 @@ pub(super) struct KnownQueues {
 }
 
 impl ClusterTables {
-    pub(super) fn apply_queue(&self, row: Row<'_>) -> Option<u64> {
+    pub(super) fn apply_queue(&self, row: ClusterTableRow<'_>) -> Option<u64> {
         match serde_json::from_slice(row.value) {
             Ok(terms) => self.queues.remembered.write().insert(row.name.to_owned(), terms),
             Err(_) => self.queues.remembered.write().remove(row.name),

@@ -15,7 +15,7 @@ use serde::{Deserialize, Serialize};
 use tokio::sync::Notify;
 
 use super::ClusterTables;
-use super::catalog::{Imported, Row};
+use super::catalog::{ClusterTableRow, Imported};
 use crate::machine::clock;
 
 /// The prefix of the keys of revisions.
@@ -50,7 +50,7 @@ pub struct Revision {
 
 /// The revisions that a node has, by their identifiers.
 #[derive(Debug, Default)]
-pub(super) struct Revisions {
+pub(super) struct RevisionTable {
     all: Mutex<BTreeMap<String, Arc<Revision>>>,
     replaced: Mutex<BTreeMap<String, Arc<Revision>>>,
     changed: Notify,
@@ -71,7 +71,7 @@ impl Revision {
     }
 }
 
-impl Revisions {
+impl RevisionTable {
     /// Stores the revision in an entry of the replicated set. An empty value removes the revision.
     pub fn show(&self, key: &[u8], value: &[u8]) {
         let Ok(key) = std::str::from_utf8(key) else { return };
@@ -95,18 +95,18 @@ impl Revisions {
 }
 
 impl ClusterTables {
-    pub(super) fn apply_revision(&self, row: Row<'_>) -> Option<u64> {
+    pub(super) fn apply_revision(&self, row: ClusterTableRow<'_>) -> Option<u64> {
         self.revisions.show(row.key.as_bytes(), row.value);
         None
     }
 
     /// Returns the row for a backup, if its revision is in force.
-    pub(super) fn export_revision(&self, row: Row<'_>) -> Option<String> {
+    pub(super) fn export_revision(&self, row: ClusterTableRow<'_>) -> Option<String> {
         row.text().filter(|_| self.revisions().first().is_some_and(|it| it.id() == row.name))
     }
 
     /// Imports a revision into a cluster that has none. It keeps its identifier, so any revision that has replaced it still wins.
-    pub(super) fn import_revision(&self, row: Row<'_>) -> Imported {
+    pub(super) fn import_revision(&self, row: ClusterTableRow<'_>) -> Imported {
         let Revision { text, by, at_ms, node, .. } = serde_json::from_slice(row.value)?;
         let revision = Revision {
             text,
@@ -117,7 +117,8 @@ impl ClusterTables {
             ..Revision::default()
         };
         let key = &format!("{REVISION}{}", revision.id());
-        Row { key, value: &super::to_json(&revision), ..row }.imported_if(self.revisions().is_empty())
+        ClusterTableRow { key, value: &super::to_json(&revision), ..row }
+            .imported_if(self.revisions().is_empty())
     }
 
     /// Returns the revision in force, followed by concurrent, older revisions that nothing has replaced yet.
@@ -177,7 +178,7 @@ mod tests {
         let base = made(1, "a", &[]);
         let (one, other) = (made(2, "a", &[&base]), made(3, "b", &[&base]));
         for order in [[&base, &one, &other], [&other, &one, &base], [&one, &base, &other]] {
-            let revisions = Revisions::default();
+            let revisions = RevisionTable::default();
             for revision in order {
                 let value = serde_json::to_vec(revision).expect("JSON");
                 revisions.show(format!("{REVISION}{}", revision.id()).as_bytes(), &value);

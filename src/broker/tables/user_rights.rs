@@ -11,7 +11,7 @@ use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 
 use parking_lot::{Mutex, RwLock};
 
-use super::catalog::{Imported, Row};
+use super::catalog::{ClusterTableRow, Imported};
 use super::users::USER;
 use super::{ClusterTables, UserRefused};
 use crate::access::Roles;
@@ -160,7 +160,7 @@ impl ClusterTables {
         });
     }
 
-    pub(super) fn apply_rights(&self, row: Row<'_>) -> Option<u64> {
+    pub(super) fn apply_rights(&self, row: ClusterTableRow<'_>) -> Option<u64> {
         let (aspect, name) = split(row.key)?;
         if self.rights.apply(aspect, name, row.value) {
             self.rights.changed.lock().insert(name.into());
@@ -171,7 +171,7 @@ impl ClusterTables {
 
     /// Imports one of a user's rights from a backup, where rights precede their user. If the cluster has the user
     /// already, only restrictions are imported, and only if that user came from an import itself.
-    pub(super) fn import_rights(&self, row: Row<'_>) -> Imported {
+    pub(super) fn import_rights(&self, row: ClusterTableRow<'_>) -> Imported {
         row.imported_if(split(row.key).is_some_and(|(aspect, name)| {
             self.added_user(name).is_none()
                 || aspect != ROLES && !self.is_changed_here(&format!("{USER}{name}"))

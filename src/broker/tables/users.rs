@@ -6,7 +6,7 @@ use std::sync::Arc;
 use serde::{Deserialize, Serialize};
 
 use super::ClusterTables;
-use super::catalog::{Imported, Row};
+use super::catalog::{ClusterTableRow, Imported};
 use super::user_rights::{UserEdit, UsersRefused};
 use crate::access::AddedUsers;
 use crate::access::password::file::{Fault, User};
@@ -133,7 +133,7 @@ impl ClusterTables {
         std::mem::take(&mut users.changed).then(|| users.added.clone())
     }
 
-    pub(super) fn apply_user(&self, Row { name, value, .. }: Row<'_>) -> Option<u64> {
+    pub(super) fn apply_user(&self, ClusterTableRow { name, value, .. }: ClusterTableRow<'_>) -> Option<u64> {
         let user = serde_json::from_slice::<SavedUser>(value)
             .ok()
             .and_then(|it| User::parse(name, &it.verifiers).ok());
@@ -149,7 +149,7 @@ impl ClusterTables {
         None
     }
 
-    pub(super) fn import_user(&self, row: Row<'_>) -> Imported {
+    pub(super) fn import_user(&self, row: ClusterTableRow<'_>) -> Imported {
         let SavedUser { verifiers } = serde_json::from_slice(row.value)?;
         self.check_new_users([(row.name, &verifiers[..])].into_iter())?;
         row.imported_if(true)

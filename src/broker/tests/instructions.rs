@@ -154,7 +154,7 @@ fn connect_user(users: usize) -> Round {
     let first = runtime
         .block_on(std::future::poll_fn(|cx| broker.connector.poll_connect(&mut pending, cx, &mut batch())))
         .expect("accepted");
-    let ending = || Ending { publish_will: false, expiry_secs: None, cause: "test" };
+    let ending = || ConnectionEnding { publish_will: false, expiry_secs: None, cause: "test" };
     broker.connector.disconnect(&first.client, first.epoch, ending(), &mut batch());
     Box::new(move || {
         let mut connection = connect_by(&broker, packet());

@@ -3,7 +3,7 @@
 use std::task::{Context, Waker};
 
 use super::unsaved::{collect, release};
-use crate::backlog::Budget;
+use crate::backlog::BacklogBudget;
 use crate::broker::endings::Kick;
 use crate::store::Table;
 
@@ -12,7 +12,7 @@ use super::*;
 /// Returns a broker with a disk, sleepers that have subscribed to the topics `0`, `1` and so on, and a publisher.
 fn fleet(count: usize) -> (Arc<Broker>, Vec<Arc<Client>>, ClientConnection) {
     let broker = broker();
-    broker.context.blocks.set_budget(Budget { memory: 16 << 20, ..Budget::default() });
+    broker.context.blocks.set_budget(BacklogBudget { memory: 16 << 20, ..BacklogBudget::default() });
     broker.storage.note_unsaved();
     broker.storage.note_disk(true);
     let enroll = |number: usize| {
@@ -20,8 +20,10 @@ fn fleet(count: usize) -> (Arc<Broker>, Vec<Arc<Client>>, ClientConnection) {
         handle(&broker, &mut device, subscribe_to(number.to_string().leak()));
         handle(&broker, &mut device, subscribe());
         save(&broker);
-        let (epoch, ending) =
-            (device.client.lock().epoch, Ending { publish_will: false, expiry_secs: None, cause: "normal" });
+        let (epoch, ending) = (
+            device.client.lock().epoch,
+            ConnectionEnding { publish_will: false, expiry_secs: None, cause: "normal" },
+        );
         broker.connector.disconnect(&device.client, epoch, ending, &mut batch());
         assert!(!device.client.is_asleep(), "it is not saved");
         device.client.clone()

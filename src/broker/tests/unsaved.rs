@@ -1,7 +1,7 @@
 //! QoS 1 messages leave before they are saved, and their publishers wait for the subscriber or for the disk.
 
 use super::*;
-use crate::broker::persistence::Saving;
+use crate::broker::persistence::CollectedBatch;
 use crate::custody::id_reserve::RESERVED;
 use crate::store::Table;
 
@@ -21,7 +21,7 @@ fn stand() -> (Arc<Broker>, ClientConnection, ClientConnection) {
 }
 
 /// Collects a batch, and returns it with the number of messages that it adds.
-pub fn collect(broker: &Broker) -> (Saving, usize) {
+pub fn collect(broker: &Broker) -> (CollectedBatch, usize) {
     let mut changes = Changes::default();
     let saving = broker.storage.take_unsaved(&mut FullSync::default(), &mut changes);
     (
@@ -30,7 +30,7 @@ pub fn collect(broker: &Broker) -> (Saving, usize) {
     )
 }
 
-pub fn release(broker: &Broker, saving: Saving) {
+pub fn release(broker: &Broker, saving: CollectedBatch) {
     broker.storage.gate.note_safe(saving.number);
     broker.storage.release_waiting(saving.waiting);
 }

@@ -13,7 +13,7 @@ use crate::thin::ThinSort;
 #[derive(Debug, Default)]
 pub struct AddressBook {
     own: Hints,
-    members: BTreeMap<NodeName, Member>,
+    members: BTreeMap<NodeName, MemberAddresses>,
     /// The addresses of the nodes that answer by mDNS, including nodes that are not members.
     found: BTreeMap<NodeName, Hints>,
     /// The addresses of members behind NAT.
@@ -21,7 +21,7 @@ pub struct AddressBook {
 }
 
 #[derive(Debug, Default)]
-struct Member {
+struct MemberAddresses {
     start: Option<Incarnation>,
     announced: Hints,
     /// The member's address on the last link to it.
@@ -154,7 +154,7 @@ impl AddressBook {
     }
 
     /// Returns or creates the entry of a member. Returns `None` if a later incarnation of the member is known.
-    fn member(&mut self, incarnation_id: &IncarnationId) -> Option<&mut Member> {
+    fn member(&mut self, incarnation_id: &IncarnationId) -> Option<&mut MemberAddresses> {
         let (member, start) =
             (self.members.entry(incarnation_id.name.clone()).or_default(), Some(incarnation_id.incarnation));
         member.start = member.start.max(start);

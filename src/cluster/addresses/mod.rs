@@ -27,7 +27,7 @@ pub use discovery::fuzz;
 pub use discovery::{Beacon, NODE_SERVICE, mqtt_service};
 pub use gossip_socket::{GossipSocket, Redirections};
 pub use outer::OuterAddresses;
-pub use search::Search;
+pub use search::MdnsSearch;
 
 /// The seed that stands for the members which answer by mDNS.
 pub const MDNS_SEED: &str = "mdns";

@@ -11,14 +11,14 @@ const RESTART_PAUSE: Duration = Duration::from_secs(60);
 
 /// Decides when to restart the mDNS queries for members. It is used until this node's addresses change.
 #[derive(Debug, Default)]
-pub struct Search {
+pub struct MdnsSearch {
     started: Option<Instant>,
     /// The members that have been missing ever since the mDNS queries were last restarted.
     sought: BTreeSet<NodeName>,
     is_restart_wanted: bool,
 }
 
-impl Search {
+impl MdnsSearch {
     /// Returns whether to restart the mDNS queries now: on the first call, if a member is newly missing, or if no query
     /// is running (`is_asking`). Restarts are at least `RESTART_PAUSE` apart.
     pub fn poll_restart(&mut self, missing: BTreeSet<NodeName>, is_asking: bool, now: Instant) -> bool {
@@ -26,7 +26,7 @@ impl Search {
         self.is_restart_wanted = self.sought != missing || !is_asking;
         let is_due = self.started.is_none() || self.poll_timeout().is_some_and(|at| at <= now);
         if is_due {
-            *self = Search { started: Some(now), sought: missing, is_restart_wanted: false };
+            *self = MdnsSearch { started: Some(now), sought: missing, is_restart_wanted: false };
         }
         is_due
     }
@@ -44,7 +44,7 @@ mod tests {
 
     #[test]
     fn queries_restart_only_after_a_change_and_at_most_once_a_minute() {
-        let (mut search, start) = (Search::default(), clock::now());
+        let (mut search, start) = (MdnsSearch::default(), clock::now());
         let mut poll = |second, missing: &[&str], is_asking| {
             let missing = missing.iter().map(|name| NodeName::parse(name).unwrap()).collect();
             let restarts = search.poll_restart(missing, is_asking, start + Duration::from_secs(second));

@@ -12,8 +12,8 @@ use tokio::time::timeout;
 
 use super::link;
 use crate::cluster::Cluster;
-use crate::cluster::link::{Accepts, Connection, Hello, LinkError};
-use crate::cluster::link_state::{FAST, Transport, UNMEASURED};
+use crate::cluster::link::{Accepts, LinkError, LinkHello, NodeConnection};
+use crate::cluster::link_state::{FAST, LinkTransport, UNMEASURED};
 use crate::cluster::sites::SiteName;
 use crate::cluster::transport::{Dial, DialOutcome, DialPlan};
 use crate::cluster::wan_link::WanLink;
@@ -101,10 +101,10 @@ pub async fn dial_node(
     let dial = Dial { plan, round_trip: cluster.transport.round_trip_to(name), is_metered: false };
     let is_found = AtomicBool::new(false);
     let is_open = || is_wanted() && !is_found.load(Ordering::Relaxed);
-    let accepts = |hello: &Hello| {
+    let accepts = |hello: &LinkHello| {
         hello.incarnation_id.name == *name && is_wanted() && !is_found.swap(true, Ordering::Relaxed)
     };
-    let is_urgent = plan == DialPlan::Change(Transport::Quic)
+    let is_urgent = plan == DialPlan::Change(LinkTransport::Quic)
         && dial.delay() <= FAST
         && cluster.transport.dialer().failures(name) == 0;
     let count = addresses.len().max(if is_urgent { CHANGES_MAX } else { 0 });
@@ -139,7 +139,7 @@ pub async fn dial_missing(cluster: Arc<Cluster>, name: NodeName, host: String) {
     let mut found = resolve(&host).await.unwrap_or_default();
     found.retain(|it| !own.contains(it));
     let dial = Dial { plan: DialPlan::Tcp, round_trip: None, is_metered: true };
-    let accepts = |hello: &Hello| hello.incarnation_id.name == name && transport.seeks(&name);
+    let accepts = |hello: &LinkHello| hello.incarnation_id.name == name && transport.seeks(&name);
     if let Ok((address, opened)) = socket::connect_to_any(found, |it| transport.connect(it, dial)).await
         && transport.seeks(&name)
     {
@@ -165,7 +165,7 @@ pub async fn dial_site(cluster: &Arc<Cluster>, site: &SiteName, host: &str) {
         let gauge = gauge.lock();
         (gauge.best_transport(), gauge.round_trip())
     };
-    let plan = if best == Transport::Quic {
+    let plan = if best == LinkTransport::Quic {
         cluster.transport.plan_for(best)
     } else {
         cluster.transport.seed_plan()
@@ -195,7 +195,7 @@ pub async fn dial_site(cluster: &Arc<Cluster>, site: &SiteName, host: &str) {
 pub fn change_transport(
     cluster: Arc<Cluster>,
     wan_link: &WanLink,
-    to: Transport,
+    to: LinkTransport,
     may_yield: bool,
 ) -> Pending<()> {
     let dial =
@@ -204,10 +204,10 @@ pub fn change_transport(
     Box::pin(async move {
         let is_wanted = || cluster.context.sites.wan_link_to(&end).is_some_and(|present| present.id == id);
         let accepts =
-            |hello: &Hello| hello.incarnation_id == end && !(may_yield && cluster.handovers.has_moves());
+            |hello: &LinkHello| hello.incarnation_id == end && !(may_yield && cluster.handovers.has_moves());
         match cluster.transport.connect(address, dial).await {
             _ if !is_wanted() => {}
-            Err(_) if to == Transport::Quic => cluster.transport.warn_of_quic(&end.name, address),
+            Err(_) if to == LinkTransport::Quic => cluster.transport.warn_of_quic(&end.name, address),
             opened => drop(run_opened(&cluster, address, opened, dial, &accepts).await),
         }
     })
@@ -224,7 +224,7 @@ async fn resolve(host: &str) -> Result<Vec<SocketAddr>, String> {
 async fn run_opened(
     cluster: &Arc<Cluster>,
     address: SocketAddr,
-    opened: std::io::Result<Connection>,
+    opened: std::io::Result<NodeConnection>,
     dial: Dial,
     accepts: Accepts<'_>,
 ) -> DialOutcome {

@@ -7,8 +7,8 @@ use rumormq_gossip::NodeName;
 
 use super::dial_host::{dial_host, dial_missing, dial_node};
 use crate::cluster::addresses::MDNS_SEED;
-use crate::cluster::link_state::Transport;
-use crate::cluster::transport::{DialOutcome, DialPlan, MemberTarget, SEED, Target};
+use crate::cluster::link_state::LinkTransport;
+use crate::cluster::transport::{DialOutcome, DialPlan, MemberTarget, NodeDialTarget, SEED};
 use crate::cluster::{Cluster, wakeups};
 use crate::machine::{clock, spawn};
 use crate::thin::{ThinCollect, ThinSort};
@@ -83,7 +83,7 @@ impl Dialing {
 }
 
 fn dial_seed(cluster: &Arc<Cluster>, seed: String, now: Instant) {
-    let target = Target::Seed(seed.clone());
+    let target = NodeDialTarget::Seed(seed.clone());
     let Some(turn) = cluster.transport.dialer().begin(&target, SEED, now) else { return };
     let cluster = cluster.clone();
     spawn(async move {
@@ -109,7 +109,7 @@ fn dial_member(
     MemberTarget { address, status, plan }: MemberTarget,
     now: Instant,
 ) {
-    let target = Target::Member(name.clone());
+    let target = NodeDialTarget::Member(name.clone());
     let Some(_) = cluster.transport.dialer().begin(&target, status, now) else { return };
     let mut candidates = cluster.transport.locator.book().candidates(&name, address);
     candidates.extend(cluster.transport.hints_of(&name).worked.first().filter(|it| !candidates.contains(it)));
@@ -123,7 +123,7 @@ fn dial_member(
             _ => !is_answered(),
         };
         let outcome = dial_node(&cluster, &name, &candidates, plan, is_wanted).await;
-        if let (DialPlan::Change(Transport::Quic), DialOutcome::Failed(_)) = (plan, &outcome)
+        if let (DialPlan::Change(LinkTransport::Quic), DialOutcome::Failed(_)) = (plan, &outcome)
             && is_wanted()
             && is_answered()
             && let Some(address) = candidates.first()

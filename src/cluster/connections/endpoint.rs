@@ -13,7 +13,7 @@ use super::neighbourhood::Neighbourhood;
 use super::observations::observe_members;
 use super::topology::follow_topology;
 use crate::cluster::Cluster;
-use crate::cluster::link::Connection;
+use crate::cluster::link::NodeConnection;
 use crate::cluster::link_state::{RESOLUTION, TransportChoice, UNMEASURED};
 use crate::cluster::quic::QuicEndpoint;
 use crate::machine::socket::{DatagramSocket, SocketListener};
@@ -110,7 +110,7 @@ async fn accept_quic(cluster: Arc<Cluster>, quic: Arc<QuicEndpoint>) {
     }
 }
 
-async fn run_accepted(cluster: Arc<Cluster>, connection: Connection, address: SocketAddr) {
+async fn run_accepted(cluster: Arc<Cluster>, connection: NodeConnection, address: SocketAddr) {
     let result = link::run(cluster.clone(), connection, address, UNMEASURED, None).await;
     cluster.transport.handle_link_end(address, false, result);
 }

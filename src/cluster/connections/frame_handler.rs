@@ -11,11 +11,11 @@ use crate::cluster::Cluster;
 use crate::cluster::host::{Inbound, Receipt};
 use crate::cluster::link::{HeldAck, LinkError, read_body};
 use crate::cluster::membership::{Peer, PeerOrigin};
-use crate::cluster::stream::{ForwardVerdict, Received, Way};
+use crate::cluster::stream::{ForwardVerdict, InboundPathId, Received};
 use crate::cluster::wire::custody::{CustodyMessage, ReplicaMessage};
 use crate::cluster::wire::forward::{self, Addressees, ForwardAck, ForwardSkip, append_small};
-use crate::cluster::wire::frame::Frame;
-use crate::cluster::wire::relay::{self, AskPosition, Position};
+use crate::cluster::wire::frame::LinkFrame;
+use crate::cluster::wire::relay::{self, AskPosition, PositionReply};
 use crate::cluster::wire::{ShareReport, kind, origin_of};
 use crate::message::PublishId;
 
@@ -30,15 +30,15 @@ pub struct FrameHandler {
     inbound: Box<dyn Inbound>,
     /// Whether the frames come through a relay, which may drop some.
     relayed: bool,
-    way: Way,
+    way: InboundPathId,
     held: HeldAck,
     deferred: Arc<DeferredAcks>,
-    turn: Turn,
+    turn: FrameBatchResult,
 }
 
 /// The results of one batch of frames.
 #[derive(Default)]
-struct Turn {
+struct FrameBatchResult {
     received: u64,
     duplicate: u64,
     acknowledge: bool,
@@ -77,10 +77,10 @@ impl FrameHandler {
             incarnation_id,
             received,
             relayed,
-            way: Way::next(),
+            way: InboundPathId::next(),
             held: HeldAck::default(),
             // Acknowledge at once on a new link: HELLO says what has arrived, but not what the origin may forget.
-            turn: Turn { acknowledge: !relayed, ..Turn::default() },
+            turn: FrameBatchResult { acknowledge: !relayed, ..FrameBatchResult::default() },
         }
     }
 
@@ -99,7 +99,7 @@ impl FrameHandler {
     pub fn handle_frame(
         &mut self,
         cluster: &Arc<Cluster>,
-        frame: Frame<'_>,
+        frame: LinkFrame<'_>,
         now: Instant,
     ) -> Result<bool, LinkError> {
         match frame.kind {
@@ -133,7 +133,7 @@ impl FrameHandler {
                 // The peer asks only when it uses a relay. If this node still uses the direct link, check that the link
                 // works.
                 self.peer.link().filter(|_| self.peer.first_hop().is_none()).inspect(|link| link.test(now));
-                append_small(&mut self.turn.answers, kind::POSITION, &Position { token, received });
+                append_small(&mut self.turn.answers, kind::POSITION, &PositionReply { token, received });
             }
             kind::POSITION => self.peer.handle_position(&self.incarnation_id, read_body(frame)?, now),
             kind::HANDOVER => match ReplicaMessage::read(frame.body) {
@@ -171,7 +171,7 @@ impl FrameHandler {
     pub fn finish(&mut self, now: Instant) -> Vec<u8> {
         self.inbound.finish();
         self.peer.progress.notify();
-        let Turn { received, duplicate, acknowledge, late, letters, mut answers } =
+        let FrameBatchResult { received, duplicate, acknowledge, late, letters, mut answers } =
             std::mem::take(&mut self.turn);
         letters.inspect(|next| append_small(&mut answers, kind::LETTER_ACK, next));
         self.peer.counters.received.inc_by(received);
@@ -214,14 +214,15 @@ impl FrameHandler {
     ) -> Result<bool, LinkError> {
         let malformed = || LinkError::MalformedFrame(kind::LETTER);
         let (head, content) = relay::read(body).ok_or_else(malformed)?;
-        let (frame, _) =
-            Frame::parse(content)?.filter(|(frame, _)| frame.kind != kind::LETTER).ok_or_else(malformed)?;
+        let (frame, _) = LinkFrame::parse(content)?
+            .filter(|(frame, _)| frame.kind != kind::LETTER)
+            .ok_or_else(malformed)?;
         let (is_next, next) = self.peer.admit_letter(&self.incarnation_id, head);
         self.turn.letters = Some(next);
         Ok(!is_next || self.handle_frame(cluster, frame, now)?)
     }
 
-    fn handle_forward(&mut self, frame: Frame<'_>, now: Instant) -> Result<(), LinkError> {
+    fn handle_forward(&mut self, frame: LinkFrame<'_>, now: Instant) -> Result<(), LinkError> {
         let FrameHandler { received, inbound, origin, turn, relayed, way, deferred, .. } = self;
         if frame.late {
             inbound.expect_late();

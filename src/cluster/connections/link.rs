@@ -10,14 +10,14 @@ use std::time::Duration;
 
 use tokio::task::JoinSet;
 
-use super::link_reader::{Input, Reader};
+use super::link_reader::{LinkInput, LinkReader};
 use super::link_watch::watch;
-use super::link_writer::Writer;
+use super::link_writer::LinkWriter;
 use crate::cluster::Cluster;
 use crate::cluster::link::{
-    Accepts, Connection, Established, LinkError, Preamble, exchange_preambles, shake_hands_with,
+    Accepts, Established, LinkError, NodeConnection, Preamble, exchange_preambles, shake_hands_with,
 };
-use crate::cluster::link_state::Transport;
+use crate::cluster::link_state::LinkTransport;
 use crate::cluster::membership::{Link, Peer};
 use crate::cluster::wan_link::WanLink;
 use crate::machine::{clock, spawn_in};
@@ -30,7 +30,7 @@ const HANDSHAKE_ROUND_TRIPS: u32 = 32;
 
 /// The other end of a link.
 #[derive(Clone)]
-pub enum End {
+pub enum RemoteEnd {
     /// A node of this site.
     Peer(Arc<Peer>),
     /// Another site.
@@ -40,7 +40,7 @@ pub enum End {
 /// Runs a link until it ends. `delay` is the expected round trip. `accepts` is given if this node has dialled `remote`.
 pub async fn run(
     cluster: Arc<Cluster>,
-    Connection { mut stream, carrier }: Connection,
+    NodeConnection { mut stream, carrier }: NodeConnection,
     remote: SocketAddr,
     delay: Duration,
     accepts: Option<Accepts<'_>>,
@@ -82,7 +82,7 @@ pub async fn run(
     )?;
     let Established { stream, sealer, opener, input, plain, hello, .. } = established;
     let is_compressed = own.site.compresses && hello.site.compresses;
-    let mut reader = Reader::new(&cluster, &link, is_compressed);
+    let mut reader = LinkReader::new(&cluster, &link, is_compressed);
     carrier.prepare(hello.site.name != own.site.name);
     let end = if hello.site.name == own.site.name {
         // The handshake may be the only measurement so far. It takes one to three round trips, but counts as one: too
@@ -95,7 +95,7 @@ pub async fn run(
         cluster.transport.note_present(clock::now());
         reader.expect_peer(peer.clone(), received);
         cluster.paths.review(clock::now());
-        End::Peer(peer)
+        RemoteEnd::Peer(peer)
     } else {
         let opened = cluster.handle_line_up(&own, &hello, &link);
         cluster.transport.note_handshake(&hello, remote, dialled);
@@ -103,43 +103,45 @@ pub async fn run(
         // Add the WAN link to this node's entry in the set of sites before the entry is sent. Otherwise the other end
         // finds no path to this site, and takes its members for dead.
         cluster.review_sites(clock::now());
-        End::Site(wan_link)
+        RemoteEnd::Site(wan_link)
     };
-    let _up = Up { cluster: &cluster, end: &end, link: &link };
+    let _up = LinkUpGuard { cluster: &cluster, end: &end, link: &link };
     let advertised = cluster.context.members.address_of(&link.incarnation_id);
     // Check whether the peer connects from an address that it announces. The source port of TCP is arbitrary.
     let is_known = hello
         .listens_at
         .iter()
         .chain(&advertised)
-        .any(|it| it.ip() == remote.ip() && (link.transport == Transport::Tcp || *it == remote));
+        .any(|it| it.ip() == remote.ip() && (link.transport == LinkTransport::Tcp || *it == remote));
     drop((own, hello));
     let acknowledgements = carrier.acknowledgements();
     let watching = async {
         match &end {
-            End::Peer(peer) => watch(&cluster, peer, &link, !dialled && !is_known, &*acknowledgements).await,
-            End::Site(wan_link) => super::wan_link::watch(&cluster, wan_link, dialled).await,
+            RemoteEnd::Peer(peer) => {
+                watch(&cluster, peer, &link, !dialled && !is_known, &*acknowledgements).await
+            }
+            RemoteEnd::Site(wan_link) => super::wan_link::watch(&cluster, wan_link, dialled).await,
         }
     };
     // The reader wakes the writer for each answer. If they were one task, that task would wake itself, and for that the
     // runtime wakes another thread. The writer ends when the set is dropped.
     let ((read, write), mut writing) = (stream.into_halves(), JoinSet::new());
-    let writer = Writer::new(cluster.sets.clone(), link.clone(), end.clone(), carrier, is_compressed);
+    let writer = LinkWriter::new(cluster.sets.clone(), link.clone(), end.clone(), carrier, is_compressed);
     spawn_in(&mut writing, writer.run(write, sealer));
     let result = tokio::select! {
-        result = reader.run(&end, Input { read, opener, sealed: input, plain }) => result,
+        result = reader.run(&end, LinkInput { read, opener, sealed: input, plain }) => result,
         error = watching => Err(error),
         Some(result) = writing.join_next() => result.map_err(io::Error::from)?,
         () = link.closed.notified() => Err(LinkError::Superseded),
     };
-    if let (End::Peer(peer), Ok(()) | Err(LinkError::Io(_))) = (&end, &result)
-        && link.transport == Transport::Tcp
+    if let (RemoteEnd::Peer(peer), Ok(()) | Err(LinkError::Io(_))) = (&end, &result)
+        && link.transport == LinkTransport::Tcp
         && !link.pings.lock().was_silent(clock::now())
         && peer.link().is_some_and(|it| it.id == link.id)
     {
         cluster.context.members.note_closed(&link.incarnation_id, clock::now());
     }
-    if let (End::Site(wan_link), Err(LinkError::Io(_))) = (&end, &result) {
+    if let (RemoteEnd::Site(wan_link), Err(LinkError::Io(_))) = (&end, &result) {
         drop(writing);
         super::wan_link::await_successor(&cluster, wan_link).await;
     }
@@ -147,17 +149,17 @@ pub async fn run(
 }
 
 /// Tells the cluster when the link's task ends, in whichever way.
-struct Up<'a> {
+struct LinkUpGuard<'a> {
     cluster: &'a Cluster,
-    end: &'a End,
+    end: &'a RemoteEnd,
     link: &'a Link,
 }
 
-impl Drop for Up<'_> {
+impl Drop for LinkUpGuard<'_> {
     fn drop(&mut self) {
         match self.end {
-            End::Peer(peer) => self.cluster.handle_link_down(peer, self.link),
-            End::Site(wan_link) => self.cluster.handle_line_down(wan_link),
+            RemoteEnd::Peer(peer) => self.cluster.handle_link_down(peer, self.link),
+            RemoteEnd::Site(wan_link) => self.cluster.handle_line_down(wan_link),
         }
     }
 }

@@ -13,22 +13,22 @@ use tokio::sync::Notify;
 
 use crate::cluster::Cluster;
 use crate::cluster::host::confirm_all;
-use crate::cluster::link::{Carrier, Established, Halves, Hello, LinkError, Pings, SPOKEN};
-use crate::cluster::link_state::{LinkProof, Transport};
-use crate::cluster::membership::{Carried, Link, Peer};
+use crate::cluster::link::{Established, Halves, LinkError, LinkHello, Pings, SPOKEN, TransportHandle};
+use crate::cluster::link_state::{LinkProof, LinkTransport};
+use crate::cluster::membership::{Link, Peer, RelayedPeers};
 use crate::cluster::stream::Received;
 use crate::cluster::wire::{kind, origin_of};
 use crate::machine::clock;
 
 impl Cluster {
-    pub(crate) fn hello(&self) -> Hello {
+    pub(crate) fn hello(&self) -> LinkHello {
         // Clients' locks are taken while a stream's lock is held. So a stream's lock must not be awaited while that of
         // the replication is held.
         let forwards_received = self.streams.inbound().received();
         let node = self.sets.node();
         // Writing to memory does not fail.
         let gossip = postcard::to_stdvec(&node.hello(clock::now())).unwrap_or_default();
-        Hello {
+        LinkHello {
             cluster: self.context.config.cluster.clone(),
             protocol: SPOKEN,
             incarnation_id: node.me().clone(),
@@ -49,7 +49,7 @@ impl Cluster {
         &self,
         me: &IncarnationId,
         Established { hello, protocol, certificates, .. }: &mut Established<Halves>,
-        carrier: &Carrier,
+        carrier: &TransportHandle,
         remote: SocketAddr,
         dialled: bool,
         handshake: Duration,
@@ -92,7 +92,7 @@ impl Cluster {
             started: now,
             handshake,
             proof: Mutex::new(LinkProof { answered: now, asked: now }),
-            carried: Carried::default(),
+            carried: RelayedPeers::default(),
             passing: Mutex::default(),
             sent: self.context.counters.sent.clone(),
             congestion: Mutex::default(),
@@ -110,7 +110,7 @@ impl Cluster {
     pub(crate) fn handle_link_up(
         &self,
         me: &IncarnationId,
-        hello: &Hello,
+        hello: &LinkHello,
         link: &Arc<Link>,
         gossip: Digest,
     ) -> Result<(Arc<Peer>, Received), LinkError> {
@@ -157,7 +157,7 @@ impl Cluster {
     }
 
     /// Records the peer of a new link or WAN link as a present member. Closes the link if its certificate is revoked.
-    pub(crate) fn handle_met(&self, hello: &Hello, link: &Link, now: Instant) {
+    pub(crate) fn handle_met(&self, hello: &LinkHello, link: &Link, now: Instant) {
         let theirs = &hello.incarnation_id;
         let node = self.sets.node();
         if !node.has_left(theirs) {
@@ -258,7 +258,9 @@ fn is_preferred(present: &Link, new: &Link, lower: &NodeName, now: Instant) -> b
         // If a node dials again, it has lost its present link, or wants another transport.
         std::cmp::Ordering::Equal if new.dialled_by == present.dialled_by || doubtful => true,
         // If both nodes have dialled at once, QUIC wins, or else the link dialled by the node with the lower name.
-        std::cmp::Ordering::Equal if new.transport != present.transport => new.transport == Transport::Quic,
+        std::cmp::Ordering::Equal if new.transport != present.transport => {
+            new.transport == LinkTransport::Quic
+        }
         std::cmp::Ordering::Equal => new.dialled_by == *lower,
     }
 }

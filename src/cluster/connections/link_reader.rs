@@ -13,16 +13,16 @@ use tokio::io::AsyncReadExt;
 use tokio::time::timeout;
 
 use super::frame_handler::FrameHandler;
-use super::link::End;
+use super::link::RemoteEnd;
 use super::routed::RoutedInbound;
 use crate::cluster::Cluster;
-use crate::cluster::hop::{Decoded, Decoder, StreamReader};
+use crate::cluster::hop::{Decoded, RecordDecoder, StreamReader};
 use crate::cluster::link::{GossipDecoder, LinkError, ReadHalf, RecordOpener, open_into, read_body};
 use crate::cluster::membership::{Link, Peer};
 use crate::cluster::stream::Received;
 use crate::cluster::wan_link::WanLink;
 use crate::cluster::wire::forward::append_small;
-use crate::cluster::wire::frame::Frame;
+use crate::cluster::wire::frame::LinkFrame;
 use crate::cluster::wire::kind;
 use crate::machine::clock;
 
@@ -34,7 +34,7 @@ const IDLE_AFTER: Duration = Duration::from_millis(5);
 const READ_MAX: usize = 256 << 10;
 
 /// The bytes that arrive on a link.
-pub struct Input {
+pub struct LinkInput {
     pub read: ReadHalf,
     pub opener: Option<RecordOpener>,
     /// Bytes that were read and are not decrypted yet. `plain` has the decrypted bytes that are not handled yet.
@@ -43,24 +43,24 @@ pub struct Input {
 }
 
 /// The reading end of a link.
-pub struct Reader<'a> {
+pub struct LinkReader<'a> {
     cluster: &'a Arc<Cluster>,
     link: &'a Arc<Link>,
     /// The peer at the other end, and the handler of its own frames. `None` on a WAN link, where all frames are routed.
     direct: Option<(Arc<Peer>, FrameHandler)>,
     routed: RoutedInbound,
     /// The decoder of records, and the beginning of a record whose end has not arrived.
-    records: (Decoder, Vec<u8>),
+    records: (RecordDecoder, Vec<u8>),
     /// The decoder of the chunked format, which the other end uses while it finds the link slow.
     streams: Option<Box<StreamReader>>,
     is_compressed: bool,
     gossip: GossipDecoder,
 }
 
-impl<'a> Reader<'a> {
-    pub fn new(cluster: &'a Arc<Cluster>, link: &'a Arc<Link>, is_compressed: bool) -> Reader<'a> {
+impl<'a> LinkReader<'a> {
+    pub fn new(cluster: &'a Arc<Cluster>, link: &'a Arc<Link>, is_compressed: bool) -> LinkReader<'a> {
         let (routed, records, gossip) = Default::default();
-        Reader { cluster, link, direct: None, routed, records, streams: None, is_compressed, gossip }
+        LinkReader { cluster, link, direct: None, routed, records, streams: None, is_compressed, gossip }
     }
 
     /// Accepts the frames of a peer in this site. `received` is the position in its stream.
@@ -71,15 +71,15 @@ impl<'a> Reader<'a> {
     }
 
     /// Reads until the link fails.
-    pub async fn run(mut self, end: &End, input: Input) -> Result<(), LinkError> {
-        let Input { mut read, mut opener, mut sealed, mut plain } = input;
+    pub async fn run(mut self, end: &RemoteEnd, input: LinkInput) -> Result<(), LinkError> {
+        let LinkInput { mut read, mut opener, mut sealed, mut plain } = input;
         let (mut handled, mut is_partial, mut count) = (clock::now(), false, 0);
         loop {
             open_into(&mut opener, &mut sealed, &mut plain)?;
             let (now, mut rest) = (clock::now(), &plain[..]);
             match end {
-                End::Peer(_) => self.handle_frames(&mut rest, is_partial, now)?,
-                End::Site(wan_link) => {
+                RemoteEnd::Peer(_) => self.handle_frames(&mut rest, is_partial, now)?,
+                RemoteEnd::Site(wan_link) => {
                     self.link.note_heard(now);
                     wan_link.counters.received.fetch_add(count as u64, Ordering::Relaxed);
                     while self.handle_chunks(&mut rest, Some(wan_link), clock::now())? {
@@ -146,7 +146,7 @@ impl<'a> Reader<'a> {
     /// Handles the complete frames at the beginning of `frames`, and removes them. `has_records` allows the frames that
     /// contain other frames; these must not be nested.
     fn handle_each(&mut self, frames: &mut &[u8], has_records: bool, now: Instant) -> Result<(), LinkError> {
-        while let Some((mut frame, length)) = Frame::parse(frames)? {
+        while let Some((mut frame, length)) = LinkFrame::parse(frames)? {
             *frames = frames.get(length..).unwrap_or_default();
             match frame.kind {
                 kind::RECORDS if has_records => self.handle_records(frame.body, now)?,
@@ -205,7 +205,7 @@ impl<'a> Reader<'a> {
         Ok(())
     }
 
-    fn handle_frame(&mut self, frame: Frame<'_>, now: Instant) -> Result<(), LinkError> {
+    fn handle_frame(&mut self, frame: LinkFrame<'_>, now: Instant) -> Result<(), LinkError> {
         let (cluster, link) = (self.cluster, self.link);
         let (peer, handler) = self.direct.as_mut().ok_or(LinkError::UnknownFrame(frame.kind))?;
         if handler.handle_frame(cluster, frame, now)? {

@@ -5,13 +5,13 @@ use std::time::{Duration, Instant};
 
 use rumormq_gossip::Message;
 
-use super::link::End;
-use crate::cluster::hop::{Batch, Source};
+use super::link::RemoteEnd;
+use crate::cluster::hop::{HopSource, LinkWriteBatch};
 use crate::cluster::link::LossProbes;
 use crate::cluster::membership::Link;
 use crate::cluster::sets::{LINKS, Sets};
 use crate::cluster::wire::forward::append_small;
-use crate::cluster::wire::frame::Frame;
+use crate::cluster::wire::frame::LinkFrame;
 use crate::cluster::wire::kind;
 use crate::cluster::wire::relay::RoutedHead;
 
@@ -22,7 +22,7 @@ const DIRECT_MAX: usize = 4 << 20;
 pub struct LinkSource {
     sets: Arc<Sets>,
     pub link: Arc<Link>,
-    pub end: End,
+    pub end: RemoteEnd,
     pub probes: LossProbes,
     /// Whether the next write needs a ping that reveals a lost packet.
     is_probe_due: bool,
@@ -31,7 +31,7 @@ pub struct LinkSource {
 }
 
 impl LinkSource {
-    pub fn new(sets: Arc<Sets>, link: Arc<Link>, end: End) -> LinkSource {
+    pub fn new(sets: Arc<Sets>, link: Arc<Link>, end: RemoteEnd) -> LinkSource {
         let probes = LossProbes::new(link.started);
         LinkSource { sets, link, end, probes, is_probe_due: false, is_superseded: false }
     }
@@ -49,21 +49,26 @@ impl LinkSource {
     /// Adds a ping to the next write.
     pub fn ping(&mut self) {
         match &self.end {
-            End::Peer(_) => self.is_probe_due = true,
-            End::Site(wan_link) => wan_link.ping(),
+            RemoteEnd::Peer(_) => self.is_probe_due = true,
+            RemoteEnd::Site(wan_link) => wan_link.ping(),
         }
     }
 
     /// Takes the frames for one write, including about `passing_bytes` that this node relays for others. The queues are
     /// read in the reverse of the order of writing, so that no frame overtakes one that it must follow.
-    pub fn take_batch<'a>(&mut self, own: &'a mut Vec<u8>, passing_bytes: usize, now: Instant) -> Batch<'a> {
+    pub fn take_batch<'a>(
+        &mut self,
+        own: &'a mut Vec<u8>,
+        passing_bytes: usize,
+        now: Instant,
+    ) -> LinkWriteBatch<'a> {
         let mut dropped = 0;
         let passing = self.link.passing.lock().take(passing_bytes, &mut dropped, now);
         self.count_dropped(dropped);
         self.take_own(own, now);
         let carried = self.link.carried.take(self.link.id, now);
         self.add_ping(own, !carried.is_empty() || !passing.is_empty(), now);
-        Batch { carried, own, passing }
+        LinkWriteBatch { carried, own, passing }
     }
 
     /// Puts this node's frames into the link's queue: `carried` for further nodes, and `own` for the linked peer.
@@ -79,8 +84,8 @@ impl LinkSource {
     pub fn count_dropped(&self, frames: u64) {
         match &self.end {
             _ if frames == 0 => {}
-            End::Peer(peer) => peer.counters.passed_link_full.inc_by(frames),
-            End::Site(wan_link) => {
+            RemoteEnd::Peer(peer) => peer.counters.passed_link_full.inc_by(frames),
+            RemoteEnd::Site(wan_link) => {
                 _ = wan_link.counters.dropped.fetch_add(frames, std::sync::atomic::Ordering::Relaxed)
             }
         }
@@ -88,20 +93,20 @@ impl LinkSource {
 
     fn take_own(&mut self, own: &mut Vec<u8>, now: Instant) {
         own.clear();
-        if let End::Peer(peer) = &self.end {
+        if let RemoteEnd::Peer(peer) = &self.end {
             self.is_superseded |= !peer.take_queue(self.link.id, own, now);
         }
     }
 
     /// Appends a ping to the frames for the peer if one is due. `has_routed` says that other frames go with them.
     fn add_ping(&mut self, own: &mut Vec<u8>, has_routed: bool, now: Instant) {
-        let content = if has_routed { Content::Questions } else { Content::of(own) };
+        let content = if has_routed { WriteContent::Questions } else { WriteContent::of(own) };
         let (link, is_probe) = (&self.link, std::mem::take(&mut self.is_probe_due));
         let mut pings = link.pings.lock();
         if own.is_empty() && !has_routed && !is_probe && !pings.is_wanted() {
             return;
         }
-        let is_due = pings.handle_write(content == Content::Questions, is_probe, now);
+        let is_due = pings.handle_write(content == WriteContent::Questions, is_probe, now);
         if pings.poll_earlier() {
             link.wake_watch.notify_one();
         }
@@ -109,21 +114,21 @@ impl LinkSource {
         if is_due {
             append_small(own, kind::PING, &(now.saturating_duration_since(link.started).as_micros() as u64));
         }
-        if is_due || content > Content::Probes {
-            self.probes.handle_written(round_trip(link), is_due || content == Content::Questions, now);
+        if is_due || content > WriteContent::Probes {
+            self.probes.handle_written(round_trip(link), is_due || content == WriteContent::Questions, now);
         }
         tracing::trace!(to = %link.incarnation_id.name, frames = ?kinds_and_lengths(own), "write");
     }
 }
 
-impl Source for LinkSource {
+impl HopSource for LinkSource {
     fn refill(&mut self, now: Instant) -> bool {
         let (mut own, routed) = (Vec::new(), self.link.passing.lock().routed_bytes());
         if !self.is_backed_up() {
             self.take_own(&mut own, now);
         }
         let carried = self.link.carried.take(self.link.id, now);
-        if let End::Peer(_) = self.end {
+        if let RemoteEnd::Peer(_) = self.end {
             self.add_ping(&mut own, !carried.is_empty() || routed > 0, now);
         }
         self.enqueue(&carried, &own, now);
@@ -131,14 +136,14 @@ impl Source for LinkSource {
     }
 
     fn poll_sets(&mut self, is_urgent: bool, now: Instant) -> Option<Message> {
-        let End::Site(wan_link) = &self.end else { return None };
+        let RemoteEnd::Site(wan_link) = &self.end else { return None };
         self.sets.poll_line(wan_link, is_urgent, now)
     }
 }
 
 /// Classifies the frames of a write by whether the peer will answer them, which decides whether a ping follows.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-enum Content {
+enum WriteContent {
     /// Only pongs and messages of the membership. A ping behind each would keep an idle link busy.
     Probes,
     /// Frames that the peer does not answer.
@@ -146,17 +151,17 @@ enum Content {
     Questions,
 }
 
-impl Content {
-    fn of(mut frames: &[u8]) -> Content {
-        let mut content = Content::Probes;
-        while let Ok(Some((frame, length))) = Frame::parse(frames) {
+impl WriteContent {
+    fn of(mut frames: &[u8]) -> WriteContent {
+        let mut content = WriteContent::Probes;
+        while let Ok(Some((frame, length))) = LinkFrame::parse(frames) {
             match frame.kind {
                 kind::PONG | kind::MEMBERSHIP => {}
                 kind::FORWARD_ACK | kind::LETTER_ACK | kind::SHARE_REPORT_ACK | kind::ANSWER => {
-                    content = Content::Answers
+                    content = WriteContent::Answers
                 }
-                kind::GOSSIP if !expects_answer(frame) => content = Content::Answers,
-                _ => return Content::Questions,
+                kind::GOSSIP if !expects_answer(frame) => content = WriteContent::Answers,
+                _ => return WriteContent::Questions,
             }
             frames = frames.get(length..).unwrap_or_default();
         }
@@ -166,7 +171,7 @@ impl Content {
 
 /// Returns whether the peer will answer this gossip frame: a request, or a delta that is acknowledged. The first two
 /// bytes of the body are the message's variant and its set.
-fn expects_answer(frame: Frame<'_>) -> bool {
+fn expects_answer(frame: LinkFrame<'_>) -> bool {
     const DELTA: u8 = 0;
     const PULL: u8 = 2;
     matches!(*frame.body, [DELTA | PULL, set, ..] if set != LINKS.0)
@@ -174,7 +179,7 @@ fn expects_answer(frame: Frame<'_>) -> bool {
 
 fn kinds_and_lengths(mut frames: &[u8]) -> Vec<(u8, usize)> {
     let next = || {
-        let (frame, length) = Frame::parse(frames).ok()??;
+        let (frame, length) = LinkFrame::parse(frames).ok()??;
         frames = frames.get(length..)?;
         Some((frame.kind, length))
     };

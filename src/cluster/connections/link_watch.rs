@@ -6,8 +6,8 @@ use rumormq_gossip::probe::Conditions;
 
 use crate::backoff::Backoff;
 use crate::cluster::Cluster;
-use crate::cluster::link::{Answering, LinkError};
-use crate::cluster::link_state::{FAST, Transport, is_slow};
+use crate::cluster::link::{LinkError, PingVerdict};
+use crate::cluster::link_state::{FAST, LinkTransport, is_slow};
 use crate::cluster::membership::{Link, Peer};
 use crate::cluster::wire::forward::append_small;
 use crate::cluster::wire::kind;
@@ -45,7 +45,7 @@ impl TransportChanges {
     }
 
     /// Returns the transport to change to now, if any. `best` is the one that the measurements recommend.
-    pub fn poll(&mut self, link: &Link, best: Transport, now: Instant) -> Option<Transport> {
+    pub fn poll(&mut self, link: &Link, best: LinkTransport, now: Instant) -> Option<LinkTransport> {
         let wanted = link.forced.unwrap_or(best);
         if wanted == link.transport || !link.is_quiet() || self.next.is_some_and(|next| now < next) {
             return None;
@@ -65,7 +65,7 @@ pub async fn watch(
     acknowledgements: &(dyn Fn() -> u64 + Sync),
 ) -> LinkError {
     let (mut acknowledged, mut changes) = (0, TransportChanges::default());
-    let (mut answering, mut judged) = (Answering::Yes, None);
+    let (mut answering, mut judged) = (PingVerdict::Yes, None);
     loop {
         let (network, now) = (cluster.transport.conditions(), clock::now());
         let network = peer.gauge.lock().round_trips.conditions(network, link.handshake / 2);
@@ -73,7 +73,7 @@ pub async fn watch(
             Some(interval) => interval,
             None => idle_interval(cluster, link, network, is_translated),
         };
-        let is_only_slow = network.is_thin && link.transport == Transport::Tcp
+        let is_only_slow = network.is_thin && link.transport == LinkTransport::Tcp
             || network.loss > 0.0
                 && network.shortest() > FAST
                 && cluster.transport.hears(&link.incarnation_id, now);
@@ -94,8 +94,8 @@ pub async fn watch(
             pings.handle_timeout(interval, slack, now)
         });
         match (std::mem::replace(&mut answering, state), state) {
-            (_, Answering::Never) => return LinkError::Silent,
-            (Answering::Yes, Answering::Late) => cluster.transport.doubt(&link.incarnation_id),
+            (_, PingVerdict::Never) => return LinkError::Silent,
+            (PingVerdict::Yes, PingVerdict::Late) => cluster.transport.doubt(&link.incarnation_id),
             _ => {}
         }
         let entry = cluster.paths.judge(peer, network, now).map(|(_, entry)| entry);
@@ -107,10 +107,10 @@ pub async fn watch(
             cluster.transport.review_topology();
         }
         let cannot_dial = || is_translated || cluster.transport.dialer().failures(peer.name()) > 0;
-        if present.1 == Transport::Quic
+        if present.1 == LinkTransport::Quic
             && link.dialled_by == *peer.name()
             && cannot_dial()
-            && changes.poll(link, present.1, now) == Some(Transport::Quic)
+            && changes.poll(link, present.1, now) == Some(LinkTransport::Quic)
         {
             peer.send_on_link(&link.incarnation_id, |out| append_small(out, kind::WANT_QUIC, &()));
         }
@@ -135,7 +135,7 @@ fn idle_interval(cluster: &Cluster, link: &Link, network: Conditions, is_transla
     // Each end sends its own pings, so each waits twice as long.
     let for_all = 2 * (IDLE_INTERVAL + 4 * network.pause()) * cluster.context.peers.count().max(1) as u32;
     let longest =
-        if is_translated && link.transport == Transport::Quic { NAT_INTERVAL } else { IDLE_INTERVAL_MAX };
+        if is_translated && link.transport == LinkTransport::Quic { NAT_INTERVAL } else { IDLE_INTERVAL_MAX };
     // Links that have opened together must not ping together.
     for_all.min(longest) / 256 * (192 + ((link.origin ^ link.id) % 64) as u32)
 }

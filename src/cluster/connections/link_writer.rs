@@ -9,16 +9,16 @@ use std::time::{Duration, Instant};
 use tokio::io::AsyncWriteExt;
 use tokio::time::{sleep, sleep_until, timeout};
 
-use super::link::End;
+use super::link::RemoteEnd;
 use super::link_source::LinkSource;
-use crate::cluster::hop::{Compression, Flight, PART_MAX, Packer, PartSize, StreamWriter};
-use crate::cluster::link::{Carrier, LinkError, RecordSealer, WriteHalf};
-use crate::cluster::link_state::{Transport, is_slow};
+use crate::cluster::hop::{Compression, HopWriteSize, LongFrameWindow, PART_MAX, Packer, StreamWriter};
+use crate::cluster::link::{LinkError, RecordSealer, TransportHandle, WriteHalf};
+use crate::cluster::link_state::{LinkTransport, is_slow};
 use crate::cluster::membership::Link;
 use crate::cluster::sets::Sets;
-use crate::cluster::wire::frame::{self, Frame};
+use crate::cluster::wire::frame::{self, LinkFrame};
 use crate::cluster::wire::relay::RoutedHead;
-use crate::cluster::wire::{BytesByPurpose, Purpose, kind};
+use crate::cluster::wire::{BytesByPurpose, TrafficPurpose, kind};
 use crate::machine::clock;
 
 /// On a recently congested network, packet headers and acknowledgements cost more than small frames. So after a write
@@ -33,36 +33,42 @@ const CAPACITY_KEPT: usize = 256 << 10;
 const PACKET: (usize, usize) = (70, 1170);
 
 /// The writing end of a link.
-pub struct Writer {
+pub struct LinkWriter {
     source: LinkSource,
-    carrier: Carrier,
+    carrier: TransportHandle,
     compression: Option<Compression>,
     packer: Packer,
     /// The bytes of this node's own frames in the last write. Relayed frames get as many bytes in the next one.
     own_bytes: usize,
     /// The encoder of the chunked format, in which urgent frames overtake long ones. It is used while the link is slow.
     streams: Option<Box<StreamWriter>>,
-    part_size: PartSize,
-    flight: Flight,
+    part_size: HopWriteSize,
+    flight: LongFrameWindow,
     /// Since when the next piece of a long frame waits because too many earlier pieces are unconfirmed.
     held_since: Option<Instant>,
     /// Whether the link has carried a long frame so fast that nothing needs to overtake one.
     is_proven: bool,
 }
 
-impl Writer {
-    pub fn new(sets: Arc<Sets>, link: Arc<Link>, end: End, carrier: Carrier, is_compressed: bool) -> Writer {
-        let compression = if let End::Site(_) = end { Compression::Large } else { Compression::Small };
-        Writer {
+impl LinkWriter {
+    pub fn new(
+        sets: Arc<Sets>,
+        link: Arc<Link>,
+        end: RemoteEnd,
+        carrier: TransportHandle,
+        is_compressed: bool,
+    ) -> LinkWriter {
+        let compression = if let RemoteEnd::Site(_) = end { Compression::Large } else { Compression::Small };
+        LinkWriter {
             packer: Packer::new(RoutedHead::direct(link.incarnation_id.clone())),
-            flight: Flight::new(link.started),
+            flight: LongFrameWindow::new(link.started),
             held_since: None,
             source: LinkSource::new(sets, link, end),
             carrier,
             compression: is_compressed.then_some(compression),
             own_bytes: 0,
             streams: None,
-            part_size: PartSize::FIRST,
+            part_size: HopWriteSize::FIRST,
             is_proven: false,
         }
     }
@@ -105,8 +111,8 @@ impl Writer {
     /// waits.
     fn poll_write(&mut self, out: &mut Vec<u8>, now: Instant) -> Result<Option<BytesByPurpose>, LinkError> {
         let link = &self.source.link;
-        let is_slow =
-            matches!(self.source.end, End::Site(_)) || link.is_quiet() && is_slow(link.pings.lock().network);
+        let is_slow = matches!(self.source.end, RemoteEnd::Site(_))
+            || link.is_quiet() && is_slow(link.pings.lock().network);
         self.is_proven &= !is_slow;
         out.clear();
         let content = match &self.streams {
@@ -149,7 +155,8 @@ impl Writer {
         };
         // Pace long frames by pongs only on TCP: QUIC's own window adapts to queueing. Do not pace while the link's
         // queue is full, or both ends could wait for each other's pongs.
-        let is_paced = streams.has_long() && link.transport == Transport::Tcp && !self.source.is_backed_up();
+        let is_paced =
+            streams.has_long() && link.transport == LinkTransport::Tcp && !self.source.is_backed_up();
         streams.holds_long = is_paced && self.flight.is_full(*link.proof.lock(), link.round_trip());
         if streams.holds_long {
             self.held_since.get_or_insert(now);
@@ -163,11 +170,11 @@ impl Writer {
         link.has_long_frame.store(streams.has_long(), Ordering::Relaxed);
         self.source.count_dropped(part.dropped);
         match &self.source.end {
-            End::Site(wan_link) => {
+            RemoteEnd::Site(wan_link) => {
                 wan_link.counters.plain.fetch_add(part.plain as u64, Ordering::Relaxed);
                 *out = part.bytes;
             }
-            End::Peer(_) => append_chunks(out, &part.bytes)?,
+            RemoteEnd::Peer(_) => append_chunks(out, &part.bytes)?,
         }
         Ok(part.content)
     }
@@ -175,7 +182,7 @@ impl Writer {
     /// Switches from the chunked format back to whole frames. All waiting frames go first, so that none is overtaken.
     fn end_streams(&mut self, out: &mut Vec<u8>, now: Instant) -> Result<BytesByPurpose, LinkError> {
         let Some(streams) = &mut self.streams else { return Ok(BytesByPurpose::default()) };
-        let mut part = streams.poll_part(PartSize::WHOLE, &self.source.link.passing, &mut (), now)?;
+        let mut part = streams.poll_part(HopWriteSize::WHOLE, &self.source.link.passing, &mut (), now)?;
         self.source.count_dropped(part.dropped);
         append_chunks(out, &part.bytes)?;
         if !streams.has_more() {
@@ -183,7 +190,7 @@ impl Writer {
             self.source.link.has_long_frame.store(false, Ordering::Relaxed);
             self.carrier.keep_short(false);
             frame::append(out, kind::CHUNKS, false, |_| ())?;
-            part.content.add(Purpose::Membership, frame::HEAD_LEN);
+            part.content.add(TrafficPurpose::Membership, frame::HEAD_LEN);
         }
         Ok(part.content)
     }
@@ -196,7 +203,7 @@ impl Writer {
         content: BytesByPurpose,
     ) -> Result<(), LinkError> {
         let (link, began) = (&self.source.link, self.streams.is_some().then(clock::now));
-        let wan_link = if let End::Site(wan_link) = &self.source.end { Some(wan_link) } else { None };
+        let wan_link = if let RemoteEnd::Site(wan_link) = &self.source.end { Some(wan_link) } else { None };
         let rate = wan_link.and_then(|wan_link| wan_link.rate);
         for piece in bytes.chunks(rate.map_or(usize::MAX, |rate| (rate as usize / 10).max(PACKET.1))) {
             let whole = piece.len() + PACKET.0 * piece.len().div_ceil(PACKET.1);
@@ -222,8 +229,8 @@ impl Writer {
     fn gathering_after(&self, written: usize, steady: &mut Duration) -> Option<Duration> {
         self.streams.as_ref().filter(|streams| !streams.has_more())?;
         let (network, least) = match &self.source.end {
-            End::Peer(_) => (self.source.link.pings.lock().network, None),
-            End::Site(wan_link) => (wan_link.conditions(), Some(wan_link.gather())),
+            RemoteEnd::Peer(_) => (self.source.link.pings.lock().network, None),
+            RemoteEnd::Site(wan_link) => (wan_link.conditions(), Some(wan_link.gather())),
         };
         if written >= SMALL_WRITE {
             return least;
@@ -249,7 +256,7 @@ fn append_chunks(out: &mut Vec<u8>, bytes: &[u8]) -> Result<(), frame::FrameErro
 
 fn has_long_frame(mut frames: &[u8]) -> bool {
     while frames.len() > PART_MAX
-        && let Ok(Some((_, length))) = Frame::parse(frames)
+        && let Ok(Some((_, length))) = LinkFrame::parse(frames)
     {
         if length > PART_MAX {
             return true;

@@ -26,4 +26,4 @@ mod topology;
 mod wan_link;
 
 pub use endpoint::Endpoint;
-pub use site_review::Review;
+pub use site_review::SiteReview;

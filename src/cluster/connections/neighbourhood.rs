@@ -10,7 +10,7 @@ use tokio::sync::watch;
 use tokio::time::{sleep, sleep_until};
 
 use crate::cluster::Cluster;
-use crate::cluster::addresses::{Beacon, NODE_SERVICE, Search, listening_at, mqtt_service};
+use crate::cluster::addresses::{Beacon, MdnsSearch, NODE_SERVICE, listening_at, mqtt_service};
 use crate::log_throttle::LogThrottle;
 use crate::machine::clock;
 use crate::machine::mdns::{Mdns, Service};
@@ -31,7 +31,7 @@ pub struct Neighbourhood {
     machine: Option<Vec<IpAddr>>,
     /// The responder, with the services that it announces.
     mdns: Option<(Mdns, Vec<Service>)>,
-    search: Search,
+    search: MdnsSearch,
     /// When to poll even without an event.
     deadline: Option<Instant>,
     warnings: LogThrottle<600>,
@@ -48,7 +48,7 @@ impl Neighbourhood {
             interfaces: InterfaceWatch::start(),
             machine: None,
             mdns: None,
-            search: Search::default(),
+            search: MdnsSearch::default(),
             deadline: None,
             warnings: LogThrottle::default(),
         };
@@ -119,7 +119,7 @@ impl Neighbourhood {
         let services: Vec<_> = for_nodes.into_iter().chain(for_devices).collect();
         self.mdns.take_if(|(_, announced)| *announced != services);
         if self.mdns.is_none() {
-            self.search = Search::default();
+            self.search = MdnsSearch::default();
         }
         if self.mdns.is_none() && !services.is_empty() {
             self.mdns = Some((Mdns::start(services.clone())?, services));

@@ -13,7 +13,7 @@ use super::frame_handler::FrameHandler;
 use crate::cluster::Cluster;
 use crate::cluster::link::LinkError;
 use crate::cluster::membership::Link;
-use crate::cluster::wire::frame::Frame;
+use crate::cluster::wire::frame::LinkFrame;
 use crate::cluster::wire::relay::RoutedHead;
 use crate::cluster::wire::{kind, origin_of};
 
@@ -61,7 +61,7 @@ impl RoutedInbound {
         };
         frame_handler.begin(now);
         let fault = loop {
-            match Frame::parse(frames) {
+            match LinkFrame::parse(frames) {
                 Ok(Some((frame, length))) => {
                     frames = frames.get(length..).unwrap_or_default();
                     match frame_handler.handle_frame(cluster, frame, now) {

@@ -8,14 +8,14 @@ use rumormq_gossip::chitchat::{self, Liveness};
 use rumormq_gossip::{Head, IncarnationId, MemberState, NodeName, Observation, Status};
 
 use super::dial_host::dial_site;
-use super::site_status::{Drains, MEASURE_EVERY};
+use super::site_status::{BacklogRates, MEASURE_EVERY};
 use crate::cluster::link::Addresses;
 use crate::cluster::link_state::Delay;
-use crate::cluster::membership::Route;
+use crate::cluster::membership::RelayPath;
 use crate::cluster::sets::{Replication, SETS, SITES, crosses_wan_links};
 use crate::cluster::sites::{
-    Convoy, DialTarget, Directory, FarMember, MEMBERS_MAX, NodeEntry, Placement, Seen, SiteDialer, SiteName,
-    topology,
+    DialTarget, FarMember, MEMBERS_MAX, NodeEntry, Placement, SiteDialer, SiteDirectory, SiteMemberState,
+    SiteName, SiteStreamPacer, topology,
 };
 use crate::cluster::wire::relay::RoutedHead;
 use crate::cluster::wire::{STATUS, head_key, identity_of};
@@ -32,17 +32,17 @@ const OVERLAP: Duration = Duration::from_millis(500);
 
 /// The sites as this node has last seen them.
 #[derive(Default)]
-pub struct Review {
-    pub(super) directory: Directory,
+pub struct SiteReview {
+    pub(super) directory: SiteDirectory,
     /// This node's incarnation at the last review. `near` has the running members of its site, itself included.
     me: Option<IncarnationId>,
     pub(super) near: BTreeSet<IncarnationId>,
     pub(super) far: BTreeMap<IncarnationId, FarMember>,
     /// The addresses of each other site.
     pub(super) addresses: BTreeMap<SiteName, Vec<String>>,
-    convoys: BTreeMap<SiteName, Arc<Convoy>>,
+    convoys: BTreeMap<SiteName, Arc<SiteStreamPacer>>,
     dialers: BTreeMap<SiteName, SiteDialer>,
-    pub(super) drains: Drains,
+    pub(super) drains: BacklogRates,
     /// The ids of this node's WAN links that newer ones replace, each with the time at which it is closed.
     replaced: BTreeMap<u64, Instant>,
     began: Option<Instant>,
@@ -99,7 +99,7 @@ impl Cluster {
     /// entries were read, and whether the topology has changed.
     fn read_and_write(
         &self,
-        review: &mut Review,
+        review: &mut SiteReview,
         replication: &mut Replication,
         now: Instant,
     ) -> (BTreeSet<IncarnationId>, bool) {
@@ -117,10 +117,10 @@ impl Cluster {
             }
         }
         let seen = |incarnation_id: &IncarnationId| match node.member_state(incarnation_id)? {
-            MemberState::Alive | MemberState::Suspect => Some(Seen::Live),
-            MemberState::Stopped if self.context.has_way_to(incarnation_id) => Some(Seen::Ending),
-            MemberState::Stopped | MemberState::Left => Some(Seen::Stopped),
-            MemberState::Dead => Some(Seen::Dead),
+            MemberState::Alive | MemberState::Suspect => Some(SiteMemberState::Live),
+            MemberState::Stopped if self.context.has_way_to(incarnation_id) => Some(SiteMemberState::Ending),
+            MemberState::Stopped | MemberState::Left => Some(SiteMemberState::Stopped),
+            MemberState::Dead => Some(SiteMemberState::Dead),
         };
         let members = node.replicas().filter(|incarnation_id| !node.is_far(incarnation_id));
         let sees: BTreeMap<_, _> = members
@@ -168,8 +168,9 @@ impl Cluster {
         (changed, is_changed)
     }
 
-    fn apply_topology(&self, review: &mut Review, now: Instant) {
-        let (Review { directory, near, far, .. }, context, me) = (&*review, &self.context, self.context.me());
+    fn apply_topology(&self, review: &mut SiteReview, now: Instant) {
+        let (SiteReview { directory, near, far, .. }, context, me) =
+            (&*review, &self.context, self.context.me());
         let routes: BTreeMap<_, _> =
             far.iter().filter_map(|(it, member)| Some((it.clone(), member.route.clone()?))).collect_map();
         let longest = context.sites.set_routes(routes);
@@ -239,8 +240,10 @@ impl Cluster {
         entry: Option<&NodeEntry>,
         now: Instant,
     ) {
-        let (alive, has_stopped) =
-            (member.seen == Some(Seen::Live), matches!(member.seen, Some(Seen::Ending | Seen::Stopped)));
+        let (alive, has_stopped) = (
+            member.seen == Some(SiteMemberState::Live),
+            matches!(member.seen, Some(SiteMemberState::Ending | SiteMemberState::Stopped)),
+        );
         let Some(NodeEntry { placement, announced, .. }) = entry else {
             let status = if has_stopped { Status::Stopped } else { Status::Running };
             return self.sets.with_replication(now, |it| {
@@ -273,7 +276,7 @@ impl Cluster {
     }
 
     /// Gives each peer in another site its first hop.
-    fn review_far_ways(&self, review: &mut Review, now: Instant) {
+    fn review_far_ways(&self, review: &mut SiteReview, now: Instant) {
         let (context, me, mut ways) = (&self.context, self.context.me(), BTreeMap::new());
         let states: Vec<_> = {
             let node = self.sets.node();
@@ -290,7 +293,7 @@ impl Cluster {
             let near = context.path_to(&route.holder).map(|path| path.through).unwrap_or_default();
             let holder = Some(&route.holder).filter(|holder| **holder != me);
             let ends = holder.into_iter().chain([&route.far_end]).filter(|it| *it != incarnation_id);
-            let way = Route {
+            let way = RelayPath {
                 via,
                 head: Arc::new(RoutedHead::new(me.clone(), incarnation_id.clone())),
                 path: route.path ^ holder.and_then(|it| context.way_to(it)).map_or(0, |(_, path)| path),
@@ -316,7 +319,7 @@ impl Cluster {
     }
 
     /// Returns the addresses of the other sites, with those from before this node's start.
-    fn site_addresses(&self, review: &Review) -> BTreeMap<SiteName, Vec<String>> {
+    fn site_addresses(&self, review: &SiteReview) -> BTreeMap<SiteName, Vec<String>> {
         let mut sites: BTreeMap<SiteName, BTreeMap<NodeName, (bool, String)>> = BTreeMap::new();
         for known in self.transport.known_peers() {
             if let Some(site) = self.context.peers.site_of(&known.name) {
@@ -329,7 +332,7 @@ impl Cluster {
             .filter(|(it, member)| self.context.peers.site_of(&it.name).as_ref() == Some(&member.site))
         {
             let Some(entry) = review.directory.get(incarnation_id) else { continue };
-            let is_doubtful = member.seen.is_some_and(|seen| seen != Seen::Live);
+            let is_doubtful = member.seen.is_some_and(|seen| seen != SiteMemberState::Live);
             sites
                 .entry(member.site.clone())
                 .or_default()
@@ -345,8 +348,8 @@ impl Cluster {
         sites.into_iter().map(ordered).collect_map()
     }
 
-    fn dial_sites(self: &Arc<Self>, review: &mut Review, now: Instant) {
-        let Review { directory, near, far, addresses, dialers, began, .. } = review;
+    fn dial_sites(self: &Arc<Self>, review: &mut SiteReview, now: Instant) {
+        let SiteReview { directory, near, far, addresses, dialers, began, .. } = review;
         if now < *began.get_or_insert(now) + MEETS_WITHIN && self.transport.expects_own_site()
             || self.replicas.is_stopping()
         {

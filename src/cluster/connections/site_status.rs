@@ -5,10 +5,10 @@ use std::time::{Duration, Instant};
 
 use rumormq_gossip::NodeName;
 
-use super::site_review::Review;
+use super::site_review::SiteReview;
 use crate::cluster::context::{SiteStatus, WanLinkStatus};
-use crate::cluster::observe::{EventSubject, News};
-use crate::cluster::sites::{Seen, SiteName, topology};
+use crate::cluster::observe::{EventSubject, NewClusterEvent};
+use crate::cluster::sites::{SiteMemberState, SiteName, topology};
 use crate::cluster::{Cluster, wakeups};
 
 /// The time between two measurements of the backlogs.
@@ -16,7 +16,7 @@ pub(super) const MEASURE_EVERY: Duration = Duration::from_secs(1);
 
 /// How fast the backlogs for the sites shrink.
 #[derive(Debug, Default)]
-pub(super) struct Drains {
+pub(super) struct BacklogRates {
     measured: Option<Instant>,
     /// By how many messages a second the backlog for each site shrinks, smoothed.
     rates: BTreeMap<SiteName, f64>,
@@ -36,7 +36,7 @@ impl Cluster {
     }
 
     /// Updates the status of each other site for operators, if the topology has changed or a measurement is due.
-    pub(super) fn note_statuses(&self, review: &mut Review, is_changed: bool, now: Instant) {
+    pub(super) fn note_statuses(&self, review: &mut SiteReview, is_changed: bool, now: Instant) {
         let since = review.drains.measured.map_or(MEASURE_EVERY, |at| now.saturating_duration_since(at));
         let is_due = review.drains.measured.is_none_or(|at| now >= wakeups::next(at, MEASURE_EVERY));
         if !is_due && !is_changed {
@@ -64,7 +64,7 @@ impl Cluster {
             let Some((status, route)) = sites.get_mut(&member.site).zip(member.route.as_ref()) else {
                 continue;
             };
-            status.live += usize::from(member.seen == Some(Seen::Live));
+            status.live += usize::from(member.seen == Some(SiteMemberState::Live));
             status.wan_link = Some(WanLinkStatus {
                 holder: route.holder.name.clone(),
                 far_end: route.far_end.name.clone(),
@@ -99,7 +99,7 @@ impl Cluster {
                     if status.wan_link.is_some() { "reachable" } else { "unreachable" }
                 );
                 tracing::info!("{text}");
-                context.events.note(News { subject: EventSubject::Link, node: None, text });
+                context.events.note(NewClusterEvent { subject: EventSubject::Link, node: None, text });
             }
         }
         review.drains.measured = if is_due { Some(now) } else { review.drains.measured };

@@ -12,9 +12,9 @@ use rumormq_gossip::probe::Conditions;
 use super::dial_host::change_transport;
 use super::link_watch::TransportChanges;
 use super::site_status::MEASURE_EVERY;
-use crate::cluster::hop::Control;
-use crate::cluster::link::{Hello, LinkError};
-use crate::cluster::link_state::{LinkProof, Reading, Transport};
+use crate::cluster::hop::WanControl;
+use crate::cluster::link::{LinkError, LinkHello};
+use crate::cluster::link_state::{LinkProof, LinkReading, LinkTransport};
 use crate::cluster::membership::Link;
 use crate::cluster::sites::MEMBERS_MAX;
 use crate::cluster::wan_link::{PING_EVERY, WanLink};
@@ -65,7 +65,7 @@ pub async fn watch(cluster: &Arc<Cluster>, wan_link: &Arc<WanLink>, dialled: boo
             Some(to) if dialled => {
                 drop(spawn(change_transport(cluster.clone(), wan_link, to, changes.may_yield())))
             }
-            Some(Transport::Quic) => wan_link.send_control(Control::WantQuic),
+            Some(LinkTransport::Quic) => wan_link.send_control(WanControl::WantQuic),
             _ => {}
         }
         let due = next_ping.min(silent_at).min(wakeups::next(now, MEASURE_EVERY));
@@ -84,14 +84,14 @@ pub async fn await_successor(cluster: &Cluster, wan_link: &WanLink) {
 }
 
 /// Returns the transport that suits a WAN link. `packets` has the numbers of its sent and its lost packets.
-fn best_transport(wan_link: &WanLink, packets: (u64, u64), now: Instant) -> Transport {
+fn best_transport(wan_link: &WanLink, packets: (u64, u64), now: Instant) -> LinkTransport {
     let (link, delay) = (&wan_link.link, wan_link.round_trip());
     let network = Conditions { delay, measured: delay, ..Conditions::default() };
     link.pings.lock().network = network;
     let is_busy = link.is_busy(None, wan_link.conditions().is_thin, now);
     let mut gauge = wan_link.gauge.lock();
     if link.is_quiet() {
-        let reading = Reading {
+        let reading = LinkReading {
             id: link.id,
             end: link.origin,
             moved: None,
@@ -113,8 +113,8 @@ impl Cluster {
     /// Registers a new WAN link. `own` is this node's HELLO, and `hello` the peer's. Fails if the link is not wanted.
     pub(super) fn handle_line_up(
         &self,
-        own: &Hello,
-        hello: &Hello,
+        own: &LinkHello,
+        hello: &LinkHello,
         link: &Arc<Link>,
     ) -> Result<Arc<WanLink>, LinkError> {
         let (now, sites, me, theirs) =
@@ -173,21 +173,21 @@ impl Cluster {
     pub(super) fn handle_control(
         &self,
         wan_link: &WanLink,
-        control: Control,
+        control: WanControl,
         now: Instant,
     ) -> Result<(), LinkError> {
         let micros = now.saturating_duration_since(wan_link.link.started).as_micros() as u64;
         match control {
-            Control::Ping(sent, round_trip) => {
+            WanControl::Ping(sent, round_trip) => {
                 wan_link.note_round_trip(Duration::from_micros(round_trip), now);
-                wan_link.send_control(Control::Pong(sent.wrapping_sub(micros)));
+                wan_link.send_control(WanControl::Pong(sent.wrapping_sub(micros)));
             }
-            Control::Pong(sent) => wan_link.note_round_trip(wan_link.link.handle_pong(sent, now), now),
-            Control::WantQuic => {
+            WanControl::Pong(sent) => wan_link.note_round_trip(wan_link.link.handle_pong(sent, now), now),
+            WanControl::WantQuic => {
                 wan_link.gauge.lock().handle_wish_for_quic(now);
                 wan_link.link.wake_watch.notify_one();
             }
-            Control::Gossip(message) => {
+            WanControl::Gossip(message) => {
                 self.sets.with_replication(now, |it| {
                     it.node.handle_line_message(&wan_link.link.incarnation_id, message, now)
                 })?;

@@ -3,9 +3,9 @@
 use rumormq_gossip::{IncarnationId, Stamp};
 
 use super::ClusterContext;
-use crate::backlog::{Exit, LossReason, Publishes, Receiver};
-use crate::cluster::host::Copied;
-use crate::custody::{DiskEnd, StartEvidence};
+use crate::backlog::{BacklogReceiver, Exit, LossReason, Publishes};
+use crate::cluster::host::ReplicatedSession;
+use crate::custody::{DiskEnd, IncarnationEvidence};
 
 impl ClusterContext {
     /// Reports a possible loss if `evidence` and `disk` show that an ended incarnation may have lost data. Each backlog
@@ -13,24 +13,24 @@ impl ClusterContext {
     pub(in crate::cluster) fn report_end(
         &self,
         start: &IncarnationId,
-        evidence: &StartEvidence,
+        evidence: &IncarnationEvidence,
         disk: DiskEnd,
     ) {
         let (Some(reason), blocks) = (evidence.possible_loss(disk), self.blocks()) else { return };
         tracing::debug!(%start, ?evidence, ?disk, "a start has ended without its disk or a current replica");
         let exit = Exit::PossibleLoss(reason);
-        blocks.note_exit(exit, Receiver::Node(start.name.as_str()), || Publishes::unnamed(1));
+        blocks.note_exit(exit, BacklogReceiver::Node(start.name.as_str()), || Publishes::unnamed(1));
         blocks.losses.note_lost_node(reason == LossReason::Session);
         if reason == LossReason::Session {
             for (name, messages) in &evidence.inventory {
-                blocks.note_exit(exit, Receiver::Announced(name), || Publishes::unnamed(*messages));
+                blocks.note_exit(exit, BacklogReceiver::Announced(name), || Publishes::unnamed(*messages));
             }
         }
     }
 
     /// Returns the newest replicated session of a client, among the replicas here whose node does not answer. A replica
     /// is skipped if a keeper that has passed it on to this node still answers.
-    pub(in crate::cluster) fn replica_of_lost(&self, client: &str) -> Option<Copied> {
+    pub(in crate::cluster) fn replica_of_lost(&self, client: &str) -> Option<ReplicatedSession> {
         let is_lost = |node: &IncarnationId| !self.answers(node) && *node != self.config.incarnation_id;
         let replicas = self
             .host
@@ -49,12 +49,19 @@ impl ClusterContext {
 
     /// Restores a client's session from a replica, under `claim`. Returns whether this node has the session now. An
     /// unreadable session is reported as lost.
-    pub(crate) fn continue_session(&self, replicated: &Copied, claim: Stamp, client: &str) -> bool {
+    pub(crate) fn continue_session(
+        &self,
+        replicated: &ReplicatedSession,
+        claim: Stamp,
+        client: &str,
+    ) -> bool {
         self.host.revive(replicated, claim, client).unwrap_or_else(|_| {
             tracing::warn!(client, "the session is lost, because its replica cannot be used; report it");
-            self.blocks().note_exit(Exit::PossibleLoss(LossReason::Damage), Receiver::Client(client), || {
-                Publishes::unnamed(1)
-            });
+            self.blocks().note_exit(
+                Exit::PossibleLoss(LossReason::Damage),
+                BacklogReceiver::Client(client),
+                || Publishes::unnamed(1),
+            );
             false
         })
     }

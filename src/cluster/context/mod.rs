@@ -21,13 +21,13 @@ use crate::backlog::Blocks;
 use crate::cluster::activity::Activity;
 use crate::cluster::config::ClusterConfig;
 use crate::cluster::host::Host;
-use crate::cluster::membership::{Link, Members, Peer, Peers};
+use crate::cluster::membership::{Link, MemberTable, Peer, Peers};
 use crate::cluster::observe::{ClusterCounters, Events, LongWork};
 use crate::cluster::sites::{SiteConfig, SiteName, WaitFor};
 use crate::cluster::time::ClusterClock;
-use crate::cluster::wakeups::{Changes, Condition};
+use crate::cluster::wakeups::{ChangeSignal, Condition};
 use crate::cluster::wire::identity_of;
-use crate::custody::{Phase, Standstill};
+use crate::custody::{NodePhase, Standstill};
 use crate::machine::clock;
 use crate::router::PeerSet;
 pub(super) use sending::SESSION_MAX;
@@ -48,11 +48,11 @@ const FORGOTTEN_FOR: Duration = Duration::from_secs(120);
 pub struct ClusterContext {
     pub(super) config: ClusterConfig,
     pub(super) host: Arc<dyn Host>,
-    pub(super) members: Members,
+    pub(super) members: MemberTable,
     pub(super) peers: Peers,
     /// Changes of the topology: a member's state or announced keys, a link or a WAN link, a path, whether a link
     /// answers, this node's addresses, and its readiness.
-    pub changes: Changes,
+    pub changes: ChangeSignal,
     /// Signals that clients or peers use the node. The signal wakes the periodic work.
     pub activity: Arc<Activity>,
     /// Notified when the topology changes, and after each message or round of questions about replicas and takeovers.
@@ -77,7 +77,7 @@ pub struct ClusterContext {
     /// The longest round trip to a node of this site, in milliseconds.
     longest_delay_ms: AtomicU64,
     queueing_ms: AtomicU64,
-    /// The [`Phase`] of the node's life, for paths that take no lock.
+    /// The [`NodePhase`] of the node's life, for paths that take no lock.
     phase: AtomicU8,
     /// A deadline in milliseconds after `created`, which a periodic task keeps extending. If it passes, the process was
     /// probably suspended. `u64::MAX` means no deadline.
@@ -95,7 +95,7 @@ impl ClusterContext {
     pub(super) fn new(config: ClusterConfig, host: Arc<dyn Host>) -> ClusterContext {
         ClusterContext {
             me: Mutex::new(config.incarnation_id.clone()),
-            phase: AtomicU8::new(Phase::Starting as u8),
+            phase: AtomicU8::new(NodePhase::Starting as u8),
             trusted_ms: AtomicU64::new(u64::MAX),
             created: clock::now(),
             clock: ClusterClock::new(config.last_run.time_ms),
@@ -105,11 +105,11 @@ impl ClusterContext {
             longest_delay_ms: AtomicU64::new(0),
             queueing_ms: AtomicU64::new(0),
             answers: Arc::default(),
-            members: Members::default(),
+            members: MemberTable::default(),
             peers: Peers::new(&config, host.activity()),
             activity: host.activity(),
             custody_news: Condition::default(),
-            changes: Changes::default(),
+            changes: ChangeSignal::default(),
             sites: SiteRoutes::default(),
             identity: identity_of(config.incarnation_id.name.as_str()),
             counters: ClusterCounters::default(),
@@ -221,8 +221,8 @@ impl ClusterContext {
 
     /// Returns the phase of the node's life.
     #[inline]
-    pub fn phase(&self) -> Phase {
-        Phase::ALL[usize::from(self.phase.load(Ordering::Acquire))]
+    pub fn phase(&self) -> NodePhase {
+        NodePhase::ALL[usize::from(self.phase.load(Ordering::Acquire))]
     }
 
     /// Returns whether this process was suspended, and has yet to learn which sessions have moved to other nodes
@@ -259,7 +259,7 @@ impl ClusterContext {
     }
 
     /// Sets the time after which the node assumes that it was suspended, and stops reading from clients. See
-    /// [`Pulse::trusted_until`](crate::custody::Pulse::trusted_until).
+    /// [`Pulse::trusted_until`](crate::custody::SuspensionDetector::trusted_until).
     pub(super) fn trust_input_until(&self, until: Option<Instant>) {
         self.trusted_ms.store(
             until.map_or(u64::MAX, |until| (until - self.created).as_millis() as u64),
@@ -280,7 +280,7 @@ impl ClusterContext {
     }
 
     /// Publishes the node's lifecycle phase to all tasks, and signals a change of the topology if the phase is new.
-    pub(super) fn show_phase(&self, phase: Phase) {
+    pub(super) fn show_phase(&self, phase: NodePhase) {
         if self.phase.swap(phase as u8, Ordering::AcqRel) != phase as u8 {
             self.changes.note();
         }
@@ -294,7 +294,7 @@ impl ClusterContext {
     }
 
     /// Returns the [awaited](LongWork::awaited) work that is left on this node and each reachable one, in thousands of
-    /// sessions, by node and kind of work. A [`Patience`](crate::custody::Patience) keeps waiting while that work
+    /// sessions, by node and kind of work. A [`Patience`](crate::custody::ProgressDeadline) keeps waiting while that work
     /// progresses.
     pub fn work_left(&self) -> impl Iterator<Item = ((NodeName, usize), u64)> {
         let others =

@@ -10,8 +10,8 @@ use rumormq_gossip::{IncarnationId, NodeName};
 
 use super::ClusterContext;
 use crate::backlog::BacklogSize;
-use crate::cluster::link_state::Gauge;
-use crate::cluster::sites::{Route, SiteName};
+use crate::cluster::link_state::LinkGauge;
+use crate::cluster::sites::{SiteName, SitePath};
 use crate::cluster::wan_link::{WanLink, WanLinkCounters};
 
 /// Two nodes of one site whose round trip is longer than this should be in separate sites.
@@ -57,11 +57,11 @@ pub struct WanLinkStatus {
 pub struct SiteRoutes {
     /// The WAN links that this node holds, by their other ends.
     wan_links: RwLock<BTreeMap<IncarnationId, Arc<WanLink>>>,
-    routes: RwLock<BTreeMap<IncarnationId, Route>>,
+    routes: RwLock<BTreeMap<IncarnationId, SitePath>>,
     /// The longest round trip to a member of another site, in milliseconds.
     round_trip_ms: AtomicU64,
     counters: Mutex<BTreeMap<SiteName, Arc<WanLinkCounters>>>,
-    gauges: Mutex<BTreeMap<SiteName, Arc<Mutex<Gauge>>>>,
+    gauges: Mutex<BTreeMap<SiteName, Arc<Mutex<LinkGauge>>>>,
     /// The status of each other site, as of the last periodic update.
     statuses: Mutex<Arc<[SiteStatus]>>,
 }
@@ -73,7 +73,7 @@ impl SiteRoutes {
     }
 
     /// Returns the route to a member of another site.
-    pub(crate) fn route_to(&self, incarnation_id: &IncarnationId) -> Option<Route> {
+    pub(crate) fn route_to(&self, incarnation_id: &IncarnationId) -> Option<SitePath> {
         self.routes.read().get(incarnation_id).cloned()
     }
 
@@ -105,7 +105,7 @@ impl SiteRoutes {
     }
 
     /// Returns the estimator of round trip and loss that all WAN links to a site share.
-    pub(crate) fn gauge_of(&self, site: &SiteName) -> Arc<Mutex<Gauge>> {
+    pub(crate) fn gauge_of(&self, site: &SiteName) -> Arc<Mutex<LinkGauge>> {
         self.gauges.lock().entry(site.clone()).or_default().clone()
     }
 
@@ -115,7 +115,7 @@ impl SiteRoutes {
     }
 
     /// Replaces the routes. Returns the longest round trip.
-    pub(crate) fn set_routes(&self, routes: BTreeMap<IncarnationId, Route>) -> Duration {
+    pub(crate) fn set_routes(&self, routes: BTreeMap<IncarnationId, SitePath>) -> Duration {
         let longest = routes.values().map(|route| route.round_trip).max().unwrap_or_default();
         self.round_trip_ms.store(longest.as_millis() as u64, Ordering::Relaxed);
         *self.routes.write() = routes;

@@ -8,7 +8,7 @@ use std::time::Instant;
 use rumormq_gossip::IncarnationId;
 
 use super::inherited::StreamName;
-use super::loss_alarms::Loss;
+use super::loss_alarms::DroppedForwards;
 use super::streams::Streams;
 use crate::backlog::Overflow;
 use crate::backlog::{LossReason, Publishes, trace_name};
@@ -190,7 +190,7 @@ impl Streams {
             }
             dropped
         });
-        for Loss { reason, dropped } in losses {
+        for DroppedForwards { reason, dropped } in losses {
             // These reasons concern only QoS 0 and expired messages, which the broker need not deliver, so there is no
             // warning.
             if matches!(reason, "no_link" | "link_full" | "overtaken" | "expired") {

@@ -8,7 +8,7 @@ use rumormq_gossip::{IncarnationId, NodeName};
 
 use super::inherited::StreamName;
 use super::streams::Streams;
-use crate::backlog::{BacklogSize, Exit, LossReason, Publishes, Receiver, Run};
+use crate::backlog::{BacklogReceiver, BacklogSize, Exit, LossReason, Publishes, Run};
 use crate::cluster::host::confirm_all;
 use crate::cluster::membership::Peer;
 use crate::cluster::stream::{Forwards, SavedForward};
@@ -83,7 +83,7 @@ impl Streams {
         }
         self.context.blocks().note_exit(
             Exit::PossibleLoss(LossReason::Session),
-            Receiver::Node(to.as_str()),
+            BacklogReceiver::Node(to.as_str()),
             || kept,
         );
     }
@@ -292,7 +292,7 @@ impl Streams {
         self.context.peers.find(&name.to).inspect(|peer| peer.counters.dropped_age.inc_by(lost.count()));
         self.context.blocks().note_exit(
             Exit::PossibleLoss(LossReason::Abandoned),
-            Receiver::Node(name.to.as_str()),
+            BacklogReceiver::Node(name.to.as_str()),
             || lost,
         );
     }

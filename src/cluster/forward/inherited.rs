@@ -8,7 +8,7 @@ use std::time::{Duration, Instant};
 use rumormq_gossip::{IncarnationId, NodeName};
 use serde::{Deserialize, Serialize};
 
-use crate::backlog::{BacklogSize, Blocks, Entry, Publishes, Run};
+use crate::backlog::{BacklogEntry, BacklogSize, Blocks, Publishes, Run};
 use crate::cluster::stream::{Forward, ForwardLog, SavedForward};
 
 /// The most forwards in a batch of an inherited stream, unless it is doubled for a slow path. Subscribers have room for

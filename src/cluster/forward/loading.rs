@@ -7,7 +7,7 @@ use rumormq_gossip::NodeName;
 
 use super::inherited::StreamName;
 use super::streams::Streams;
-use crate::backlog::{Blocks, ClockSteps, Exit, LossReason, Publishes, Receiver, Run};
+use crate::backlog::{BacklogReceiver, Blocks, ClockSteps, Exit, LossReason, Publishes, Run};
 use crate::cluster::host::confirm_all;
 use crate::cluster::membership::Peer;
 use crate::cluster::stream::Forward;
@@ -19,7 +19,7 @@ async fn load_own(blocks: Arc<Blocks>, peer: Arc<Peer>, run: Run) {
     if peer.handle_loaded(&run, forwards, clock::now()) {
         blocks.note_exit(
             Exit::PossibleLoss(LossReason::Damage),
-            Receiver::Node(peer.name().as_str()),
+            BacklogReceiver::Node(peer.name().as_str()),
             || lost,
         );
     }
@@ -36,7 +36,7 @@ impl Streams {
         {
             blocks.note_exit(
                 Exit::PossibleLoss(LossReason::Damage),
-                Receiver::Node(name.to.as_str()),
+                BacklogReceiver::Node(name.to.as_str()),
                 || lost,
             );
         }

@@ -15,7 +15,7 @@ pub struct LossAlarms {
 
 /// The number of messages that were dropped for one reason since the last warning.
 #[derive(Debug, PartialEq, Eq)]
-pub struct Loss {
+pub struct DroppedForwards {
     pub reason: &'static str,
     pub dropped: u64,
 }
@@ -23,7 +23,11 @@ pub struct Loss {
 impl LossAlarms {
     /// Returns the losses to log now. `dropped` returns the counts from the start, by reason. It is called once a
     /// second.
-    pub fn poll(&mut self, now: Instant, dropped: impl FnOnce() -> BTreeMap<&'static str, u64>) -> Vec<Loss> {
+    pub fn poll(
+        &mut self,
+        now: Instant,
+        dropped: impl FnOnce() -> BTreeMap<&'static str, u64>,
+    ) -> Vec<DroppedForwards> {
         let Some(_) = self.polls.admit(now) else { return Vec::new() };
         let mut losses = Vec::new();
         for (reason, count) in dropped() {
@@ -31,7 +35,7 @@ impl LossAlarms {
             // If a peer is gone, its counts are gone as well, so the sum can fall.
             *logged = count.min(*logged);
             if count > *logged && throttle.admit(now).is_some() {
-                losses.push(Loss { reason, dropped: count - *logged });
+                losses.push(DroppedForwards { reason, dropped: count - *logged });
                 *logged = count;
             }
         }

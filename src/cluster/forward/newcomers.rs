@@ -9,9 +9,9 @@ use rumormq_gossip::NodeName;
 use super::inherited::StreamName;
 use super::streams::Streams;
 use crate::cluster::host::SharedMessage;
-use crate::cluster::stream::{Scan, grace_period};
+use crate::cluster::stream::{StreamScan, grace_period};
 use crate::cluster::wire::origin_of;
-use crate::custody::{ReadStream, StreamPosition};
+use crate::custody::{ReadStream, SessionStreamPosition};
 use crate::machine::{clock, spawn};
 use crate::topic::SubscriptionFilter;
 
@@ -31,7 +31,7 @@ impl Streams {
         let me = self.context.me();
         let wanted = ReadStream {
             to: me.name.to_string(),
-            position: StreamPosition::default(),
+            position: SessionStreamPosition::default(),
             filters: [group.filter.clone()].into(),
         };
         let earlier = self.inherited_origins().into_iter().filter(|it| it.name == me.name && *it != me);
@@ -39,7 +39,7 @@ impl Streams {
         for kept in
             starts.map(|start| self.forwards_after(origin_of(&start), &me.name, 0)).collect::<Vec<_>>()
         {
-            let mut scan = Scan::new(me.name.clone(), &[]);
+            let mut scan = StreamScan::new(me.name.clone(), &[]);
             scan.add(&wanted, kept);
             while let Some(entry) = scan.next(self.context.blocks()).await {
                 self.context.host.share_again(

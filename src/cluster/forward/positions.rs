@@ -7,20 +7,23 @@ use rumormq_gossip::IncarnationId;
 use super::streams::Streams;
 use crate::cluster::membership::Peer;
 use crate::cluster::wire::origin_of;
-use crate::custody::StreamPosition;
+use crate::custody::SessionStreamPosition;
 use crate::thin::ThinCollect;
 
 impl Streams {
     /// Notes that sessions are stored from now on. Other nodes then keep what they have sent until it is stored. The
     /// streams continue from `positions`, which the node had reached before it was restarted. Call this before the node
     /// communicates with others.
-    pub fn begin_storing(&self, positions: &BTreeMap<IncarnationId, StreamPosition>) {
+    pub fn begin_storing(&self, positions: &BTreeMap<IncarnationId, SessionStreamPosition>) {
         self.inbound.begin_storing(positions.iter().map(|(origin, position)| (origin.clone(), *position)));
     }
 
     /// Calls `read` while no stream delivers anything. Returns the positions of the streams, and the result. `read` may
     /// take clients' locks.
-    pub fn hold_streams<T>(&self, read: impl FnOnce() -> T) -> (BTreeMap<IncarnationId, StreamPosition>, T) {
+    pub fn hold_streams<T>(
+        &self,
+        read: impl FnOnce() -> T,
+    ) -> (BTreeMap<IncarnationId, SessionStreamPosition>, T) {
         let streams = self.inbound.all();
         // The streams are locked in the order of their origins. All code that locks several streams does so.
         let held: Vec<_> = streams.iter().map(|(_, stream)| stream.lock()).collect();
@@ -36,13 +39,13 @@ impl Streams {
 
     /// Returns for each origin the position up to which all messages for persistent sessions are acknowledged or
     /// written.
-    pub fn settled_positions(&self) -> BTreeMap<IncarnationId, StreamPosition> {
+    pub fn settled_positions(&self) -> BTreeMap<IncarnationId, SessionStreamPosition> {
         self.inbound.all().into_iter().map(|(origin, stream)| (origin, stream.lock().settled())).collect_map()
     }
 
     /// Notes that the sessions' messages up to these stream positions are stored, so that a crash here cannot lose
     /// them.
-    pub fn handle_stored(&self, positions: &BTreeMap<IncarnationId, StreamPosition>) {
+    pub fn handle_stored(&self, positions: &BTreeMap<IncarnationId, SessionStreamPosition>) {
         for (origin, position) in positions {
             if let Some(stream) = self.inbound.find(origin) {
                 stream.lock().handle_stored(position.sequence);

@@ -18,10 +18,10 @@ const ASK_AGAIN: Duration = Duration::from_secs(1);
 
 /// The nodes whose streams are filtered. No other lock is taken under this one.
 #[derive(Default)]
-pub(super) struct Sieves(Mutex<BTreeMap<NodeName, State>>);
+pub(super) struct Sieves(Mutex<BTreeMap<NodeName, SieveState>>);
 
 #[derive(Clone)]
-enum State {
+enum SieveState {
     Asking(Option<Instant>),
     /// The destination has answered that its routes are complete as of this change number. `None` means that it does
     /// not know all its sessions yet.
@@ -39,7 +39,7 @@ impl Streams {
     pub(in crate::cluster) fn close_sieve(&self, name: &NodeName, now: Instant) {
         if self.context.is_far(name) {
             self.context.peers.find_or_insert(name).set_sieve(Sieve::Closed, now);
-            self.sieves.0.lock().insert(name.clone(), State::Asking(None));
+            self.sieves.0.lock().insert(name.clone(), SieveState::Asking(None));
         }
     }
 
@@ -49,7 +49,7 @@ impl Streams {
             .0
             .lock()
             .entry(from.name.clone())
-            .and_modify(|it| *it = State::Told(from.clone(), routes));
+            .and_modify(|it| *it = SieveState::Told(from.clone(), routes));
     }
 
     /// Updates the filters of streams to other sites: asks for the destination's routes, lets matching forwards through
@@ -62,7 +62,7 @@ impl Streams {
     ) {
         let sieves = self.sieves.0.lock().clone();
         for (name, state) in sieves {
-            let set = |state: Option<State>| match state {
+            let set = |state: Option<SieveState>| match state {
                 Some(state) => drop(self.sieves.0.lock().insert(name.clone(), state)),
                 None => drop(self.sieves.0.lock().remove(&name)),
             };
@@ -73,8 +73,8 @@ impl Streams {
             let Some(to) = peer.destination() else { continue };
             let sieve = match state {
                 _ if !peer.is_far() => Sieve::Off,
-                State::Told(by, None) if by == to => Sieve::Off,
-                State::Told(by, Some(routes)) if by == to => {
+                SieveState::Told(by, None) if by == to => Sieve::Off,
+                SieveState::Told(by, Some(routes)) if by == to => {
                     if !has_routes_of(&to, routes) {
                         continue;
                     }
@@ -82,11 +82,13 @@ impl Streams {
                     let index = self.context.peers.index_of(&to).filter(|_| !is_over);
                     index.map_or(Sieve::Off, |index| Sieve::Open(to, index, self.context.host.clone()))
                 }
-                State::Asking(Some(at)) if now < at + ASK_AGAIN + 2 * self.context.round_trip_to(&to) => {
+                SieveState::Asking(Some(at))
+                    if now < at + ASK_AGAIN + 2 * self.context.round_trip_to(&to) =>
+                {
                     continue;
                 }
-                State::Asking(_) | State::Told(..) => {
-                    set(Some(State::Asking(Some(now))));
+                SieveState::Asking(_) | SieveState::Told(..) => {
+                    set(Some(SieveState::Asking(Some(now))));
                     self.context.tell(&to, &CustodyMessage::AskRoutes);
                     Sieve::Closed
                 }

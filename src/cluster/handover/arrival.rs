@@ -17,8 +17,8 @@ use crate::thin::ThinSort;
 
 /// The state machine with which this node fetches a session that it has claimed.
 #[derive(Debug)]
-pub struct Arrival {
-    state: State,
+pub struct SessionArrival {
+    state: ArrivalState,
     /// Whether the client wants a new session. Then only the end of the old one is awaited.
     discards: bool,
     /// Whether the wait for offers is over, so that no further node is expected to offer the session.
@@ -31,7 +31,7 @@ pub struct Arrival {
 
 /// The stage of fetching a session. The module's documentation lists the transitions.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum State {
+enum ArrivalState {
     Asking,
     AwaitingAll,
     Choosing,
@@ -62,7 +62,7 @@ pub enum ArrivalStep {
     /// Installs the received session on this node, and confirms that to the node that sent it.
     Install,
     /// Declines the offered session, for this reason.
-    Decline(Failed),
+    Decline(ArrivalFailure),
     /// Ends the fetch, and lets the client's CONNECT proceed. The listed nodes have older sessions that were not taken.
     Finish(Vec<Holder>),
 }
@@ -77,14 +77,14 @@ pub enum ArrivalOutcome {
     /// The step is done.
     Done,
     /// The session does not arrive from this holder.
-    Failed(Failed),
+    Failed(ArrivalFailure),
     /// Another node has claimed the session since, or the time is over.
     Interrupted,
 }
 
 /// The reason why a session does not arrive from its holder.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Failed {
+pub enum ArrivalFailure {
     /// The holder does not have the session, or not for this node.
     Gone,
     /// The holder does not answer, or its link is lost.
@@ -97,12 +97,12 @@ pub enum Failed {
     Unwanted,
 }
 
-impl Arrival {
+impl SessionArrival {
     /// Returns the arrival of a session, with its first step.
-    pub fn new(discards: bool) -> (Arrival, ArrivalStep) {
+    pub fn new(discards: bool) -> (SessionArrival, ArrivalStep) {
         (
-            Arrival {
-                state: State::Asking,
+            SessionArrival {
+                state: ArrivalState::Asking,
                 discards,
                 asked_all: false,
                 retry: (false, false),
@@ -115,32 +115,46 @@ impl Arrival {
     /// Handles the outcome of the last step, and returns the next step. [`ArrivalStep::Finish`] is the last one.
     pub fn handle(&mut self, outcome: ArrivalOutcome) -> ArrivalStep {
         let (state, step) = match (self.state, outcome) {
-            (State::Asking, _) if self.discards => self.finish(),
+            (ArrivalState::Asking, _) if self.discards => self.finish(),
             // A node hands a session only to the node with the newest claim, so there is no need to wait for all nodes.
-            (State::Asking, ArrivalOutcome::Answered(true)) => (State::Choosing, ArrivalStep::ListHolders),
-            (State::Asking, ArrivalOutcome::Answered(false)) => (State::AwaitingAll, ArrivalStep::AwaitAll),
-            (State::Asking | State::AwaitingAll, _) => {
-                self.asked_all = true;
-                (State::Choosing, ArrivalStep::ListHolders)
+            (ArrivalState::Asking, ArrivalOutcome::Answered(true)) => {
+                (ArrivalState::Choosing, ArrivalStep::ListHolders)
             }
-            (State::Choosing, ArrivalOutcome::Listed(mut holders)) => {
+            (ArrivalState::Asking, ArrivalOutcome::Answered(false)) => {
+                (ArrivalState::AwaitingAll, ArrivalStep::AwaitAll)
+            }
+            (ArrivalState::Asking | ArrivalState::AwaitingAll, _) => {
+                self.asked_all = true;
+                (ArrivalState::Choosing, ArrivalStep::ListHolders)
+            }
+            (ArrivalState::Choosing, ArrivalOutcome::Listed(mut holders)) => {
                 holders.thin_sort_by_key(|holder| holder.claim);
                 self.holders = holders;
                 self.take_next()
             }
-            (State::Taking, ArrivalOutcome::Done) => (State::Subscribing, ArrivalStep::Subscribe),
-            (State::Subscribing, ArrivalOutcome::Done) => (State::TakingSnapshot, ArrivalStep::TakeSnapshot),
-            (State::TakingSnapshot, ArrivalOutcome::Done) => (State::Installing, ArrivalStep::Install),
+            (ArrivalState::Taking, ArrivalOutcome::Done) => {
+                (ArrivalState::Subscribing, ArrivalStep::Subscribe)
+            }
+            (ArrivalState::Subscribing, ArrivalOutcome::Done) => {
+                (ArrivalState::TakingSnapshot, ArrivalStep::TakeSnapshot)
+            }
+            (ArrivalState::TakingSnapshot, ArrivalOutcome::Done) => {
+                (ArrivalState::Installing, ArrivalStep::Install)
+            }
             (
-                State::Taking | State::Subscribing | State::TakingSnapshot | State::Installing,
+                ArrivalState::Taking
+                | ArrivalState::Subscribing
+                | ArrivalState::TakingSnapshot
+                | ArrivalState::Installing,
                 ArrivalOutcome::Failed(failed),
             ) => {
                 // Asks once more if the offering node fell silent or withdrew. A keeper withdraws its offer when the
                 // session's own node is back, which then has the session.
-                self.retry.0 |= failed == Failed::Silent || (failed == Failed::Gone && self.asked_all);
-                (State::Declining, ArrivalStep::Decline(failed))
+                self.retry.0 |=
+                    failed == ArrivalFailure::Silent || (failed == ArrivalFailure::Gone && self.asked_all);
+                (ArrivalState::Declining, ArrivalStep::Decline(failed))
             }
-            (State::Declining, _) => self.take_next(),
+            (ArrivalState::Declining, _) => self.take_next(),
             _ => self.finish(),
         };
         self.state = state;
@@ -149,20 +163,20 @@ impl Arrival {
 
     /// Takes the session of the holder with the newest claim. The former owner may have claimed the session without
     /// receiving it. Then another node still has it, and offers it to the node with the latest claim.
-    fn take_next(&mut self) -> (State, ArrivalStep) {
+    fn take_next(&mut self) -> (ArrivalState, ArrivalStep) {
         debug_assert!(self.holders.is_sorted_by_key(|it| it.claim), "offers are not sorted by claim");
         match self.holders.pop() {
-            Some(holder) => (State::Taking, ArrivalStep::Take(holder)),
+            Some(holder) => (ArrivalState::Taking, ArrivalStep::Take(holder)),
             None if self.retry == (true, false) => {
                 (self.retry.1, self.asked_all) = (true, false);
-                (State::Asking, ArrivalStep::Ask)
+                (ArrivalState::Asking, ArrivalStep::Ask)
             }
-            None if !self.asked_all => (State::AwaitingAll, ArrivalStep::AwaitAll),
+            None if !self.asked_all => (ArrivalState::AwaitingAll, ArrivalStep::AwaitAll),
             None => self.finish(),
         }
     }
 
-    fn finish(&mut self) -> (State, ArrivalStep) {
-        (State::Over, ArrivalStep::Finish(std::mem::take(&mut self.holders)))
+    fn finish(&mut self) -> (ArrivalState, ArrivalStep) {
+        (ArrivalState::Over, ArrivalStep::Finish(std::mem::take(&mut self.holders)))
     }
 }

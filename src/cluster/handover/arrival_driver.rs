@@ -1,4 +1,4 @@
-//! Carries out the steps of an [`Arrival`].
+//! Carries out the steps of an [`SessionArrival`].
 
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -7,28 +7,28 @@ use rumormq_gossip::{IncarnationId, Stamp};
 use tokio::sync::{mpsc, watch};
 use tokio::time::{sleep, timeout, timeout_at};
 
-use super::arrival::{Arrival, ArrivalOutcome, ArrivalStep, Failed};
-use super::arrivals::Beginning;
+use super::arrival::{ArrivalFailure, ArrivalOutcome, ArrivalStep, SessionArrival};
+use super::arrivals::ArrivalInput;
 use super::deadline::StepDeadline;
 use super::{Handovers, Holder, INBOX_MAX};
 use crate::cluster::context::SESSION_MAX;
 use crate::cluster::fences::CHECK_EVERY;
 use crate::cluster::host::{Arriving, ClientAwareness, FinishArrival};
-use crate::cluster::observe::Move;
+use crate::cluster::observe::MoveResult;
 use crate::cluster::stream::grace_period;
 use crate::cluster::wakeups::wait_while;
 use crate::cluster::wire::handover::{HandoverMessage, OfferMessage};
 use crate::machine::{clock, spawn};
 
 /// Fetches a session from the node that has it.
-pub(super) async fn run(handovers: Arc<Handovers>, beginning: Beginning) {
-    let Beginning { id, former, discards, sequence, settled, finish } = beginning;
+pub(super) async fn run(handovers: Arc<Handovers>, beginning: ArrivalInput) {
+    let ArrivalInput { id, former, discards, sequence, settled, finish } = beginning;
     // A new session does not wait until the old one has ended in another site.
     let former = former.filter(|it| !discards || handovers.context.is_awaited(&it.name));
     let deadline = StepDeadline::for_claim(sequence, handovers.context.move_timeout_with(former.as_ref()));
     let mut driver =
-        Driver { handovers: &handovers, id: &id, former, discards, settled, deadline, transfer: None };
-    let (mut arrival, mut step) = Arrival::new(discards);
+        ArrivalDriver { handovers: &handovers, id: &id, former, discards, settled, deadline, transfer: None };
+    let (mut arrival, mut step) = SessionArrival::new(discards);
     let mut others = loop {
         match step {
             ArrivalStep::Finish(others) => break others,
@@ -56,7 +56,7 @@ async fn superseded(handovers: &Handovers, id: &str) {
     }
 }
 
-struct Driver<'a> {
+struct ArrivalDriver<'a> {
     handovers: &'a Arc<Handovers>,
     id: &'a str,
     /// The former owner, if that is another node.
@@ -72,22 +72,22 @@ struct Driver<'a> {
 
 /// A session that is being received from the node that has it.
 struct Transfer<'a> {
-    offer: Offer<'a>,
+    offer: SessionOffer<'a>,
     began: Instant,
     /// The last bytes that the holder has sent: the subscriptions, and later the snapshot.
     received: Vec<u8>,
-    subscribed: Option<Subscribed>,
+    subscribed: Option<SubscribedSession>,
 }
 
 /// A session that is subscribed here and has no messages yet.
-struct Subscribed {
+struct SubscribedSession {
     arriving: Box<dyn Arriving>,
     claim: Stamp,
     /// The number of this node's first publish that may have matched the session's new subscriptions here.
     next_from: u64,
 }
 
-impl<'a> Driver<'a> {
+impl<'a> ArrivalDriver<'a> {
     async fn carry_out(&mut self, step: ArrivalStep) -> ArrivalOutcome {
         let (handovers, id, mut deadline) = (self.handovers, self.id, self.deadline);
         match step {
@@ -107,7 +107,7 @@ impl<'a> Driver<'a> {
             }
             ArrivalStep::ListHolders => ArrivalOutcome::Listed(self.take_newer_holders()),
             ArrivalStep::Take(ref holder) => {
-                let offer = Offer::new(handovers, id, holder.clone());
+                let offer = SessionOffer::new(handovers, id, holder.clone());
                 self.transfer =
                     Some(Transfer { offer, began: clock::now(), received: Vec::new(), subscribed: None });
                 self.take(step).await
@@ -126,7 +126,7 @@ impl<'a> Driver<'a> {
     /// Waits for the answer of the former owner. Returns whether it offers the session. If that node is silent, the
     /// node with the replica of its sessions is asked. Returns `None` if the time is over.
     async fn ask_former(&mut self) -> Option<bool> {
-        let Driver { handovers, id, discards, mut deadline, .. } = *self;
+        let ArrivalDriver { handovers, id, discards, mut deadline, .. } = *self;
         let Some(former) = &self.former else { return Some(false) };
         let awaited = if discards { &[] } else { self.former.as_slice() };
         match deadline.bound(handovers, awaited, ask(handovers, id, former)).await {
@@ -154,7 +154,9 @@ impl<'a> Driver<'a> {
     /// waiting for this one, and the node that has the session serves only the newest claim.
     async fn take(&mut self, step: ArrivalStep) -> ArrivalOutcome {
         let (handovers, id) = (self.handovers, self.id);
-        let Some(transfer) = &mut self.transfer else { return ArrivalOutcome::Failed(Failed::Unwanted) };
+        let Some(transfer) = &mut self.transfer else {
+            return ArrivalOutcome::Failed(ArrivalFailure::Unwanted);
+        };
         let work = async {
             match step {
                 ArrivalStep::Subscribe => transfer.subscribe().await,
@@ -165,7 +167,7 @@ impl<'a> Driver<'a> {
         };
         let done = tokio::select! {
             biased;
-            () = superseded(handovers, id) => Err(Failed::Unwanted),
+            () = superseded(handovers, id) => Err(ArrivalFailure::Unwanted),
             done = work => done,
         };
         done.map_or_else(ArrivalOutcome::Failed, |()| ArrivalOutcome::Done)
@@ -207,21 +209,25 @@ impl<'a> Driver<'a> {
         }
     }
 
-    fn decline(&mut self, failed: Failed) {
-        if failed == Failed::Silent {
+    fn decline(&mut self, failed: ArrivalFailure) {
+        if failed == ArrivalFailure::Silent {
             self.deadline.extend(self.handovers.context.move_timeout() / 2);
         }
         // Drops the half-received session before the offering node is told that it is declined.
         let Some(Transfer { offer, .. }) = self.transfer.take() else { return };
         // The former owner may never have got the session. So the retry asks the silent offering node, and then its
         // keeper.
-        if failed == Failed::Silent && self.former.as_ref() != Some(&offer.holder.incarnation_id) {
+        if failed == ArrivalFailure::Silent && self.former.as_ref() != Some(&offer.holder.incarnation_id) {
             self.handovers.arrivals.ask_instead(self.id, &offer.holder.incarnation_id);
             self.former = Some(offer.holder.incarnation_id.clone());
         }
-        if failed != Failed::Unknown {
+        if failed != ArrivalFailure::Unknown {
             self.handovers.context.counters.takeovers_failed.inc();
-            self.handovers.context.events.note_move(Move::Failed, self.id, &offer.holder.incarnation_id.name);
+            self.handovers.context.events.note_move(
+                MoveResult::Failed,
+                self.id,
+                &offer.holder.incarnation_id.name,
+            );
         }
         tracing::debug!(client = self.id, from = %offer.holder.incarnation_id, ?failed, "session not taken over");
         offer.send_step(OfferMessage::Declined);
@@ -292,7 +298,7 @@ async fn ask(handovers: &Handovers, id: &str, former: &IncarnationId) -> Option<
 }
 
 impl Transfer<'_> {
-    async fn receive_subscriptions(&mut self) -> Result<(), Failed> {
+    async fn receive_subscriptions(&mut self) -> Result<(), ArrivalFailure> {
         self.offer.send_step(OfferMessage::Take { complete: true });
         self.received = self
             .offer
@@ -301,17 +307,21 @@ impl Transfer<'_> {
         Ok(())
     }
 
-    async fn subscribe(&mut self) -> Result<(), Failed> {
+    async fn subscribe(&mut self) -> Result<(), ArrivalFailure> {
         let record = std::mem::take(&mut self.received);
         self.subscribed = Some(subscribe(self.offer.handovers, self.offer.id, &record).await?);
         Ok(())
     }
 
-    async fn receive_snapshot(&mut self) -> Result<(), Failed> {
+    async fn receive_snapshot(&mut self) -> Result<(), ArrivalFailure> {
         let handovers = self.offer.handovers;
-        let peer =
-            handovers.context.peers.find(&self.offer.holder.incarnation_id.name).ok_or(Failed::Silent)?;
-        let Subscribed { arriving, next_from, .. } = self.subscribed.as_ref().ok_or(Failed::Gone)?;
+        let peer = handovers
+            .context
+            .peers
+            .find(&self.offer.holder.incarnation_id.name)
+            .ok_or(ArrivalFailure::Silent)?;
+        let SubscribedSession { arriving, next_from, .. } =
+            self.subscribed.as_ref().ok_or(ArrivalFailure::Gone)?;
         let (sequence, routes, next_from) = (peer.last_forward(), arriving.routed_by(), *next_from);
         self.offer.send_step(OfferMessage::ShipAfter { sequence, routes, next_from });
         // Waits for twice the timeout, because the sender may need a whole one to prepare the snapshot. A lost link
@@ -323,7 +333,7 @@ impl Transfer<'_> {
         Ok(())
     }
 
-    async fn install(&mut self) -> Result<(), Failed> {
+    async fn install(&mut self) -> Result<(), ArrivalFailure> {
         let (handovers, id) = (self.offer.handovers, self.offer.id);
         // Some publishes are both in the snapshot and in flight to this node, so the session must remember their IDs to
         // drop the duplicates. If no client waits, it is cheaper to let them arrive first.
@@ -334,8 +344,9 @@ impl Transfer<'_> {
             }
             false => await_sent(handovers).await,
         };
-        let Subscribed { arriving, claim, .. } = self.subscribed.take().ok_or(Failed::Gone)?;
-        let finish = arriving.finish(&self.received, claim, &missing).map_err(|_| Failed::Malformed)?;
+        let SubscribedSession { arriving, claim, .. } = self.subscribed.take().ok_or(ArrivalFailure::Gone)?;
+        let finish =
+            arriving.finish(&self.received, claim, &missing).map_err(|_| ArrivalFailure::Malformed)?;
         match is_urgent {
             true => {
                 if handovers.context.host.origins(id).is_none_or(|(_, is_behind)| is_behind) {
@@ -350,7 +361,7 @@ impl Transfer<'_> {
         handovers.arrivals.handle_arrived(id, &holder.incarnation_id);
         handovers.context.counters.takeovers_arrived.inc();
         handovers.context.counters.session_move_seconds.observe(clock::since(self.began).as_secs_f64());
-        handovers.context.events.note_move(Move::Arrived, id, &holder.incarnation_id.name);
+        handovers.context.events.note_move(MoveResult::Arrived, id, &holder.incarnation_id.name);
         tracing::debug!(client = id, from = %holder.incarnation_id, "session taken over");
         Ok(())
     }
@@ -376,21 +387,25 @@ async fn finish_noting(handovers: Arc<Handovers>, id: Box<str>, finish: FinishAr
 }
 
 /// Adds the subscriptions in `record` for a session that is moving here, and waits until other nodes have the routes.
-async fn subscribe(handovers: &Handovers, id: &str, record: &[u8]) -> Result<Subscribed, Failed> {
-    let claim = handovers.arrivals.claim(id).ok_or(Failed::Unwanted)?;
+async fn subscribe(
+    handovers: &Handovers,
+    id: &str,
+    record: &[u8],
+) -> Result<SubscribedSession, ArrivalFailure> {
+    let claim = handovers.arrivals.claim(id).ok_or(ArrivalFailure::Unwanted)?;
     // Publishes of this node from here on may be matched with the routes that are added now.
     let next_from = handovers.streams.publish_count();
-    let arriving = handovers.context.host.admit(id, record).map_err(|_| Failed::Malformed)?;
+    let arriving = handovers.context.host.admit(id, record).map_err(|_| ArrivalFailure::Malformed)?;
     if arriving.is_unknown() && handovers.arrivals.is_waited_for(id) {
-        return Err(Failed::Unknown);
+        return Err(ArrivalFailure::Unknown);
     }
     handovers.await_routed(arriving.routed_by()).await;
     grace_period::wait().await;
-    Ok(Subscribed { arriving, claim, next_from })
+    Ok(SubscribedSession { arriving, claim, next_from })
 }
 
 /// Another node's offer of a session, with the channel that receives that node's messages about it.
-pub(super) struct Offer<'a> {
+pub(super) struct SessionOffer<'a> {
     handovers: &'a Arc<Handovers>,
     id: &'a str,
     holder: Holder,
@@ -399,12 +414,12 @@ pub(super) struct Offer<'a> {
     way: Option<(u64, u64)>,
 }
 
-impl<'a> Offer<'a> {
-    pub(super) fn new(handovers: &'a Arc<Handovers>, id: &'a str, holder: Holder) -> Offer<'a> {
+impl<'a> SessionOffer<'a> {
+    pub(super) fn new(handovers: &'a Arc<Handovers>, id: &'a str, holder: Holder) -> SessionOffer<'a> {
         let (to_task, steps) = mpsc::channel(INBOX_MAX);
         handovers.offers.lock().insert((holder.incarnation_id.clone(), holder.offer), to_task);
         let way = handovers.context.way_to(&holder.incarnation_id);
-        Offer { handovers, id, holder, steps, way }
+        SessionOffer { handovers, id, holder, steps, way }
     }
 
     pub(super) fn send_step(&self, step: OfferMessage) {
@@ -426,30 +441,30 @@ impl<'a> Offer<'a> {
     }
 
     /// Receives all pieces up to the last one. Each piece extends the deadline.
-    pub(super) async fn receive(&mut self, patience: Duration) -> Result<Vec<u8>, Failed> {
+    pub(super) async fn receive(&mut self, patience: Duration) -> Result<Vec<u8>, ArrivalFailure> {
         let (mut received, mut pieces) = (Vec::new(), 0..);
         let mut deadline = StepDeadline::after(patience);
         loop {
             match timeout(CHECK_EVERY, self.steps.recv()).await {
                 Ok(Some(OfferMessage::NumberedPiece { number, bytes, last })) => {
                     if pieces.next() != Some(number) {
-                        return Err(Failed::Silent); // One before it was lost on its way through a third node.
+                        return Err(ArrivalFailure::Silent); // One before it was lost on its way through a third node.
                     }
                     received.extend_from_slice(&bytes);
                     if received.len() > SESSION_MAX {
-                        return Err(Failed::Malformed);
+                        return Err(ArrivalFailure::Malformed);
                     }
                     if last {
                         return Ok(received);
                     }
                     deadline = StepDeadline::after(patience);
                 }
-                Ok(_) => return Err(Failed::Gone),
+                Ok(_) => return Err(ArrivalFailure::Gone),
                 Err(_)
                     if deadline.has_passed(self.handovers, [&self.holder.incarnation_id])
                         || !self.handovers.context.has_way_to(&self.holder.incarnation_id) =>
                 {
-                    return Err(Failed::Silent);
+                    return Err(ArrivalFailure::Silent);
                 }
                 Err(_) => {
                     let way = self.handovers.context.way_to(&self.holder.incarnation_id);
@@ -462,7 +477,7 @@ impl<'a> Offer<'a> {
     }
 }
 
-impl Drop for Offer<'_> {
+impl Drop for SessionOffer<'_> {
     fn drop(&mut self) {
         self.handovers.offers.lock().remove(&(self.holder.incarnation_id.clone(), self.holder.offer));
     }

@@ -9,7 +9,7 @@ use rumormq_gossip::{IncarnationId, Stamp, Written};
 use tokio::sync::{Notify, watch};
 use tokio::time::timeout;
 
-use super::{Handovers, Holder, INBOX_MAX, Job};
+use super::{HandoverTask, Handovers, Holder, INBOX_MAX};
 use crate::cluster::sets::{Claimed, ROUTES, SESSIONS};
 use crate::cluster::wire::handover::OfferMessage;
 use crate::machine::clock;
@@ -17,10 +17,10 @@ use crate::machine::clock;
 /// Sessions that are on their way here, by client identifier. No other lock is taken while this one is held.
 #[derive(Default)]
 pub struct Arrivals {
-    entries: Mutex<HashMap<Box<str>, Entry>>,
+    entries: Mutex<HashMap<Box<str>, ArrivalEntry>>,
 }
 
-struct Entry {
+struct ArrivalEntry {
     /// The claim with which this node wants the session.
     claim: Stamp,
     /// The nodes that have said that they have the session.
@@ -40,7 +40,7 @@ struct Entry {
     finished: watch::Receiver<bool>,
 }
 
-impl Entry {
+impl ArrivalEntry {
     fn claimed(&self) -> Claimed {
         let expects_stale_session = !self.discards && !self.asked.is_empty() && !self.arrived;
         Claimed { stamp: self.claim, expects_stale_session }
@@ -48,7 +48,7 @@ impl Entry {
 }
 
 /// The input of the task that fetches a claimed session.
-pub(super) struct Beginning {
+pub(super) struct ArrivalInput {
     pub id: Box<str>,
     /// The former owner, if that is another node.
     pub former: Option<IncarnationId>,
@@ -239,7 +239,7 @@ impl Handovers {
     ) -> watch::Receiver<bool> {
         let arrivals = &self.arrivals;
         let (finish, finished) = watch::channel(false);
-        let entry = Entry {
+        let entry = ArrivalEntry {
             claim: Stamp(0),
             holders: Vec::new(),
             asked: Vec::new(),
@@ -267,7 +267,7 @@ impl Handovers {
             entry.asked.extend(former.clone());
         }
         let settled = self.sets.settled(SESSIONS, seq, now);
-        self.begin(Job::Arrive(Beginning {
+        self.begin(HandoverTask::Arrive(ArrivalInput {
             id: id.into(),
             former,
             discards,
@@ -304,8 +304,8 @@ mod tests {
 
     use super::*;
 
-    fn waited_for(finished: watch::Receiver<bool>) -> Entry {
-        Entry {
+    fn waited_for(finished: watch::Receiver<bool>) -> ArrivalEntry {
+        ArrivalEntry {
             claim: Stamp(7),
             holders: Vec::new(),
             asked: Vec::new(),
@@ -326,8 +326,10 @@ mod tests {
         };
         for (from, expected) in [("former@h", false), ("older@h", true)] {
             let arrivals = Arrivals::default();
-            let entry =
-                Entry { asked: vec![incarnation_id("former@h")], ..waited_for(watch::channel(true).1) };
+            let entry = ArrivalEntry {
+                asked: vec![incarnation_id("former@h")],
+                ..waited_for(watch::channel(true).1)
+            };
             arrivals.entries.lock().insert("c".into(), entry);
             arrivals.handle_arrived("c", &incarnation_id(from));
             assert_eq!(arrivals.take_claim("c", false).map(|it| it.expects_stale_session), Some(expected));

@@ -18,14 +18,14 @@ use std::time::Duration;
 
 use rumormq_gossip::Stamp;
 
-use crate::cluster::host::{Portion, Purpose};
+use crate::cluster::host::{ClaimPurpose, SessionPortion};
 use crate::cluster::sets::Claim;
 use crate::cluster::wire::handover::OfferMessage;
 
 /// The state machine with which this node hands over a session that another node has claimed.
 #[derive(Debug)]
 pub struct Departure {
-    state: State,
+    state: DepartureState,
     /// The time within which a connect should have its session. Some steps take a multiple of it.
     timeout: Duration,
     /// Whether the node with the newest claim has been told that the session is here.
@@ -35,14 +35,14 @@ pub struct Departure {
 /// The stage of handing over a session; the module's documentation lists the transitions. Each `u64` identifies the
 /// offer that the new owner has accepted.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum State {
+enum DepartureState {
     ReadingClaims,
     Releasing,
     Offering,
     Offered,
     SendingRecord(u64),
     AwaitingRoutes(u64),
-    Fencing(u64, Portion),
+    Fencing(u64, SessionPortion),
     SendingSnapshot(u64),
     AwaitingEnd,
     Pausing,
@@ -59,7 +59,7 @@ pub enum DepartureStep {
     /// client's last connection.
     Reclaim(Stamp, Stamp),
     /// Gives the session up for this claim. Leads to [`DepartureOutcome::Released`].
-    Release(Claim, Purpose),
+    Release(Claim, ClaimPurpose),
     /// Waits until all nodes have what the client has published here, and tells the new owner that there is no session.
     Deny,
     /// Offers the session to the new owner, unless that was done, and waits until all nodes have what the client has
@@ -82,7 +82,7 @@ pub enum DepartureStep {
     /// Waits until the publishes have arrived that other nodes had matched before they knew the new owner's routes.
     Fence(Option<NewRoutes>),
     /// Takes a snapshot of the session, or of a part of it, and sends it.
-    SendSnapshot(u64, Portion),
+    SendSnapshot(u64, SessionPortion),
     /// Forgets the session, because the new owner has stored it.
     Forget,
     /// Keeps the session, and waits a little before it is offered again.
@@ -139,14 +139,17 @@ impl Departure {
     /// Creates the state machine, and returns it with its first step. The claiming node has already been offered the
     /// session.
     pub fn new(timeout: Duration) -> (Departure, DepartureStep) {
-        (Departure { state: State::ReadingClaims, timeout, is_known: true }, DepartureStep::ReadClaims)
+        (
+            Departure { state: DepartureState::ReadingClaims, timeout, is_known: true },
+            DepartureStep::ReadClaims,
+        )
     }
 
     /// Handles the outcome of the last step, and returns the next step.
     pub fn handle(&mut self, outcome: DepartureOutcome) -> DepartureStep {
         let (state, step) = match (self.state, outcome) {
             (
-                State::ReadingClaims,
+                DepartureState::ReadingClaims,
                 DepartureOutcome::Claims(SessionClaims {
                     owner: Some(claim),
                     own,
@@ -158,86 +161,94 @@ impl Departure {
                 let is_guess = claim.value.adopts && (Stamp(1)..=connected).contains(&claim.connected());
                 match own {
                     Some(own) if claim.discards(own) => {
-                        (State::Releasing, DepartureStep::Release(claim, Purpose::Discard))
+                        (DepartureState::Releasing, DepartureStep::Release(claim, ClaimPurpose::Discard))
                     }
                     // Claims the session again if the claim here is newer, or the other node has only adopted a session
                     // whose client is connected here. `u64::MAX` stands for a claim that is still being made.
                     Some(own) if own.0 < u64::MAX && (own > claim.stamp || is_connected && is_guess) => {
-                        (State::Over, DepartureStep::Reclaim(own, connected))
+                        (DepartureState::Over, DepartureStep::Reclaim(own, connected))
                     }
                     _ => {
-                        let purpose =
-                            if claim.connected() > connected { Purpose::Resume } else { Purpose::Keep };
-                        (State::Releasing, DepartureStep::Release(claim, purpose))
+                        let purpose = if claim.connected() > connected {
+                            ClaimPurpose::Resume
+                        } else {
+                            ClaimPurpose::Keep
+                        };
+                        (DepartureState::Releasing, DepartureStep::Release(claim, purpose))
                     }
                 }
             }
-            (State::ReadingClaims, DepartureOutcome::Claims(SessionClaims { end: Some(end), .. })) => {
-                (State::Over, DepartureStep::Release(end, Purpose::Discard))
-            }
+            (
+                DepartureState::ReadingClaims,
+                DepartureOutcome::Claims(SessionClaims { end: Some(end), .. }),
+            ) => (DepartureState::Over, DepartureStep::Release(end, ClaimPurpose::Discard)),
             // Another node has withdrawn its claim without getting the session, so this node claims the session again.
             (
-                State::ReadingClaims,
+                DepartureState::ReadingClaims,
                 DepartureOutcome::Claims(SessionClaims {
                     lacks_claim: true, own: Some(own), connected, ..
                 }),
-            ) if (1..u64::MAX).contains(&own.0) => (State::Over, DepartureStep::Reclaim(own, connected)),
-            (State::Releasing, DepartureOutcome::Released(true)) => {
-                let is_known = std::mem::replace(&mut self.is_known, false);
-                (State::Offering, DepartureStep::Offer { is_known })
+            ) if (1..u64::MAX).contains(&own.0) => {
+                (DepartureState::Over, DepartureStep::Reclaim(own, connected))
             }
-            (State::Releasing, _) => (State::Over, DepartureStep::Deny),
-            (State::Offering, _) => (State::Offered, self.receive(None, 1)),
-            (State::Offered, DepartureOutcome::Received(offer, message)) => match message {
+            (DepartureState::Releasing, DepartureOutcome::Released(true)) => {
+                let is_known = std::mem::replace(&mut self.is_known, false);
+                (DepartureState::Offering, DepartureStep::Offer { is_known })
+            }
+            (DepartureState::Releasing, _) => (DepartureState::Over, DepartureStep::Deny),
+            (DepartureState::Offering, _) => (DepartureState::Offered, self.receive(None, 1)),
+            (DepartureState::Offered, DepartureOutcome::Received(offer, message)) => match message {
                 OfferMessage::Take { complete: true } => {
-                    (State::SendingRecord(offer), DepartureStep::SendRecord(offer))
+                    (DepartureState::SendingRecord(offer), DepartureStep::SendRecord(offer))
                 }
                 OfferMessage::Take { complete: false } => {
-                    (State::Fencing(offer, Portion::StaleSession), DepartureStep::Fence(None))
+                    (DepartureState::Fencing(offer, SessionPortion::StaleSession), DepartureStep::Fence(None))
                 }
-                OfferMessage::Installed => (State::Over, DepartureStep::Forget),
+                OfferMessage::Installed => (DepartureState::Over, DepartureStep::Forget),
                 // Keeps the session to offer it again: the new owner may have declined only because its client was not
                 // connected yet.
-                OfferMessage::Declined => (State::Pausing, DepartureStep::Keep),
-                _ => (State::Offered, self.receive(None, 1)),
+                OfferMessage::Declined => (DepartureState::Pausing, DepartureStep::Keep),
+                _ => (DepartureState::Offered, self.receive(None, 1)),
             },
-            (State::SendingRecord(offer), DepartureOutcome::Done) => {
+            (DepartureState::SendingRecord(offer), DepartureOutcome::Done) => {
                 // Allows three timeouts, because the new owner waits for its routes to reach all nodes, as it does
                 // before a SUBACK.
-                (State::AwaitingRoutes(offer), self.receive(Some(offer), 3))
+                (DepartureState::AwaitingRoutes(offer), self.receive(Some(offer), 3))
             }
             (
-                State::AwaitingRoutes(offer),
+                DepartureState::AwaitingRoutes(offer),
                 DepartureOutcome::Received(_, OfferMessage::ShipAfter { sequence, routes, next_from }),
             ) => {
                 let routes = NewRoutes { sequence, routes, next_from };
-                (State::Fencing(offer, Portion::Whole), DepartureStep::Fence(Some(routes)))
+                (DepartureState::Fencing(offer, SessionPortion::Whole), DepartureStep::Fence(Some(routes)))
             }
-            (State::Fencing(offer, portion), DepartureOutcome::Done) => {
-                (State::SendingSnapshot(offer), DepartureStep::SendSnapshot(offer, portion))
+            (DepartureState::Fencing(offer, portion), DepartureOutcome::Done) => {
+                (DepartureState::SendingSnapshot(offer), DepartureStep::SendSnapshot(offer, portion))
             }
-            (State::SendingSnapshot(offer), DepartureOutcome::Done) => {
+            (DepartureState::SendingSnapshot(offer), DepartureOutcome::Done) => {
                 // The new owner has the session, and answers when it is stored.
                 let (patience, patience_if_superseded) = (3 * self.timeout, self.timeout / 4);
                 (
-                    State::AwaitingEnd,
+                    DepartureState::AwaitingEnd,
                     DepartureStep::Receive { offer: Some(offer), patience, patience_if_superseded },
                 )
             }
-            (State::AwaitingEnd, DepartureOutcome::Received(_, OfferMessage::Installed)) => {
-                (State::Over, DepartureStep::Forget)
+            (DepartureState::AwaitingEnd, DepartureOutcome::Received(_, OfferMessage::Installed)) => {
+                (DepartureState::Over, DepartureStep::Forget)
             }
-            (State::ReadingClaims | State::Over, _) => (State::Over, DepartureStep::End),
-            (State::Pausing, _) => (State::ReadingClaims, DepartureStep::ReadClaims),
+            (DepartureState::ReadingClaims | DepartureState::Over, _) => {
+                (DepartureState::Over, DepartureStep::End)
+            }
+            (DepartureState::Pausing, _) => (DepartureState::ReadingClaims, DepartureStep::ReadClaims),
             (
-                State::Offered
-                | State::SendingRecord(_)
-                | State::AwaitingRoutes(_)
-                | State::Fencing(..)
-                | State::SendingSnapshot(_)
-                | State::AwaitingEnd,
+                DepartureState::Offered
+                | DepartureState::SendingRecord(_)
+                | DepartureState::AwaitingRoutes(_)
+                | DepartureState::Fencing(..)
+                | DepartureState::SendingSnapshot(_)
+                | DepartureState::AwaitingEnd,
                 _,
-            ) => (State::Pausing, DepartureStep::Keep),
+            ) => (DepartureState::Pausing, DepartureStep::Keep),
         };
         self.state = state;
         step

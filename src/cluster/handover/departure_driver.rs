@@ -13,12 +13,12 @@ use super::departure::{Departure, DepartureOutcome, DepartureStep, NewRoutes, Se
 use super::lost_holders::IsJudged;
 use super::{FromOwner, Handovers, INBOX_MAX, STALE_SESSION_PATIENCE};
 use crate::cluster::fences::{CHECK_EVERY, FenceResult, Fenced};
-use crate::cluster::host::{Departing, Portion};
+use crate::cluster::host::{Departing, SessionPortion};
 use crate::cluster::membership::Peer;
-use crate::cluster::observe::Move;
+use crate::cluster::observe::MoveResult;
 use crate::cluster::sets::Claim;
 use crate::cluster::wire::handover::{HandoverMessage, OfferMessage};
-use crate::custody::{Phase, PinId};
+use crate::custody::{NodePhase, PinId};
 use crate::machine::clock;
 
 /// The time between two offers of a session that no node takes.
@@ -45,7 +45,8 @@ pub(super) async fn run(
     // retry takes seconds.
     let is_relayed = |peer: &Arc<Peer>| peer.is_reachable() && peer.link().is_none();
     let lacks_link = || {
-        handovers.context.phase() == Phase::Restored && handovers.context.peers.all().iter().any(is_relayed)
+        handovers.context.phase() == NodePhase::Restored
+            && handovers.context.peers.all().iter().any(is_relayed)
     };
     let news = &handovers.context.custody_news;
     news.wait_while(clock::now() + LINKS_WITHIN, || {
@@ -58,7 +59,7 @@ pub(super) async fn run(
     }
     news.wait_while(clock::now() + JUDGED_WITHIN, || handovers.may_be_obsolete(&id, &is_judged)).await;
     handovers.revive(&id);
-    let mut driver = Driver {
+    let mut driver = DepartureDriver {
         handovers: &handovers,
         id: &id,
         messages,
@@ -76,7 +77,7 @@ pub(super) async fn run(
     while step != DepartureStep::End {
         step = departure.handle(driver.carry_out(step).await);
     }
-    let Driver { mut messages, mut later, pins, .. } = driver;
+    let DepartureDriver { mut messages, mut later, pins, .. } = driver;
     handovers.pins.release_pins(&pins);
     handovers.departures.lock().remove(&id);
     while let Ok(message) = messages.try_recv() {
@@ -94,7 +95,7 @@ pub(super) async fn run(
     }
 }
 
-struct Driver<'a> {
+struct DepartureDriver<'a> {
     handovers: &'a Arc<Handovers>,
     id: &'a str,
     messages: mpsc::Receiver<FromOwner>,
@@ -112,7 +113,7 @@ struct Driver<'a> {
     pins: Vec<PinId>,
 }
 
-impl Driver<'_> {
+impl DepartureDriver<'_> {
     async fn carry_out(&mut self, step: DepartureStep) -> DepartureOutcome {
         let (handovers, id) = (self.handovers, self.id);
         match step {
@@ -149,7 +150,7 @@ impl Driver<'_> {
             DepartureStep::Receive { offer, mut patience, patience_if_superseded } => {
                 // Another site drops the offer of a node that it has not heard of yet, so the first ones are repeated soon.
                 if offer.is_none() {
-                    let first = match handovers.context.phase() == Phase::Restored
+                    let first = match handovers.context.phase() == NodePhase::Restored
                         && handovers.context.is_far(&self.owner.name)
                     {
                         true => OFFER_AGAIN + 2 * handovers.context.round_trip_to(&self.owner),
@@ -172,7 +173,7 @@ impl Driver<'_> {
                 let filters = self.session.as_ref().map(|session| session.filters()).unwrap_or_default();
                 handovers.pins.keep_routes(id, &std::mem::take(&mut self.pins), filters);
                 handovers.context.counters.takeovers_departed.inc();
-                handovers.context.events.note_move(Move::Departed, id, &self.owner.name);
+                handovers.context.events.note_move(MoveResult::Departed, id, &self.owner.name);
                 tracing::debug!(client = id, to = %self.owner, "session handed over");
                 self.session.take().inspect(|session| session.forget());
                 DepartureOutcome::Done
@@ -255,7 +256,7 @@ impl Driver<'_> {
         DepartureOutcome::Done
     }
 
-    async fn send_snapshot(&mut self, offer: u64, portion: Portion) -> DepartureOutcome {
+    async fn send_snapshot(&mut self, offer: u64, portion: SessionPortion) -> DepartureOutcome {
         let fence = std::mem::take(&mut self.fence);
         let frozen = self
             .session

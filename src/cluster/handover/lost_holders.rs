@@ -6,7 +6,7 @@ use rumormq_gossip::IncarnationId;
 
 use super::Handovers;
 use super::drain::preferred_node;
-use crate::cluster::host::Copied;
+use crate::cluster::host::ReplicatedSession;
 use crate::custody::ReplicaId;
 
 /// A callback that returns whether a replica was compared with the state that its node has found on disk after a
@@ -26,7 +26,9 @@ impl Handovers {
     /// Returns whether the replica of a client's session may turn out to be obsolete: its node has started again, and
     /// has not said yet what its disk has. A session from such a replica would take messages that the client has had.
     pub(in crate::cluster) fn may_be_obsolete(&self, client: &str, is_judged: &IsJudged) -> bool {
-        let Some(Copied { replica, nodes, .. }) = self.context.replica_of_lost(client) else { return false };
+        let Some(ReplicatedSession { replica, nodes, .. }) = self.context.replica_of_lost(client) else {
+            return false;
+        };
         let is_later = |it: &IncarnationId| nodes.first().is_some_and(|of| of.name == it.name && of < it);
         !is_judged(replica) && self.sets.node().replicas().any(is_later)
     }

@@ -20,7 +20,7 @@
 //! | 7. The holder sends the snapshot, with its positions in the streams of origins that it cannot reach. | `NumberedPiece` | holder, owner |
 //! | 8. The owner goes on with the session, and lets the client in. | | |
 //! | 9. The holder forgets the session as soon as it is stored: on the owner's disk, and on the node that has the owner's replica. | `Installed` | owner, holder |
-//! | 10. The owner reads what origins that could not be reached have for the session. Then it tells the former owner, which lets them delete it. | `NotNeeded` | owner, former owner |
+//! | 10. The owner reads what origins that could not be reached have for the session. Then it tells the former owner, which lets them delete it. | `ReleasedPart` | owner, former owner |
 //!
 //! If anything fails, the owner tries the next holder. If there is none, the client gets a new session. The first
 //! holder keeps its session and offers it again (`Declined`, `Gone`). It is then merged, like a stale session.
@@ -70,7 +70,7 @@ use crate::cluster::sets::{Claim, Sets};
 use crate::cluster::wakeups::earliest;
 use crate::cluster::wire::handover::{HandoverMessage, OfferMessage};
 use crate::machine::spawn_in;
-use arrivals::{Arrivals, Beginning};
+use arrivals::{ArrivalInput, Arrivals};
 pub use drain::{DrainTarget, preferred_node};
 use late_wills::LateWills;
 use lost_holders::IsJudged;
@@ -106,11 +106,11 @@ pub struct Handovers {
     late_wills: LateWills,
     stale_sessions: StaleSessions,
     /// For each client, how many stale sessions are being merged or wait for that.
-    merging: Tally,
+    merging: CountsByClient,
     /// For each client, how many nodes that have sent its session wait for the confirmation that it is stored here.
-    confirming: Tally,
-    jobs: mpsc::UnboundedSender<Job>,
-    waiting_jobs: Mutex<Option<mpsc::UnboundedReceiver<Job>>>,
+    confirming: CountsByClient,
+    jobs: mpsc::UnboundedSender<HandoverTask>,
+    waiting_jobs: Mutex<Option<mpsc::UnboundedReceiver<HandoverTask>>>,
 }
 
 type ClientIds = HashSet<Box<str>>;
@@ -124,9 +124,9 @@ struct FromOwner {
 
 /// A count for each client.
 #[derive(Default)]
-struct Tally(Mutex<HashMap<Box<str>, usize>>);
+struct CountsByClient(Mutex<HashMap<Box<str>, usize>>);
 
-impl Tally {
+impl CountsByClient {
     fn add(&self, id: &str) {
         *self.0.lock().entry(id.into()).or_default() += 1;
     }
@@ -146,8 +146,8 @@ impl Tally {
 }
 
 /// A request to spawn a task that fetches, hands over or merges a session.
-enum Job {
-    Arrive(Beginning),
+enum HandoverTask {
+    Arrive(ArrivalInput),
     Depart { id: Box<str>, messages: mpsc::Receiver<FromOwner> },
     Merge { id: Box<str>, holder: Holder },
 }
@@ -179,8 +179,8 @@ impl Handovers {
             offers: Mutex::default(),
             late_wills: LateWills::default(),
             stale_sessions: StaleSessions::default(),
-            merging: Tally::default(),
-            confirming: Tally::default(),
+            merging: CountsByClient::default(),
+            confirming: CountsByClient::default(),
             jobs,
             waiting_jobs: Mutex::new(Some(waiting_jobs)),
             context,
@@ -192,14 +192,14 @@ impl Handovers {
         }
     }
 
-    fn begin(&self, job: Job) {
+    fn begin(&self, job: HandoverTask) {
         // If the receiving task is gone, the node has ended.
         let _ = self.jobs.send(job);
     }
 
     fn begin_merge(&self, id: Box<str>, holder: Holder) {
         self.merging.add(&id);
-        self.begin(Job::Merge { id, holder });
+        self.begin(HandoverTask::Merge { id, holder });
     }
 
     /// Handles another node's claim that has become the newest on a session. If the session is here, it is offered to
@@ -252,7 +252,7 @@ impl Handovers {
         }
         let (to_task, messages) = mpsc::channel(INBOX_MAX);
         departures.insert(id.into(), to_task);
-        self.begin(Job::Depart { id: id.into(), messages });
+        self.begin(HandoverTask::Depart { id: id.into(), messages });
         true
     }
 
@@ -264,16 +264,16 @@ impl Handovers {
             tokio::select! {
                 job = jobs.recv() => match job {
                     None => return,
-                    Some(Job::Arrive(beginning)) => {
+                    Some(HandoverTask::Arrive(beginning)) => {
                         spawn_in(&mut tasks, arrival_driver::run(self.clone(), beginning));
                     }
-                    Some(Job::Depart { id, messages }) => {
+                    Some(HandoverTask::Depart { id, messages }) => {
                         spawn_in(&mut tasks, departure_driver::run(self.clone(), is_judged.clone(), id, messages));
                     }
-                    Some(Job::Merge { id, holder }) if merges.len() < MERGES_MAX => {
+                    Some(HandoverTask::Merge { id, holder }) if merges.len() < MERGES_MAX => {
                         spawn_in(&mut merges, stale_sessions::merge(self.clone(), id, holder));
                     }
-                    Some(Job::Merge { id, holder }) => {
+                    Some(HandoverTask::Merge { id, holder }) => {
                         self.merging.remove(&id);
                         self.put_off_merge(&id, &holder);
                     }

@@ -8,7 +8,7 @@ use tokio::sync::watch;
 
 use super::Handovers;
 use crate::cluster::membership::Peer;
-use crate::cluster::sets::{Claimed, Wanted};
+use crate::cluster::sets::{Claimed, WantedSession};
 use crate::cluster::wire::handover::HandoverMessage;
 
 /// The error for a connection whose client has opened a newer one.
@@ -62,7 +62,7 @@ impl Handovers {
     pub fn ask_for_session(
         self: &Arc<Self>,
         id: &str,
-        wanted: Wanted,
+        wanted: WantedSession,
         now: Instant,
     ) -> Option<PendingSession> {
         let discard = wanted.discard;
@@ -109,7 +109,7 @@ impl Handovers {
 
     /// Makes this node the owner of a session that it has already, or that no other node needs to be asked for.
     /// The claim is not older than `own`, with which the session is here.
-    pub fn claim_session(&self, id: &str, wanted: Wanted, own: Stamp, now: Instant) -> Claimed {
+    pub fn claim_session(&self, id: &str, wanted: WantedSession, own: Stamp, now: Instant) -> Claimed {
         let (me, discard) = (self.context.me(), wanted.discard);
         match self.arrivals.take_claim(id, discard) {
             // Reuses the claim made for the fetch, if it is still valid. It is not if the fetched session belonged to

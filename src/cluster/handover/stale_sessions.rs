@@ -7,14 +7,14 @@ use std::time::{Duration, Instant};
 
 use parking_lot::Mutex;
 
-use super::arrival::Failed;
-use super::arrival_driver::Offer;
+use super::arrival::ArrivalFailure;
+use super::arrival_driver::SessionOffer;
 use super::{Handovers, Holder, STALE_SESSION_PATIENCE};
 use crate::cluster::host::{ClientAwareness, Merged};
-use crate::cluster::observe::Move;
+use crate::cluster::observe::MoveResult;
 use crate::cluster::wakeups::{next_round, next_slow_round};
 use crate::cluster::wire::handover::OfferMessage;
-use crate::custody::Phase;
+use crate::custody::NodePhase;
 use crate::expiring_map::{ExpiringMap, WhenFull};
 use crate::machine::clock;
 
@@ -30,10 +30,10 @@ const PATIENCE: Duration = Duration::from_secs(5);
 
 /// The clients of which another node may still offer an older session. No other lock is taken while this one is held.
 #[derive(Debug, Default)]
-pub(super) struct StaleSessions(Mutex<Table>);
+pub(super) struct StaleSessions(Mutex<StaleSessionTable>);
 
 #[derive(Debug)]
-struct Table {
+struct StaleSessionTable {
     /// For each client, the time by which its older session should be offered. The entry expires `PATIENCE` later.
     clients: ExpiringMap<Box<str>, Instant>,
     /// The time until which an older session is expected for every client, listed or not.
@@ -42,9 +42,13 @@ struct Table {
     together: Option<Instant>,
 }
 
-impl Default for Table {
-    fn default() -> Table {
-        Table { clients: ExpiringMap::new(MAX, WhenFull::Refuse), all_until: None, together: None }
+impl Default for StaleSessionTable {
+    fn default() -> StaleSessionTable {
+        StaleSessionTable {
+            clients: ExpiringMap::new(MAX, WhenFull::Refuse),
+            all_until: None,
+            together: None,
+        }
     }
 }
 
@@ -125,12 +129,12 @@ pub(super) async fn merge(handovers: Arc<Handovers>, id: Box<str>, holder: Holde
 }
 
 async fn try_merge(handovers: &Arc<Handovers>, id: &str, holder: &Holder) {
-    let mut offer = Offer::new(handovers, id, holder.clone());
+    let mut offer = SessionOffer::new(handovers, id, holder.clone());
     let is_here = handovers.context.host.session_claim(id).is_some();
     // A starting node may own a session that it does not have: it may have claimed the session again while handing it
     // to the keeper.
     let is_missing = !is_here
-        && handovers.context.phase() == Phase::Restored
+        && handovers.context.phase() == NodePhase::Restored
         && handovers.sets.session_owner(id).is_some();
     if handovers.sets.owner_elsewhere(id).is_some() || !is_here && !is_missing {
         return offer.send_step(OfferMessage::Declined);
@@ -170,15 +174,15 @@ async fn try_merge(handovers: &Arc<Handovers>, id: &str, holder: &Holder) {
         Ok(Ok(Merged::All)) => {
             handovers.readers.watch(id);
             handovers.context.counters.takeovers_merged.inc();
-            handovers.context.events.note_move(Move::Merged, id, &holder.incarnation_id.name);
+            handovers.context.events.note_move(MoveResult::Merged, id, &holder.incarnation_id.name);
             handovers.expect_further_offer(id, holder);
             offer.confirm();
         }
         // Another node has taken the session from this holder.
-        Err(Failed::Gone) => {}
+        Err(ArrivalFailure::Gone) => {}
         _ => {
             handovers.context.counters.takeovers_failed.inc();
-            handovers.context.events.note_move(Move::Failed, id, &holder.incarnation_id.name);
+            handovers.context.events.note_move(MoveResult::Failed, id, &holder.incarnation_id.name);
             handovers.put_off_merge(id, holder);
         }
     }

@@ -6,9 +6,9 @@ use std::time::Duration;
 use rumormq_gossip::{Incarnation, IncarnationId, NodeName, Stamp};
 
 use super::Holder;
-use super::arrival::{self, Arrival, Failed};
+use super::arrival::{self, ArrivalFailure, SessionArrival};
 use super::departure::{self, Departure, NewRoutes, SessionClaims};
-use crate::cluster::host::{Portion, Purpose};
+use crate::cluster::host::{ClaimPurpose, SessionPortion};
 use crate::cluster::sets::{Claim, ClaimValue};
 use crate::cluster::wire::handover::OfferMessage;
 
@@ -38,7 +38,7 @@ fn arrives(
     discards: bool,
     outcomes: impl IntoIterator<Item = arrival::ArrivalOutcome>,
 ) -> arrival::ArrivalStep {
-    let (mut arrival, first) = Arrival::new(discards);
+    let (mut arrival, first) = SessionArrival::new(discards);
     outcomes.into_iter().fold(first, |_, outcome| arrival.handle(outcome))
 }
 
@@ -54,13 +54,13 @@ fn the_claim_decides_what_becomes_of_a_session() {
         other => panic!("{other:?}"),
     };
     let value = ClaimValue { discard_below: Stamp(5), ..ClaimValue::default() };
-    assert_eq!(purpose(checked(value, 4)), Purpose::Discard);
-    assert_eq!(purpose(checked(value, 5)), Purpose::Resume);
-    assert_eq!(purpose(checked(ClaimValue { adopts: true, ..value }, 5)), Purpose::Keep);
+    assert_eq!(purpose(checked(value, 4)), ClaimPurpose::Discard);
+    assert_eq!(purpose(checked(value, 5)), ClaimPurpose::Resume);
+    assert_eq!(purpose(checked(ClaimValue { adopts: true, ..value }, 5)), ClaimPurpose::Keep);
     assert_eq!(departs([Claims(SessionClaims::default())]), Step::End, "it is this node's again");
     let end = Some(claim("b@h", 9));
     let ended = Claims(SessionClaims { end, ..SessionClaims::default() });
-    assert!(matches!(departs([ended.clone()]), Step::Release(_, Purpose::Discard)));
+    assert!(matches!(departs([ended.clone()]), Step::Release(_, ClaimPurpose::Discard)));
     assert_eq!(departs([ended, departure::DepartureOutcome::Released(false)]), Step::End);
 }
 
@@ -92,7 +92,7 @@ fn the_newest_session_is_taken_first() {
     let listed = Listed(vec![holder("a@h", 3), holder("b@h", 7), holder("c@h", 5)]);
     let first = [Answered(true), listed.clone()];
     assert_eq!(arrives(false, first.clone()), Step::Take(holder("b@h", 7)));
-    let declined = first.clone().into_iter().chain([Failed(self::Failed::Silent), Done]);
+    let declined = first.clone().into_iter().chain([Failed(self::ArrivalFailure::Silent), Done]);
     assert_eq!(arrives(false, declined), Step::Take(holder("c@h", 5)));
     let taken = first.into_iter().chain([Done, Done, Done, Done]);
     assert_eq!(arrives(false, taken), Step::Finish(vec![holder("a@h", 3), holder("c@h", 5)]));
@@ -102,7 +102,7 @@ fn the_newest_session_is_taken_first() {
 #[test]
 fn a_session_that_its_former_owner_lacks_is_expected_from_all() {
     use arrival::{ArrivalOutcome::*, ArrivalStep as Step};
-    let missing = [Answered(true), Listed(vec![holder("a@h", 3)]), Failed(self::Failed::Gone), Done];
+    let missing = [Answered(true), Listed(vec![holder("a@h", 3)]), Failed(self::ArrivalFailure::Gone), Done];
     assert_eq!(arrives(false, missing.clone()), Step::AwaitAll);
     let others = missing.into_iter().chain([Done, Listed(vec![])]);
     assert_eq!(arrives(false, others), Step::Finish(vec![]), "it waits only once");
@@ -113,7 +113,8 @@ fn a_session_that_its_former_owner_lacks_is_expected_from_all() {
 #[test]
 fn a_session_is_asked_for_again_if_the_last_offer_is_withdrawn() {
     use arrival::{ArrivalOutcome::*, ArrivalStep as Step};
-    let withdrawn = [Answered(false), Done, Listed(vec![holder("a@h", 3)]), Failed(self::Failed::Gone), Done];
+    let withdrawn =
+        [Answered(false), Done, Listed(vec![holder("a@h", 3)]), Failed(self::ArrivalFailure::Gone), Done];
     assert_eq!(arrives(false, withdrawn.clone()), Step::Ask);
     assert_eq!(arrives(false, [withdrawn.clone(), withdrawn].concat()), Step::Finish(vec![]), "only once");
 }
@@ -177,7 +178,7 @@ impl World {
                 if self.fails() { Outcome::Failed } else { Outcome::Done }
             }
             Step::SendSnapshot(_, portion) => {
-                assert_eq!(*portion, Portion::Whole);
+                assert_eq!(*portion, SessionPortion::Whole);
                 self.send_piece();
                 Outcome::Done
             }
@@ -195,7 +196,7 @@ impl World {
         use arrival::{ArrivalOutcome as Outcome, ArrivalStep as Step};
         let receive = |world: &mut World| match world.to_owner.pop_front() {
             Some(_) => Some(Outcome::Done),
-            None if world.fails() => Some(Outcome::Failed(Failed::Silent)),
+            None if world.fails() => Some(Outcome::Failed(ArrivalFailure::Silent)),
             None => None,
         };
         match step {
@@ -206,7 +207,7 @@ impl World {
                 Some(Outcome::Listed(if is_offered { vec![holder("a@h", 1)] } else { Vec::new() }))
             }
             Step::Take(_) | Step::TakeSnapshot => receive(self),
-            Step::Subscribe if self.fails() => Some(Outcome::Failed(Failed::Malformed)),
+            Step::Subscribe if self.fails() => Some(Outcome::Failed(ArrivalFailure::Malformed)),
             Step::Subscribe => Some(Outcome::Done),
             Step::Install => {
                 self.is_installed = true;
@@ -240,7 +241,7 @@ proptest! {
     fn a_session_is_never_lost(failures in prop::collection::vec(prop::bool::weighted(0.3), 0..40)) {
         let mut world = World { is_held: true, failures: failures.into(), ..World::default() };
         let (mut departure, mut holder_step) = Departure::new(TIMEOUT);
-        let (mut arrival, mut owner_step) = Arrival::new(false);
+        let (mut arrival, mut owner_step) = SessionArrival::new(false);
         for _ in 0..500 {
             let held = world.holder_does(&holder_step);
             let owned = world.owner_does(&owner_step);
@@ -248,7 +249,7 @@ proptest! {
                 // Both wait for a message that was lost. The holder notices first.
                 holder_step = departure.handle(departure::DepartureOutcome::Failed);
                 if !matches!(owner_step, arrival::ArrivalStep::Finish(_)) {
-                    owner_step = arrival.handle(arrival::ArrivalOutcome::Failed(Failed::Silent));
+                    owner_step = arrival.handle(arrival::ArrivalOutcome::Failed(ArrivalFailure::Silent));
                     world.owner_begins(&owner_step);
                 }
                 continue;
@@ -267,7 +268,7 @@ proptest! {
                     world.to_holder.push_back(OfferMessage::Installed);
                 } else {
                     // The next connection of the client begins anew.
-                    (arrival, owner_step) = Arrival::new(false);
+                    (arrival, owner_step) = SessionArrival::new(false);
                     world.to_owner.clear();
                     world.to_holder.clear();
                 }

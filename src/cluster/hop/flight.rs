@@ -14,16 +14,16 @@ const WINDOW: (usize, usize) = (8 << 10, 8 << 20);
 const QUEUE: Duration = Duration::from_millis(100);
 
 /// A congestion window for long frames: the writes that no ping answer has confirmed yet, and a limit on their bytes.
-pub struct Flight {
+pub struct LongFrameWindow {
     window: usize,
     /// The time and the bytes of each write.
     parts: VecDeque<(Instant, usize)>,
     adjusted: Instant,
 }
 
-impl Flight {
-    pub fn new(now: Instant) -> Flight {
-        Flight { window: WINDOW.0, parts: VecDeque::new(), adjusted: now }
+impl LongFrameWindow {
+    pub fn new(now: Instant) -> LongFrameWindow {
+        LongFrameWindow { window: WINDOW.0, parts: VecDeque::new(), adjusted: now }
     }
 
     pub fn handle_written(&mut self, bytes: usize, now: Instant) {

@@ -26,17 +26,17 @@ mod streams;
 mod tests;
 
 pub use chunks::Compression;
-pub use flight::Flight;
-pub use packer::{Batch, Packer};
+pub use flight::LongFrameWindow;
+pub use packer::{LinkWriteBatch, Packer};
 pub use queue::HopQueue;
-pub use records::{Control, Decoded, Decoder};
-pub use streams::{PART_MAX, PartSize, Source, StreamReader, StreamWriter};
+pub use records::{Decoded, RecordDecoder, WanControl};
+pub use streams::{HopSource, HopWriteSize, PART_MAX, StreamReader, StreamWriter};
 
 /// Fuzzes the decoders with `data` as the bytes received from a peer.
 #[cfg(any(test, fuzzing))]
 pub(crate) fn fuzz(data: &[u8]) {
     let ignore = |_: Decoded<'_>| Ok::<_, crate::cluster::link::MalformedWanFrame>(());
-    let _ = Decoder::default().read(&mut data.to_vec(), ignore);
+    let _ = RecordDecoder::default().read(&mut data.to_vec(), ignore);
     for is_compressed in [false, true] {
         let _ = StreamReader::new(is_compressed).map(|mut reader| reader.read(&mut &*data, ignore));
     }

@@ -4,11 +4,11 @@
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use super::queue::Queued;
-use super::records::Encoder;
-use crate::cluster::wire::frame::{self, Frame};
+use super::queue::QueuedFrame;
+use super::records::RecordEncoder;
+use crate::cluster::wire::frame::{self, LinkFrame};
 use crate::cluster::wire::relay::RoutedHead;
-use crate::cluster::wire::{BytesByPurpose, Purpose, kind};
+use crate::cluster::wire::{BytesByPurpose, TrafficPurpose, kind};
 
 /// The most bytes of records in one frame. A record may go on in the next frame.
 const FRAME_MAX: usize = 256 << 10;
@@ -19,7 +19,7 @@ const SHARED_FOR: Duration = Duration::from_secs(1);
 const FORGOTTEN_AFTER: Duration = Duration::from_secs(10);
 
 /// The frames for one write to a link, which are sent in the order of these fields.
-pub struct Batch<'a> {
+pub struct LinkWriteBatch<'a> {
     /// This node's frames that the peer relays. They go first, so that the peer passes them on before it reads later
     /// frames for itself.
     pub carried: Vec<(Arc<RoutedHead>, Vec<u8>)>,
@@ -27,7 +27,7 @@ pub struct Batch<'a> {
     pub own: &'a mut Vec<u8>,
     /// The frames that this node relays for others. They go last, so that they cannot overtake earlier changes of the
     /// replicated sets.
-    pub passing: Vec<Queued>,
+    pub passing: Vec<QueuedFrame>,
 }
 
 /// Encodes the relayed frames of a link, so that a message for several nodes is sent only once.
@@ -35,7 +35,7 @@ pub struct Batch<'a> {
 pub struct Packer {
     /// The routing header for frames that go to the peer itself.
     direct: Arc<RoutedHead>,
-    encoder: Encoder,
+    encoder: RecordEncoder,
     /// When records were last written. `carried` is when this node last routed its own frames through the peer.
     used: Option<Instant>,
     carried: Option<Instant>,
@@ -44,11 +44,11 @@ pub struct Packer {
 impl Packer {
     /// Creates the packer of a new link.
     pub fn new(direct: RoutedHead) -> Packer {
-        Packer { direct: Arc::new(direct), encoder: Encoder::default(), used: None, carried: None }
+        Packer { direct: Arc::new(direct), encoder: RecordEncoder::default(), used: None, carried: None }
     }
 
     /// Encodes the frames of a batch, and leaves the bytes to write in its buffer `own`.
-    pub fn pack(&mut self, Batch { carried, own, passing }: Batch<'_>, now: Instant) {
+    pub fn pack(&mut self, LinkWriteBatch { carried, own, passing }: LinkWriteBatch<'_>, now: Instant) {
         carried.iter().for_each(|(head, frames)| self.encoder.encode_frames(head, frames));
         self.carried =
             if carried.is_empty() { self.carried.filter(|at| now < *at + SHARED_FOR) } else { Some(now) };
@@ -65,7 +65,7 @@ impl Packer {
             self.used = Some(now);
             Vec::from(std::mem::take(&mut self.encoder.out)).chunks(FRAME_MAX).for_each(append);
         } else if self.used.take_if(|at| now >= *at + FORGOTTEN_AFTER).is_some() {
-            self.encoder = Encoder::default();
+            self.encoder = RecordEncoder::default();
             append(&[]);
         }
     }
@@ -74,9 +74,9 @@ impl Packer {
     /// any frames appended to it.
     pub fn take_content(&mut self, mut frames: &[u8]) -> BytesByPurpose {
         let mut content = std::mem::take(&mut self.encoder.uncounted);
-        while let Ok(Some((frame, length))) = Frame::parse(frames) {
+        while let Ok(Some((frame, length))) = LinkFrame::parse(frames) {
             if frame.kind != kind::RECORDS {
-                content.add(Purpose::of(frame), length);
+                content.add(TrafficPurpose::of(frame), length);
             }
             frames = frames.get(length..).unwrap_or_default();
         }

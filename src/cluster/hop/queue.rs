@@ -7,8 +7,8 @@ use std::time::{Duration, Instant};
 
 use bytes::Bytes;
 
-use super::records::Control;
-use crate::cluster::wire::frame::Frame;
+use super::records::WanControl;
+use crate::cluster::wire::frame::LinkFrame;
 use crate::cluster::wire::relay::RoutedHead;
 use crate::cluster::wire::{kind, origin_of};
 
@@ -28,7 +28,7 @@ const SHARE: isize = 8 << 10;
 
 /// A frame that waits for a hop, with its routing header.
 #[derive(Debug)]
-pub struct Queued {
+pub struct QueuedFrame {
     pub head: Arc<RoutedHead>,
     pub frame: Bytes,
     arrival: u64,
@@ -38,12 +38,12 @@ pub struct Queued {
 /// The frames that wait for a hop.
 #[derive(Debug, Default)]
 pub struct HopQueue {
-    controls: Vec<Control>,
-    urgent: VecDeque<Queued>,
+    controls: Vec<WanControl>,
+    urgent: VecDeque<QueuedFrame>,
     /// The frames that are neither publishes nor urgent, such as moving sessions, replicas and requests.
-    others: VecDeque<Queued>,
+    others: VecDeque<QueuedFrame>,
     /// The waiting publishes, in one queue for each origin and class. Empty queues are removed.
-    flows: BTreeMap<(u64, Class), Flow>,
+    flows: BTreeMap<(u64, Class), OriginQueue>,
     bytes: usize,
     at_most_once_bytes: usize,
     direct_bytes: usize,
@@ -60,14 +60,14 @@ enum Class {
 }
 
 #[derive(Debug)]
-struct Flow {
-    frames: VecDeque<Queued>,
+struct OriginQueue {
+    frames: VecDeque<QueuedFrame>,
     /// The bytes that this origin's queue may still send in the current round of fair queueing.
     credit: isize,
 }
 
 impl Class {
-    fn of(frame: Frame<'_>, is_direct: bool) -> Class {
+    fn of(frame: LinkFrame<'_>, is_direct: bool) -> Class {
         match frame.kind {
             // `LETTER` shares the class of `GOSSIP` to keep their order: the offer of a session must arrive before the
             // acknowledgement of the claim on it.
@@ -96,7 +96,7 @@ impl HopQueue {
             (origin_of(&head.from), Arc::new(head.clone()), Bytes::copy_from_slice(frames), 0);
         let is_direct = head.is_direct();
         while let Ok(Some((class, length))) =
-            Frame::parse(&rest).map(|it| it.map(|(frame, length)| (Class::of(frame, is_direct), length)))
+            LinkFrame::parse(&rest).map(|it| it.map(|(frame, length)| (Class::of(frame, is_direct), length)))
         {
             let frame = rest.split_to(length);
             if is_direct {
@@ -117,18 +117,18 @@ impl HopQueue {
                     &mut self
                         .flows
                         .entry((origin, class))
-                        .or_insert(Flow { frames: VecDeque::new(), credit: SHARE })
+                        .or_insert(OriginQueue { frames: VecDeque::new(), credit: SHARE })
                         .frames
                 }
             };
-            frames.push_back(Queued { head: head.clone(), frame, arrival: self.arrivals, since: now });
+            frames.push_back(QueuedFrame { head: head.clone(), frame, arrival: self.arrivals, since: now });
         }
         dropped
     }
 
     /// Takes the urgent frames, and about `bytes` each of the forwarded publishes and of the other frames. Messages
     /// with QoS 0 that have waited too long are counted in `dropped`.
-    pub fn take(&mut self, bytes: usize, dropped: &mut u64, now: Instant) -> Vec<Queued> {
+    pub fn take(&mut self, bytes: usize, dropped: &mut u64, now: Instant) -> Vec<QueuedFrame> {
         if self.bytes == 0 {
             return Vec::new();
         }
@@ -146,27 +146,27 @@ impl HopQueue {
     }
 
     /// Queues a control message of the WAN link, such as a ping. Drops it if too many are waiting.
-    pub fn push_control(&mut self, control: Control) {
+    pub fn push_control(&mut self, control: WanControl) {
         if self.controls.len() < CONTROLS_MAX {
             self.controls.push(control);
         }
     }
 
     /// Takes the control messages of the WAN link, and the urgent frames such as acknowledgements.
-    pub fn take_urgent(&mut self) -> (Vec<Control>, VecDeque<Queued>) {
+    pub fn take_urgent(&mut self) -> (Vec<WanControl>, VecDeque<QueuedFrame>) {
         let urgent = std::mem::take(&mut self.urgent);
         urgent.iter().for_each(|queued| self.count_taken(queued));
         (std::mem::take(&mut self.controls), urgent)
     }
 
     /// Takes the next frame that is neither urgent nor a forwarded publish.
-    pub fn pop_other(&mut self) -> Option<Queued> {
+    pub fn pop_other(&mut self) -> Option<QueuedFrame> {
         self.others.pop_front().inspect(|queued| self.count_taken(queued))
     }
 
     /// Takes the next forwarded publish, fairly among origins. QoS 0 messages that have waited too long are dropped,
     /// and counted in `dropped`.
-    pub fn pop(&mut self, dropped: &mut u64, now: Instant) -> Option<Queued> {
+    pub fn pop(&mut self, dropped: &mut u64, now: Instant) -> Option<QueuedFrame> {
         loop {
             let most = self.flows.values().map(|flow| flow.credit).max()?;
             if most <= 0 {
@@ -201,7 +201,7 @@ impl HopQueue {
         self.bytes - self.direct_bytes
     }
 
-    fn count_taken(&mut self, queued: &Queued) {
+    fn count_taken(&mut self, queued: &QueuedFrame) {
         self.bytes -= queued.frame.len();
         if self.direct_bytes > 0 && queued.head.is_direct() {
             self.direct_bytes -= queued.frame.len();

@@ -10,9 +10,9 @@ use rumormq_gossip::Message;
 use serde::{Deserialize, Serialize};
 
 use crate::cluster::link::MalformedWanFrame;
-use crate::cluster::wire::frame::{self, Frame};
+use crate::cluster::wire::frame::{self, LinkFrame};
 use crate::cluster::wire::relay::RoutedHead;
-use crate::cluster::wire::{BytesByPurpose, Purpose, kind};
+use crate::cluster::wire::{BytesByPurpose, TrafficPurpose, kind};
 use crate::machine::FastHasher;
 
 /// The size of the cache of recent messages, in bytes. The newest message is always cached, whatever its size.
@@ -28,7 +28,7 @@ const RECORD_MAX: usize = frame::MAX_BODY_LEN + 4096;
 
 /// A control message between the two ends of a WAN link, which is not routed further.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub enum Control {
+pub enum WanControl {
     /// Asks for `Pong`. It has the sender's time and its last round trip, in microseconds.
     Ping(u64, u64),
     /// Answers a `Ping` with its timestamp, plus the time for which the answer has waited.
@@ -40,7 +40,7 @@ pub enum Control {
 }
 
 #[derive(Serialize, Deserialize)]
-enum Record<'a> {
+enum HopRecord<'a> {
     /// A forwarded publish that is not cached yet: the channel, the frame's flags, the deltas of the stream position
     /// and of the publish number, and the rest of the frame's body.
     Forward(u32, u8, i64, i64, #[serde(with = "serde_bytes")] &'a [u8]),
@@ -51,7 +51,7 @@ enum Record<'a> {
     Frame(u32, u8, u8, #[serde(with = "serde_bytes")] &'a [u8]),
     /// Assigns the next channel number to a source and destination, so that later records need no routing header.
     Channel(RoutedHead),
-    Control(Control),
+    Control(WanControl),
 }
 
 /// One result of decoding the records of a hop.
@@ -59,21 +59,21 @@ enum Record<'a> {
 pub enum Decoded<'a> {
     /// Whole frames that share this routing header.
     Frames(&'a RoutedHead, &'a [u8]),
-    Control(Control),
+    Control(WanControl),
 }
 
 /// The result of decoding one record.
 enum Applied {
     /// A frame with this routing header was appended to the output.
     Frame(Arc<RoutedHead>),
-    Control(Control),
+    Control(WanControl),
     Nothing,
 }
 
 /// The last numbers sent for one pair of nodes, against which the next ones are delta-encoded. A QoS 0 publish has no
 /// stream position, and leaves `position` unchanged.
 #[derive(Clone, Copy, Debug, Default)]
-struct Steps {
+struct DeltaBases {
     position: u64,
     publish: u64,
     index: u64,
@@ -81,7 +81,7 @@ struct Steps {
 
 /// The cache of recent messages that both ends of a hop keep alike. Each entry begins with the number of its publish.
 #[derive(Debug, Default)]
-struct Recent {
+struct RecentMessageCache {
     messages: VecDeque<Bytes>,
     first: u64,
     bytes: usize,
@@ -89,9 +89,9 @@ struct Recent {
 
 /// Encodes frames as records, and replaces a recently sent message by a reference to it.
 #[derive(Debug, Default)]
-pub struct Encoder {
-    channels: BTreeMap<Arc<RoutedHead>, (u32, Steps)>,
-    recent: Recent,
+pub struct RecordEncoder {
+    channels: BTreeMap<Arc<RoutedHead>, (u32, DeltaBases)>,
+    recent: RecentMessageCache,
     indexes: HashMap<Bytes, u64, FastHasher>,
     /// The records that were not taken yet.
     pub out: VecDeque<u8>,
@@ -101,15 +101,15 @@ pub struct Encoder {
 
 /// Turns records back into frames, and resolves the references to recently received messages.
 #[derive(Debug, Default)]
-pub struct Decoder {
-    channels: Vec<(Arc<RoutedHead>, Steps)>,
-    recent: Recent,
+pub struct RecordDecoder {
+    channels: Vec<(Arc<RoutedHead>, DeltaBases)>,
+    recent: RecentMessageCache,
 }
 
 /// The flag of a record that marks a forwarded publish with QoS 0. Frames do not use this bit.
 const AT_MOST_ONCE: u8 = 0x80;
 
-impl Recent {
+impl RecentMessageCache {
     /// Caches a message, and returns its index. Calls `forget` with each evicted message.
     fn push(&mut self, message: Bytes, mut forget: impl FnMut(Bytes)) -> u64 {
         self.bytes += message.len() + ENTRY_BYTES;
@@ -141,17 +141,20 @@ fn encoded(value: &impl Serialize) -> Vec<u8> {
     postcard::to_stdvec(value).unwrap_or_default()
 }
 
-impl Encoder {
+impl RecordEncoder {
     /// Appends a control message to `out`, and returns its encoded length.
-    pub fn encode_control(&mut self, control: Control) -> usize {
-        let purpose =
-            if matches!(control, Control::Gossip(_)) { Purpose::Repair } else { Purpose::Membership };
-        self.append(&Record::Control(control), purpose)
+    pub fn encode_control(&mut self, control: WanControl) -> usize {
+        let purpose = if matches!(control, WanControl::Gossip(_)) {
+            TrafficPurpose::Repair
+        } else {
+            TrafficPurpose::Membership
+        };
+        self.append(&HopRecord::Control(control), purpose)
     }
 
     /// Encodes whole frames with the routing header `head`, and appends them to `out`.
     pub fn encode_frames(&mut self, head: &Arc<RoutedHead>, mut frames: &[u8]) {
-        while let Ok(Some((_, length))) = Frame::parse(frames) {
+        while let Ok(Some((_, length))) = LinkFrame::parse(frames) {
             let (frame, rest) = frames.split_at(length);
             self.encode_frame(head, frame);
             frames = rest;
@@ -160,17 +163,17 @@ impl Encoder {
 
     /// Encodes one whole frame with the routing header `head`, and appends it to `out`.
     pub fn encode_frame(&mut self, head: &Arc<RoutedHead>, bytes: &[u8]) {
-        let (Ok(Some((frame, _))), Some(&flags)) = (Frame::parse(bytes), bytes.get(frame::HEAD_LEN - 1))
+        let (Ok(Some((frame, _))), Some(&flags)) = (LinkFrame::parse(bytes), bytes.get(frame::HEAD_LEN - 1))
         else {
             return;
         };
-        let purpose = Purpose::of(frame);
+        let purpose = TrafficPurpose::of(frame);
         if !self.channels.contains_key(head) {
             if self.channels.len() == CHANNELS_MAX {
                 self.channels.clear();
             }
-            self.channels.insert(head.clone(), (self.channels.len() as u32, Steps::default()));
-            self.append(&Record::Channel(RoutedHead::clone(head)), purpose);
+            self.channels.insert(head.clone(), (self.channels.len() as u32, DeltaBases::default()));
+            self.append(&HopRecord::Channel(RoutedHead::clone(head)), purpose);
         }
         let Some((channel, steps)) = self.channels.get_mut(head) else { return };
         let forward =
@@ -178,7 +181,7 @@ impl Encoder {
         let forward = forward
             .and_then(|(position, it)| Some((position, it, postcard::take_from_bytes::<u64>(it).ok()?)));
         let Some((position, message, (publish, rest))) = forward else {
-            let record = Record::Frame(*channel, frame.kind, flags, frame.body);
+            let record = HopRecord::Frame(*channel, frame.kind, flags, frame.body);
             self.append(&record, purpose);
             return;
         };
@@ -187,18 +190,18 @@ impl Encoder {
             _ => (flags & !AT_MOST_ONCE, step_to(&mut steps.position, position)),
         };
         let record = match self.indexes.get(message) {
-            Some(index) => Record::Repeat(*channel, flags, position, step_to(&mut steps.index, *index)),
+            Some(index) => HopRecord::Repeat(*channel, flags, position, step_to(&mut steps.index, *index)),
             None => {
                 let message = Bytes::from([&encoded(&publish), rest].concat());
                 steps.index = self.recent.push(message.clone(), |old| _ = self.indexes.remove(&old));
                 self.indexes.insert(message, steps.index);
-                Record::Forward(*channel, flags, position, step_to(&mut steps.publish, publish), rest)
+                HopRecord::Forward(*channel, flags, position, step_to(&mut steps.publish, publish), rest)
             }
         };
         self.append(&record, purpose);
     }
 
-    fn append(&mut self, record: &Record<'_>, purpose: Purpose) -> usize {
+    fn append(&mut self, record: &HopRecord<'_>, purpose: TrafficPurpose) -> usize {
         let (bytes, before) = (encoded(record), self.out.len());
         self.out.extend(encoded(&bytes.len()));
         self.out.extend(&bytes);
@@ -207,7 +210,7 @@ impl Encoder {
     }
 }
 
-impl Decoder {
+impl RecordDecoder {
     /// Removes the complete records from `stream`, and gives their content to `handle`.
     pub fn read<E: From<MalformedWanFrame>>(
         &mut self,
@@ -257,27 +260,27 @@ impl Decoder {
         Ok(Some((self.apply(record, frames).ok_or(MalformedWanFrame)?, input.len() - rest.len() + length)))
     }
 
-    fn apply(&mut self, record: Record<'_>, frames: &mut Vec<u8>) -> Option<Applied> {
+    fn apply(&mut self, record: HopRecord<'_>, frames: &mut Vec<u8>) -> Option<Applied> {
         let (channel, flags, position, index) = match record {
-            Record::Control(control) => return Some(Applied::Control(control)),
-            Record::Channel(head) => {
+            HopRecord::Control(control) => return Some(Applied::Control(control)),
+            HopRecord::Channel(head) => {
                 if self.channels.len() == CHANNELS_MAX {
                     self.channels.clear();
                 }
-                self.channels.push((Arc::new(head), Steps::default()));
+                self.channels.push((Arc::new(head), DeltaBases::default()));
                 return Some(Applied::Nothing);
             }
-            Record::Frame(channel, kind, flags, body) => {
+            HopRecord::Frame(channel, kind, flags, body) => {
                 append_frame(frames, kind, flags, [body, &[]])?;
                 return Some(Applied::Frame(self.channels.get(channel as usize)?.0.clone()));
             }
-            Record::Forward(channel, flags, position, publish, rest) => {
+            HopRecord::Forward(channel, flags, position, publish, rest) => {
                 let steps = &mut self.channels.get_mut(channel as usize)?.1;
                 let publish = encoded(&take_step(&mut steps.publish, publish));
                 steps.index = self.recent.push([&publish, rest].concat().into(), drop);
                 (channel, flags, position, 0)
             }
-            Record::Repeat(channel, flags, position, index) => (channel, flags, position, index),
+            HopRecord::Repeat(channel, flags, position, index) => (channel, flags, position, index),
         };
         let (head, steps) = self.channels.get_mut(channel as usize)?;
         let message = self

@@ -8,8 +8,8 @@ use parking_lot::Mutex;
 use rumormq_gossip::Message;
 
 use super::chunks::{ChunkReader, ChunkWriter, Compression};
-use super::queue::{HopQueue, Queued};
-use super::records::{Control, Decoded, Decoder, Encoder};
+use super::queue::{HopQueue, QueuedFrame};
+use super::records::{Decoded, RecordDecoder, RecordEncoder, WanControl};
 use crate::cluster::link::MalformedWanFrame;
 use crate::cluster::wire::BytesByPurpose;
 
@@ -23,7 +23,7 @@ const LONG_FROM: usize = 16 << 10;
 const WRITE_TAKES: Duration = Duration::from_millis(100);
 
 /// Supplies this node's own frames, and the changes of the replicated sets, to the writer of a hop.
-pub trait Source {
+pub trait HopSource {
     /// Moves the node's own frames into the queue of the hop. Returns whether there were any.
     fn refill(&mut self, now: Instant) -> bool;
 
@@ -35,9 +35,9 @@ pub trait Source {
 /// Builds the writes for a slow hop. It splits long frames, so that urgent frames can overtake them.
 pub struct StreamWriter {
     chunks: ChunkWriter,
-    urgent: Encoder,
-    others: Encoder,
-    forwards: Encoder,
+    urgent: RecordEncoder,
+    others: RecordEncoder,
+    forwards: RecordEncoder,
     /// The most bytes of a stream in the present write.
     part: usize,
     /// Whether the last write was cut short by a limit, so that more bytes may be waiting.
@@ -53,11 +53,11 @@ pub struct StreamWriter {
 
 /// The most bytes that one write takes from each non-urgent stream. The size adapts to the speed of the hop.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct PartSize(usize);
+pub struct HopWriteSize(usize);
 
 /// The bytes for one write to a slow hop, with counters for the metrics.
 #[derive(Debug, Default)]
-pub struct Part {
+pub struct HopWrite {
     /// The bytes to write. There are none if nothing waits.
     pub bytes: Vec<u8>,
     pub content: BytesByPurpose,
@@ -70,11 +70,11 @@ pub struct Part {
 /// Decodes the bytes of a `StreamWriter` into frames and control messages.
 pub struct StreamReader {
     chunks: ChunkReader,
-    decoders: [Decoder; 3],
+    decoders: [RecordDecoder; 3],
 }
 
 /// A source that supplies no frames and no messages.
-impl Source for () {
+impl HopSource for () {
     fn refill(&mut self, _: Instant) -> bool {
         false
     }
@@ -84,10 +84,10 @@ impl Source for () {
     }
 }
 
-impl PartSize {
-    pub const FIRST: PartSize = PartSize(PART_MIN);
+impl HopWriteSize {
+    pub const FIRST: HopWriteSize = HopWriteSize(PART_MIN);
     /// A size larger than the queue of a hop, so that one write takes everything.
-    pub const WHOLE: PartSize = PartSize(256 << 20);
+    pub const WHOLE: HopWriteSize = HopWriteSize(256 << 20);
 
     /// Adapts the size to how long a write `took`; `was_full` says whether that write reached the size. Returns whether
     /// the hop is so fast that writes need no limit.
@@ -104,7 +104,7 @@ impl PartSize {
 impl StreamWriter {
     pub fn new(compression: Option<Compression>, started: Instant) -> io::Result<StreamWriter> {
         let (chunks, [urgent, others, forwards]) =
-            (ChunkWriter::new(compression)?, <[Encoder; 3]>::default());
+            (ChunkWriter::new(compression)?, <[RecordEncoder; 3]>::default());
         Ok(StreamWriter {
             chunks,
             urgent,
@@ -121,13 +121,13 @@ impl StreamWriter {
     /// Returns the next write: all urgent records, and at most `size` bytes each of publishes and of other records.
     pub fn poll_part(
         &mut self,
-        size: PartSize,
+        size: HopWriteSize,
         queue: &Mutex<HopQueue>,
-        source: &mut dyn Source,
+        source: &mut dyn HopSource,
         now: Instant,
-    ) -> io::Result<Part> {
+    ) -> io::Result<HopWrite> {
         self.part = size.0;
-        let mut part = Part::default();
+        let mut part = HopWrite::default();
         source.refill(now);
         self.encode_forwards(queue, source, &mut part, now);
         while self.others.out.len() < self.part
@@ -143,7 +143,7 @@ impl StreamWriter {
             .map(|it| if self.holds_long && self.is_long(it) { 0 } else { self.part });
         let streams =
             [(&mut self.urgent, usize::MAX), (&mut self.others, most[0]), (&mut self.forwards, most[1])];
-        let [urgent, others, forwards] = streams.map(|(Encoder { out, uncounted, .. }, most)| {
+        let [urgent, others, forwards] = streams.map(|(RecordEncoder { out, uncounted, .. }, most)| {
             let bytes: Vec<u8> = out.drain(..most.min(out.len())).collect();
             uncounted.move_to(&mut part.content, bytes.len());
             if out.is_empty() {
@@ -168,15 +168,15 @@ impl StreamWriter {
         self.is_long(&self.others) || self.is_long(&self.forwards)
     }
 
-    fn is_long(&self, stream: &Encoder) -> bool {
+    fn is_long(&self, stream: &RecordEncoder) -> bool {
         stream.out.len() > LONG_FROM.max(2 * self.part)
     }
 
     fn encode_forwards(
         &mut self,
         queue: &Mutex<HopQueue>,
-        source: &mut dyn Source,
-        part: &mut Part,
+        source: &mut dyn HopSource,
+        part: &mut HopWrite,
         now: Instant,
     ) {
         while self.forwards.out.len() < self.part {
@@ -196,8 +196,9 @@ impl StreamWriter {
     }
 
     /// Encodes the next non-urgent message of the replicated sets. Returns whether there was one.
-    fn encode_sets(&mut self, source: &mut dyn Source, part: &mut Part, now: Instant) -> bool {
-        let bytes = source.poll_sets(false, now).map(|it| self.forwards.encode_control(Control::Gossip(it)));
+    fn encode_sets(&mut self, source: &mut dyn HopSource, part: &mut HopWrite, now: Instant) -> bool {
+        let bytes =
+            source.poll_sets(false, now).map(|it| self.forwards.encode_control(WanControl::Gossip(it)));
         part.plain += bytes.unwrap_or_default();
         self.frames_owed = bytes.unwrap_or(self.part);
         bytes.is_some()
@@ -206,19 +207,19 @@ impl StreamWriter {
     fn encode_urgent(
         &mut self,
         queue: &Mutex<HopQueue>,
-        source: &mut dyn Source,
-        part: &mut Part,
+        source: &mut dyn HopSource,
+        part: &mut HopWrite,
         now: Instant,
     ) {
         while let Some(message) = source.poll_sets(true, now) {
-            part.plain += self.urgent.encode_control(Control::Gossip(message));
+            part.plain += self.urgent.encode_control(WanControl::Gossip(message));
         }
         let micros = now.saturating_duration_since(self.started).as_micros() as u64;
         let (controls, frames) = queue.lock().take_urgent();
         for mut control in controls {
             // The current time is added only here, so that the wait in the queue does not count as round trip. For a
             // pong, the reader has subtracted the time of the ping's arrival.
-            if let Control::Ping(sent, _) | Control::Pong(sent) = &mut control {
+            if let WanControl::Ping(sent, _) | WanControl::Pong(sent) = &mut control {
                 *sent = sent.wrapping_add(micros);
             }
             part.plain += self.urgent.encode_control(control);
@@ -228,7 +229,7 @@ impl StreamWriter {
 }
 
 /// Appends a frame to a stream, and returns its length.
-fn encode(stream: &mut Encoder, queued: &Queued) -> usize {
+fn encode(stream: &mut RecordEncoder, queued: &QueuedFrame) -> usize {
     stream.encode_frame(&queued.head, &queued.frame);
     queued.frame.len()
 }

@@ -5,8 +5,8 @@ use proptest::collection::vec;
 use rumormq_gossip::{Incarnation, IncarnationId, NodeName};
 
 use super::chunks::{ChunkReader, ChunkWriter, Compression};
-use super::records::Encoder;
-use super::{Decoded, Decoder, HopQueue, PartSize, StreamReader, StreamWriter};
+use super::records::RecordEncoder;
+use super::{Decoded, HopQueue, HopWriteSize, RecordDecoder, StreamReader, StreamWriter};
 use crate::cluster::link::MalformedWanFrame;
 use crate::cluster::wire::relay::RoutedHead;
 use crate::cluster::wire::{frame, kind};
@@ -36,15 +36,15 @@ proptest! {
     ) {
         let kind = |is_forward| if is_forward { kind::FORWARD } else { kind::HANDOVER };
         let frames: Vec<_> = frames.iter().map(|it| (way(9, it.0), frame_of(kind(it.1), it.2, it.3, &it.4))).collect();
-        let mut encoder = Encoder::default();
+        let mut encoder = RecordEncoder::default();
         frames.iter().for_each(|(way, frame)| encoder.encode_frame(way, frame));
         let sent = ChunkWriter::new(is_compressed.then_some(Compression::Small)).unwrap().write([b"urgent", encoder.out.make_contiguous(), b""]).unwrap();
         let mut reader = ChunkReader::new(is_compressed).unwrap();
         sent.chunks(piece).flat_map(|piece| [piece].into_iter().chain([&[][..]; 20])).for_each(|mut piece| while reader.read(&mut piece).unwrap() {});
         let mut read = Vec::new();
-        Decoder::default().read::<MalformedWanFrame>(&mut reader.streams[1], |decoded| {
+        RecordDecoder::default().read::<MalformedWanFrame>(&mut reader.streams[1], |decoded| {
             let Decoded::Frames(way, mut rest) = decoded else { panic!("{decoded:?}") };
-            while let Some((_, length)) = frame::Frame::parse(rest).unwrap() {
+            while let Some((_, length)) = frame::LinkFrame::parse(rest).unwrap() {
                 read.push((Arc::new(way.clone()), rest.split_off(..length).unwrap().to_vec()));
             }
             Ok(())
@@ -55,7 +55,7 @@ proptest! {
 
 #[test]
 fn a_message_for_a_further_node_takes_a_few_bytes() {
-    let mut encoder = Encoder::default();
+    let mut encoder = RecordEncoder::default();
     for publish in 1..=100 {
         (1..=3).for_each(|to| {
             encoder.encode_frame(&way(0, to), &frame_of(kind::FORWARD, publish, publish, &[7; 1000]))
@@ -91,7 +91,8 @@ fn an_offer_and_then_gossip_overtake_a_long_message_and_forwards_keep_their_orde
     let mut read = Vec::new();
     for frames in [&forwards[..], &urgent].into_iter().chain([&[][..]; 60]) {
         queue.lock().push(&way(1, 1), frames, now);
-        let part = writer.poll_part(PartSize::FIRST, &queue, &mut (), now + Duration::from_secs(60)).unwrap();
+        let part =
+            writer.poll_part(HopWriteSize::FIRST, &queue, &mut (), now + Duration::from_secs(60)).unwrap();
         let note = |decoded: Decoded<'_>| {
             let Decoded::Frames(_, frames) = decoded else { return Err(MalformedWanFrame) };
             read.extend_from_slice(frames);

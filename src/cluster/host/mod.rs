@@ -24,7 +24,7 @@ use crate::message::{ApplicationMessage, LeaseId, PublishId, ShareOutcome, Token
 use crate::router::{MemberCount, PeerIndex, PeerMembers};
 use crate::topic::{SubscriptionFilter, TopicFilter};
 pub use readers::{ReaderHost, StepReply};
-pub use replicas::{Copied, ReplicaHost};
+pub use replicas::{ReplicaHost, ReplicatedSession};
 pub(crate) use shared_message::DiskPlace;
 pub use shared_message::{GroupEntry, SharedMessage};
 
@@ -135,7 +135,7 @@ pub trait SessionHost {
     /// Gives up a session for another node's claim `to`. The client's connection ends. Nothing happens if this node has
     /// a later claim, or is making one. Returns `None` if there is nothing to hand over: there is no session, or it
     /// ends with its connection or because of the claim.
-    fn release(&self, id: &str, to: Stamp, purpose: Purpose) -> Option<Box<dyn Departing>>;
+    fn release(&self, id: &str, to: Stamp, purpose: ClaimPurpose) -> Option<Box<dyn Departing>>;
 
     /// Prepares for a session that is moving here. It is subscribed as `record` says, and messages for it are held.
     fn admit(&self, id: &str, record: &[u8]) -> Result<Box<dyn Arriving>, MalformedSession>;
@@ -207,7 +207,7 @@ pub enum ClientAwareness {
 
 /// The reason why another node claims a session.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Purpose {
+pub enum ClaimPurpose {
     /// The client has connected to the claiming node, to resume its session.
     Resume,
     /// The client has not reconnected. The claiming node keeps the session until it does.
@@ -218,7 +218,7 @@ pub enum Purpose {
 
 /// The part of a session that another node gets.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Portion {
+pub enum SessionPortion {
     /// The complete session.
     Whole,
     /// The part that a newer session lacks: subscriptions, and messages that the client may not have.
@@ -243,12 +243,12 @@ pub trait Departing: Send + Sync {
     fn claim(&self) -> u64;
 
     /// Returns the session's encoded snapshot, or `None` if the session has ended or is in use again. `is_far` says
-    /// whether the new owner is in another site. See [`Positions::export`](crate::custody::Positions::export).
+    /// whether the new owner is in another site. See [`Positions::export`](crate::custody::SessionPositions::export).
     fn state(
         &self,
         own: &mut SessionPart,
         reached: &[(u64, u64)],
-        portion: Portion,
+        portion: SessionPortion,
         is_far: bool,
     ) -> Option<Vec<u8>>;
 

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use crate::custody::{NotNeeded, OwnStream, Progress, Read, ReadStream, Reply};
+use crate::custody::{OwnStream, Read, ReadStream, ReleasedPart, ReplyEffect, StreamReadReply};
 use crate::message::Message;
 
 /// A reply with missed messages, and the context that a session needs to apply it.
@@ -12,12 +12,12 @@ pub struct StepReply<'a> {
     /// This node's position in the origin's stream when the request was made.
     pub own: OwnStream<'a>,
     /// The missed messages that the asked node has found.
-    pub reply: &'a Reply<Arc<Message>>,
+    pub reply: &'a StreamReadReply<Arc<Message>>,
     /// Whether no other node has further messages of this origin.
     pub is_last_source: bool,
 }
 
-/// The [positions](crate::custody::Positions) of the sessions on this node.
+/// The [positions](crate::custody::SessionPositions) of the sessions on this node.
 pub trait ReaderHost {
     /// Returns the origins for which a session tracks its own stream position, and whether it lacks messages of any of
     /// them. Returns `None` while the session is being handed over, which may still fail.
@@ -29,11 +29,11 @@ pub trait ReaderHost {
 
     /// Gives a session its messages from a reply. Returns its progress, and notices for the former owners whose streams
     /// it no longer needs.
-    fn take_reply(&self, id: &str, step: &StepReply<'_>) -> (Progress, Vec<NotNeeded>);
+    fn take_reply(&self, id: &str, step: &StepReply<'_>) -> (ReplyEffect, Vec<ReleasedPart>);
 
     /// Returns a session that has caught up with `origin` to normal delivery. With `gives_up`, does so even if messages
     /// are missing. Returns notices for the former owners whose streams it no longer needs.
-    fn rejoin(&self, id: &str, origin: u64, gives_up: bool) -> Vec<NotNeeded>;
+    fn rejoin(&self, id: &str, origin: u64, gives_up: bool) -> Vec<ReleasedPart>;
 
     /// Makes a session that is catching up fetch missed messages from these origins, too.
     fn meet_origins(&self, id: &str, origins: &[u64]);

@@ -9,14 +9,14 @@ use rumormq_gossip::{IncarnationId, Stamp};
 use super::MalformedSession;
 use crate::cluster::activity::Activity;
 use crate::cluster::wire::custody::PublishedWill;
-use crate::custody::{KeptCopy, Outdated, ReplicaHead, ReplicaId, StreamPosition};
+use crate::custody::{Outdated, ReplicaHead, ReplicaId, ReplicaSummary, SessionStreamPosition};
 
 /// Describes a client's session that is in a replica on this node.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Copied {
+pub struct ReplicatedSession {
     /// The replica that has the session.
     pub replica: ReplicaId,
-    /// The replica's own node, followed by the keepers that have passed it on. See [`KeptCopy::nodes`].
+    /// The replica's own node, followed by the keepers that have passed it on. See [`ReplicaSummary::nodes`].
     pub nodes: Vec<IncarnationId>,
     /// The claim with which the replica's node had the session.
     pub claim: Stamp,
@@ -46,7 +46,7 @@ pub trait ReplicaHost {
 
     /// Returns all replicas on this node. A replica that another keeper has passed on follows that keeper's own
     /// replica.
-    fn replicas(&self) -> Vec<KeptCopy>;
+    fn replicas(&self) -> Vec<ReplicaSummary>;
 
     /// Applies `change` to the metadata of a replica.
     fn change_replica(&self, replica: ReplicaId, change: fn(&mut ReplicaHead));
@@ -55,14 +55,14 @@ pub trait ReplicaHost {
     /// changes.
     fn note_unfollowed(&self, replica: ReplicaId);
 
-    /// Notes whether the node of a replica is silent. See [`KeptCopy::has_followed`].
+    /// Notes whether the node of a replica is silent. See [`ReplicaSummary::has_followed`].
     fn note_silent(&self, replica: ReplicaId, is_silent: bool);
 
     /// Sets whether a replica is a part of the state that this node's own keeper gets.
     fn pass_on(&self, replica: ReplicaId, is_passed_on: bool);
 
     /// Returns the replicas that have a session of this client. It takes no lock but that of the replicas.
-    fn replicated(&self, client: &str) -> Vec<Copied>;
+    fn replicated(&self, client: &str) -> Vec<ReplicatedSession>;
 
     /// Returns at most `max` clients whose sessions a replica has.
     fn replicated_clients(&self, replica: ReplicaId, max: usize) -> Vec<Box<str>>;
@@ -73,10 +73,15 @@ pub trait ReplicaHost {
     ///
     /// # Errors
     /// The session cannot be read. It is dropped from the replica.
-    fn revive(&self, replicated: &Copied, claim: Stamp, client: &str) -> Result<bool, MalformedSession>;
+    fn revive(
+        &self,
+        replicated: &ReplicatedSession,
+        claim: Stamp,
+        client: &str,
+    ) -> Result<bool, MalformedSession>;
 
     /// Returns how far the sessions of a replica were in the streams of other nodes.
-    fn replicated_positions(&self, replica: ReplicaId) -> BTreeMap<IncarnationId, StreamPosition>;
+    fn replicated_positions(&self, replica: ReplicaId) -> BTreeMap<IncarnationId, SessionStreamPosition>;
     /// Drops a client's session from a replica.
     fn forget_replicated(&self, replica: ReplicaId, client: &str);
 

@@ -4,7 +4,7 @@ use std::sync::Arc;
 use std::time::Instant;
 
 use super::{Confirm, Receipt};
-use crate::backlog::{Entry, How, Stub};
+use crate::backlog::{BacklogEntry, EncodedDelivery, MessageStub};
 use crate::machine::clock::Clocks;
 use crate::message::{Message, OnDisk, PublishId};
 use crate::topic::SubscriptionFilter;
@@ -73,7 +73,7 @@ impl Confirm for DiskPlace {
     fn confirm(&self, _receipts: &[Receipt], _now: Instant) {}
 }
 
-impl Entry for GroupEntry {
+impl BacklogEntry for GroupEntry {
     const IDLE_CAPACITY: usize = 0;
 
     fn number(&self) -> u64 {
@@ -94,11 +94,11 @@ impl Entry for GroupEntry {
         Some(&self.message)
     }
 
-    fn describe(&self) -> (Option<PublishId>, How, Option<Instant>) {
-        (self.message.publish, How::from_slice(&self.key.to_le_bytes()), self.message.taken_at)
+    fn describe(&self) -> (Option<PublishId>, EncodedDelivery, Option<Instant>) {
+        (self.message.publish, EncodedDelivery::from_slice(&self.key.to_le_bytes()), self.message.taken_at)
     }
 
-    fn load(stub: &Stub, message: Message, _clocks: Clocks) -> Option<GroupEntry> {
+    fn load(stub: &MessageStub, message: Message, _clocks: Clocks) -> Option<GroupEntry> {
         Some(GroupEntry::new(
             Arc::new(message),
             u64::from_le_bytes(stub.how[..].try_into().ok()?),

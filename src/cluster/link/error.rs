@@ -7,7 +7,7 @@ use rumormq_gossip::{IncarnationId, MessageError};
 use super::handshake::HandshakeError;
 use super::secure::SecureError;
 use crate::cluster::wire::forward::MalformedForward;
-use crate::cluster::wire::frame::{Frame, FrameError};
+use crate::cluster::wire::frame::{FrameError, LinkFrame};
 
 /// The reason why a link ended.
 #[derive(Debug, thiserror::Error)]
@@ -97,7 +97,7 @@ impl LinkError {
 }
 
 /// Decodes the body of a small frame.
-pub fn read_body<T: serde::de::DeserializeOwned>(frame: Frame<'_>) -> Result<T, LinkError> {
+pub fn read_body<T: serde::de::DeserializeOwned>(frame: LinkFrame<'_>) -> Result<T, LinkError> {
     postcard::from_bytes(frame.body).map_err(|_| LinkError::MalformedFrame(frame.kind))
 }
 

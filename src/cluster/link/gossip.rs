@@ -11,14 +11,14 @@ use rumormq_gossip::{Digest, Message};
 
 use super::error::{LinkError, read_body};
 use crate::cluster::wire::forward::append_small;
-use crate::cluster::wire::frame::Frame;
+use crate::cluster::wire::frame::LinkFrame;
 use crate::cluster::wire::kind;
 
 /// Most bytes of a digest that a link keeps. This is enough for a full mesh of nodes with the longest names.
 const KEPT_MAX: usize = 32 << 10;
 
 /// A digest with its encoded form.
-struct Known {
+struct EncodedDigest {
     digest: Arc<Digest>,
     bytes: Vec<u8>,
 }
@@ -27,14 +27,14 @@ struct Known {
 #[derive(Default)]
 pub struct GossipEncoder {
     /// The last digest, with its whole frame.
-    last: Option<Known>,
+    last: Option<EncodedDigest>,
 }
 
 /// Decodes the messages of one link.
 #[derive(Default)]
 pub struct GossipDecoder {
     /// The last digest that described only its sender's own changes, with its encoding. Other digests rarely repeat.
-    last: Option<Known>,
+    last: Option<EncodedDigest>,
 }
 
 impl GossipEncoder {
@@ -45,7 +45,7 @@ impl GossipEncoder {
         let known = self.last.get_or_insert_with(|| {
             let mut bytes = Vec::new();
             append_small(&mut bytes, kind::GOSSIP, message);
-            Known { digest: digest.clone(), bytes }
+            EncodedDigest { digest: digest.clone(), bytes }
         });
         out.extend_from_slice(&known.bytes);
     }
@@ -53,7 +53,7 @@ impl GossipEncoder {
 
 impl GossipDecoder {
     /// Returns the message of a frame.
-    pub fn read(&mut self, frame: Frame<'_>) -> Result<Message, LinkError> {
+    pub fn read(&mut self, frame: LinkFrame<'_>) -> Result<Message, LinkError> {
         if let Some(last) = self.last.as_ref().filter(|last| last.bytes == frame.body) {
             return Ok(Message::Digest(last.digest.clone()));
         }
@@ -62,7 +62,7 @@ impl GossipDecoder {
             && digest.applied.len() == 1
             && frame.body.len() <= KEPT_MAX
         {
-            self.last = Some(Known { digest: digest.clone(), bytes: frame.body.to_vec() });
+            self.last = Some(EncodedDigest { digest: digest.clone(), bytes: frame.body.to_vec() });
         }
         Ok(message)
     }
@@ -94,7 +94,7 @@ mod tests {
         let received = [&first, &first, &ask, &full, &first, &changed, &first].map(|sent| {
             let mut bytes = Vec::new();
             encoder.append(sent, &mut bytes);
-            let (frame, length) = Frame::parse(&bytes).expect("a frame").expect("a whole one");
+            let (frame, length) = LinkFrame::parse(&bytes).expect("a frame").expect("a whole one");
             let received = decoder.read(frame).expect("a message");
             assert_eq!((&received, length), (sent, bytes.len()));
             received

@@ -9,14 +9,14 @@ use rumormq_gossip::seal::LinkPsk;
 use tokio::io::{AsyncRead, AsyncReadExt, AsyncWrite, AsyncWriteExt};
 use tokio_rustls::rustls;
 
-use super::hello::{self, Hello, HelloError};
+use super::hello::{self, HelloError, LinkHello};
 use super::identity::NodeIdentity;
 use super::preamble::{Preamble, PreambleError};
 use super::secure::{
     self, HANDSHAKE_LEN, Initiator, RecordOpener, RecordSealer, SecureChannel, SecureError, respond,
 };
 use super::tls::{LinkStream, LinkTls};
-use crate::cluster::wire::frame::{self, Frame, FrameError};
+use crate::cluster::wire::frame::{self, FrameError, LinkFrame};
 use crate::cluster::wire::kind;
 use crate::pki::revocation::CertificateId;
 
@@ -33,7 +33,7 @@ pub struct LinkCredentials {
 
 impl LinkCredentials {
     /// Returns the bytes that one end sends in a handshake with this HELLO, without those of encryption.
-    pub fn handshake_len(&self, hello: &Hello) -> usize {
+    pub fn handshake_len(&self, hello: &LinkHello) -> usize {
         let mut body = Vec::new();
         hello.encode(&mut body);
         let proof = if self.psks.is_empty() { 0 } else { HANDSHAKE_LEN };
@@ -124,7 +124,7 @@ pub struct Established<S> {
     /// The bytes after the HELLO that are decrypted already.
     pub plain: Vec<u8>,
     /// The peer's HELLO.
-    pub hello: Hello,
+    pub hello: LinkHello,
     /// The protocol version of the link.
     pub protocol: u16,
     /// The peer's certificate with TLS, and those that lead to its authority.
@@ -136,7 +136,7 @@ pub async fn shake_hands<S: AsyncRead + AsyncWrite + Unpin>(
     mut stream: S,
     dialled: bool,
     credentials: &LinkCredentials,
-    hello: impl FnOnce() -> Hello,
+    hello: impl FnOnce() -> LinkHello,
 ) -> Result<Established<S>, HandshakeError> {
     let theirs = exchange_preambles(&mut stream, credentials).await?;
     shake_hands_with(stream, theirs, dialled.then_some(&|_| true), credentials, hello).await
@@ -154,7 +154,7 @@ pub async fn exchange_preambles(
 }
 
 /// Returns whether the node that has dialled wants a link to the node with this HELLO.
-pub type Accepts<'a> = &'a (dyn Fn(&Hello) -> bool + Sync);
+pub type Accepts<'a> = &'a (dyn Fn(&LinkHello) -> bool + Sync);
 
 /// Like [`shake_hands`], after [`exchange_preambles`] has returned `theirs`.
 ///
@@ -165,7 +165,7 @@ pub async fn shake_hands_with<S: AsyncRead + AsyncWrite + Unpin>(
     theirs: [u8; Preamble::LEN],
     accepts: Option<Accepts<'_>>,
     credentials: &LinkCredentials,
-    hello: impl FnOnce() -> Hello,
+    hello: impl FnOnce() -> LinkHello,
 ) -> Result<Established<S>, HandshakeError> {
     let (mut established, mine) = match accepts {
         None => {
@@ -194,7 +194,7 @@ pub async fn shake_hands_with<S: AsyncRead + AsyncWrite + Unpin>(
 async fn send_hello(
     stream: &mut (impl AsyncWrite + Unpin),
     sealer: &mut Option<RecordSealer>,
-    hello: &Hello,
+    hello: &LinkHello,
 ) -> Result<(), HandshakeError> {
     let mut out = Vec::new();
     frame::append(&mut out, kind::HELLO, false, |out| hello.encode(out))?;
@@ -210,7 +210,7 @@ async fn send_hello(
 pub async fn read_hello<S: AsyncRead + AsyncWrite + Unpin>(
     mut stream: S,
     credentials: &LinkCredentials,
-) -> Result<Hello, HandshakeError> {
+) -> Result<LinkHello, HandshakeError> {
     let theirs = exchange_preambles(&mut stream, credentials).await?;
     let hello = await_hello(stream, theirs, true, credentials, || None).await?.hello;
     match hello.cluster == credentials.cluster {
@@ -227,7 +227,7 @@ async fn await_hello<S: AsyncRead + AsyncWrite + Unpin>(
     theirs: [u8; Preamble::LEN],
     dialled: bool,
     credentials: &LinkCredentials,
-    hello: impl FnOnce() -> Option<Hello>,
+    hello: impl FnOnce() -> Option<LinkHello>,
 ) -> Result<Established<S>, HandshakeError> {
     let preamble = credentials.preamble();
     preamble.expect(&theirs)?;
@@ -258,11 +258,11 @@ async fn await_hello<S: AsyncRead + AsyncWrite + Unpin>(
             return Err(io::Error::from(io::ErrorKind::UnexpectedEof).into());
         }
         open_into(&mut opener, &mut input, &mut plain)?;
-        if let Some((frame, length)) = Frame::parse(&plain)? {
+        if let Some((frame, length)) = LinkFrame::parse(&plain)? {
             if frame.kind != kind::HELLO {
                 return Err(HandshakeError::NotHello(frame.kind));
             }
-            let hello = Hello::decode(frame.body)?;
+            let hello = LinkHello::decode(frame.body)?;
             plain.drain(..length);
             break hello;
         }

@@ -29,7 +29,7 @@ const MAX_CLUSTER_LEN: usize = 255;
 
 /// The first message of a node on a link.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Hello {
+pub struct LinkHello {
     /// Name of the cluster.
     pub cluster: String,
     /// The protocol versions that the node speaks.
@@ -133,7 +133,7 @@ const TRANSPORT: u16 = 9;
 const LISTENS_AT: u16 = 10;
 const CLOCK: u16 = 11;
 
-impl Hello {
+impl LinkHello {
     /// Appends the encoded HELLO to `out`.
     pub fn encode(&self, out: &mut Vec<u8>) {
         entry(out, CLUSTER, &self.cluster);
@@ -163,9 +163,9 @@ impl Hello {
     }
 
     /// Decodes a HELLO.
-    pub fn decode(body: &[u8]) -> Result<Hello, HelloError> {
+    pub fn decode(body: &[u8]) -> Result<LinkHello, HelloError> {
         let entries = entries(body)?;
-        let hello = Hello {
+        let hello = LinkHello {
             cluster: required(&entries, CLUSTER)?,
             protocol: required(&entries, PROTOCOL)?,
             incarnation_id: required(&entries, INCARNATION)?,
@@ -194,7 +194,7 @@ impl Hello {
 }
 
 /// Returns the highest protocol version that both nodes speak, or the reason why they cannot have a link.
-pub fn negotiate(mine: &Hello, theirs: &Hello) -> Result<u16, HelloError> {
+pub fn negotiate(mine: &LinkHello, theirs: &LinkHello) -> Result<u16, HelloError> {
     if mine.cluster != theirs.cluster {
         return Err(HelloError::OtherCluster { mine: mine.cluster.clone(), theirs: theirs.cluster.clone() });
     }
@@ -275,8 +275,8 @@ mod tests {
         IncarnationId { name: NodeName::parse(name).unwrap(), incarnation: Incarnation(incarnation) }
     }
 
-    fn hello() -> Hello {
-        Hello {
+    fn hello() -> LinkHello {
+        LinkHello {
             site: SiteGreeting::default(),
             transport: TransportChoice::Tcp,
             listens_at: Vec::new(),
@@ -291,7 +291,7 @@ mod tests {
         }
     }
 
-    fn encoded(hello: &Hello) -> Vec<u8> {
+    fn encoded(hello: &LinkHello) -> Vec<u8> {
         let mut out = Vec::new();
         hello.encode(&mut out);
         out
@@ -301,7 +301,7 @@ mod tests {
     fn unknown_tags_and_appended_fields_are_passed_over() {
         let mut body = encoded(&hello());
         raw_entry(&mut body, 900, b"of a later version");
-        assert_eq!(Hello::decode(&body), Ok(hello()));
+        assert_eq!(LinkHello::decode(&body), Ok(hello()));
 
         let mut longer = Vec::new();
         let addresses = postcard::to_stdvec(&(hello().addresses, "more")).unwrap();
@@ -309,7 +309,7 @@ mod tests {
         entry(&mut longer, PROTOCOL, &hello().protocol);
         entry(&mut longer, INCARNATION, &hello().incarnation_id);
         raw_entry(&mut longer, ADDRESSES, &addresses);
-        let read = Hello::decode(&longer).unwrap();
+        let read = LinkHello::decode(&longer).unwrap();
         assert_eq!(read.addresses, hello().addresses);
         assert_eq!((read.time_ms, read.gossip.len(), read.forwards_received.len()), (0, 0, 0));
     }
@@ -318,18 +318,18 @@ mod tests {
     fn duplicates_are_refused() {
         let mut body = encoded(&hello());
         entry(&mut body, TIME_MS, &5_u64);
-        assert_eq!(Hello::decode(&body), Err(HelloError::OutOfOrder(TIME_MS)));
+        assert_eq!(LinkHello::decode(&body), Err(HelloError::OutOfOrder(TIME_MS)));
         body = encoded(&hello());
         entry(&mut body, CLUSTER, &"green");
-        assert_eq!(Hello::decode(&body), Err(HelloError::OutOfOrder(CLUSTER)));
+        assert_eq!(LinkHello::decode(&body), Err(HelloError::OutOfOrder(CLUSTER)));
     }
 
     #[test]
     fn forged_values_are_refused() {
-        let refused = |forge: &dyn Fn(&mut Hello), tag| {
+        let refused = |forge: &dyn Fn(&mut LinkHello), tag| {
             let mut hello = hello();
             forge(&mut hello);
-            assert_eq!(Hello::decode(&encoded(&hello)), Err(HelloError::Malformed(tag)));
+            assert_eq!(LinkHello::decode(&encoded(&hello)), Err(HelloError::Malformed(tag)));
         };
         refused(&|h| h.protocol = ProtocolRange { min: 2, max: 1 }, PROTOCOL);
         refused(&|h| h.cluster = "x".repeat(256), CLUSTER);
@@ -340,18 +340,18 @@ mod tests {
         entry(&mut body, CLUSTER, &"blue");
         entry(&mut body, PROTOCOL, &hello().protocol);
         entry(&mut body, INCARNATION, &("no name", 1_u64));
-        assert_eq!(Hello::decode(&body), Err(HelloError::Malformed(INCARNATION)));
-        assert_eq!(Hello::decode(&[]), Err(HelloError::Missing(CLUSTER)));
-        assert_eq!(Hello::decode(&vec![0; MAX_LEN + 1]), Err(HelloError::TooLong(MAX_LEN + 1)));
+        assert_eq!(LinkHello::decode(&body), Err(HelloError::Malformed(INCARNATION)));
+        assert_eq!(LinkHello::decode(&[]), Err(HelloError::Missing(CLUSTER)));
+        assert_eq!(LinkHello::decode(&vec![0; MAX_LEN + 1]), Err(HelloError::TooLong(MAX_LEN + 1)));
     }
 
     #[test]
     fn the_highest_common_protocol_is_spoken_within_one_cluster() {
-        let with = |min, max| Hello { protocol: ProtocolRange { min, max }, ..hello() };
+        let with = |min, max| LinkHello { protocol: ProtocolRange { min, max }, ..hello() };
         assert_eq!(negotiate(&with(1, 3), &with(2, 5)), Ok(3));
         assert_eq!(negotiate(&with(2, 5), &with(1, 3)), Ok(3));
         assert!(matches!(negotiate(&with(1, 2), &with(3, 4)), Err(HelloError::NoCommonProtocol { .. })));
-        let green = Hello { cluster: "green".into(), ..hello() };
+        let green = LinkHello { cluster: "green".into(), ..hello() };
         assert!(matches!(negotiate(&hello(), &green), Err(HelloError::OtherCluster { .. })));
     }
 
@@ -361,7 +361,7 @@ mod tests {
             cluster in "[a-z]{0,20}", min in any::<u16>(), more in 0_u16..9, incarnation in any::<u64>(),
             gossip in vec(any::<u8>(), 0..100), streams in btree_map(("[a-z]{1,9}@h", any::<u64>()), any::<u64>(), 0..9),
         ) {
-            let hello = Hello {
+            let hello = LinkHello {
                 cluster,
                 protocol: ProtocolRange { min, max: min.saturating_add(more) },
                 incarnation_id: incarnation_id("a@host", incarnation),
@@ -369,24 +369,24 @@ mod tests {
                 forwards_received: streams.into_iter().map(|((name, n), seq)| (incarnation_id(&name, n), seq)).collect(),
                 ..hello()
             };
-            prop_assert_eq!(Hello::decode(&encoded(&hello)), Ok(hello));
+            prop_assert_eq!(LinkHello::decode(&encoded(&hello)), Ok(hello));
         }
 
         #[test]
         fn a_truncated_hello_is_refused(cut in any::<prop::sample::Index>()) {
             let body = encoded(&hello());
-            prop_assert_ne!(Hello::decode(&body[..cut.index(body.len())]), Ok(hello()));
+            prop_assert_ne!(LinkHello::decode(&body[..cut.index(body.len())]), Ok(hello()));
         }
 
         #[test]
         fn arbitrary_and_damaged_bytes_do_no_harm(
             noise in vec(any::<u8>(), 0..300), position in any::<prop::sample::Index>(), byte in any::<u8>(),
         ) {
-            let _ = Hello::decode(&noise);
+            let _ = LinkHello::decode(&noise);
             let mut body = encoded(&hello());
             let position = position.index(body.len());
             body[position] = byte;
-            let _ = Hello::decode(&body);
+            let _ = LinkHello::decode(&body);
         }
     }
 }

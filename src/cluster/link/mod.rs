@@ -28,7 +28,7 @@ mod preamble;
 mod secure;
 mod tls;
 
-pub use connection::{Carrier, Connection, Halves};
+pub use connection::{Halves, NodeConnection, TransportHandle};
 pub use error::{LinkError, MalformedWanFrame, read_body};
 pub use gossip::{GossipDecoder, GossipEncoder};
 pub use handshake::{
@@ -36,9 +36,9 @@ pub use handshake::{
     shake_hands, shake_hands_with,
 };
 pub use held::HeldAck;
-pub use hello::{Addresses, Hello, ProtocolRange, QUIET_PROTOCOL, SPOKEN};
+pub use hello::{Addresses, LinkHello, ProtocolRange, QUIET_PROTOCOL, SPOKEN};
 pub use loss_probes::LossProbes;
-pub use pings::{Answering, Pings};
+pub use pings::{PingVerdict, Pings};
 pub use preamble::Preamble;
 pub use secure::{HANDSHAKE_LEN, Initiator, RecordOpener, RecordSealer, SecureChannel, prologue, respond};
 pub use tls::{LinkTls, LinkTlsError, LinkTlsFiles, ReadHalf, WriteHalf};

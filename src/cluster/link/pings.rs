@@ -41,7 +41,7 @@ pub struct Pings {
 
 /// Whether the peer answers a link's pings in time.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Answering {
+pub enum PingVerdict {
     Yes,
     /// An answer is late, so the peer should be probed.
     Late,
@@ -127,7 +127,7 @@ impl Pings {
     }
 
     /// Does the due work. The link gets a ping at least once in `interval`, and its answers may be late by `slack`.
-    pub fn handle_timeout(&mut self, interval: Duration, slack: Duration, now: Instant) -> Answering {
+    pub fn handle_timeout(&mut self, interval: Duration, slack: Duration, now: Instant) -> PingVerdict {
         if now > self.due + PAUSE_FROM {
             self.handle_progress(now);
         }
@@ -138,21 +138,21 @@ impl Pings {
         }
         let Some(since) = self.waiting_since else {
             self.due = next_ping;
-            return Answering::Yes;
+            return PingVerdict::Yes;
         };
 
         let patience = SILENT_AFTER + slack + 8 * self.network.delay;
         let steps = [
-            ((patience - slack) / 2 + slack.min(SILENT_AFTER), Answering::Yes),
-            (patience, Answering::Late),
-            (patience + CLOSED_AFTER, Answering::Silent),
+            ((patience - slack) / 2 + slack.min(SILENT_AFTER), PingVerdict::Yes),
+            (patience, PingVerdict::Late),
+            (patience + CLOSED_AFTER, PingVerdict::Silent),
         ];
         let Some((until, state)) = steps.into_iter().find(|(until, _)| now < since + *until) else {
-            return Answering::Never;
+            return PingVerdict::Never;
         };
         self.due = (since + until).min(now + SILENT_AFTER);
-        self.is_silent |= state == Answering::Silent;
-        if self.is_silent { Answering::Silent } else { state }
+        self.is_silent |= state == PingVerdict::Silent;
+        if self.is_silent { PingVerdict::Silent } else { state }
     }
 
     /// Returns when to call [`Pings::handle_timeout`].
@@ -218,7 +218,7 @@ mod tests {
         pings
     }
 
-    fn run_until(pings: &mut Pings, wanted: Answering) -> Instant {
+    fn run_until(pings: &mut Pings, wanted: PingVerdict) -> Instant {
         loop {
             let now = pings.poll_timeout();
             if pings.handle_timeout(IDLE, Duration::ZERO, now) == wanted {
@@ -233,7 +233,8 @@ mod tests {
         for (delay, times) in [(0, [500, 800, 15_800]), (1000, [8500, 12_800, 27_800])] {
             let pings = &mut after_question(ms(delay), start);
             assert_eq!(
-                [Answering::Late, Answering::Silent, Answering::Never].map(|it| run_until(pings, it) - start),
+                [PingVerdict::Late, PingVerdict::Silent, PingVerdict::Never]
+                    .map(|it| run_until(pings, it) - start),
                 times.map(ms)
             );
         }
@@ -242,7 +243,7 @@ mod tests {
     #[test]
     fn a_silence_is_remembered_after_its_end() {
         let pings = &mut after_question(ms(0), Instant::now());
-        let now = run_until(pings, Answering::Silent);
+        let now = run_until(pings, PingVerdict::Silent);
         pings.handle_read(false, now);
         assert_eq!([now, now + CLOSED_AFTER].map(|at| pings.was_silent(at)), [true, false]);
     }
@@ -251,7 +252,7 @@ mod tests {
     fn any_data_is_an_answer() {
         let start = Instant::now();
         let pings = &mut after_question(ms(0), start);
-        let now = run_until(pings, Answering::Silent);
+        let now = run_until(pings, PingVerdict::Silent);
         assert!(pings.handle_write(false, false, now) && pings.handle_read(false, now));
         assert_eq!((pings.silent_since(), pings.is_wanted()), (None, false));
         pings.handle_read(true, now + ms(300));
@@ -261,8 +262,8 @@ mod tests {
     #[test]
     fn a_pause_of_this_node_is_no_silence_of_the_link() {
         let pings = &mut after_question(ms(0), Instant::now());
-        let resumed = run_until(pings, Answering::Late) + ms(10_000);
-        assert_eq!(pings.handle_timeout(IDLE, Duration::ZERO, resumed), Answering::Yes);
-        assert_eq!(run_until(pings, Answering::Silent), resumed + SILENT_AFTER);
+        let resumed = run_until(pings, PingVerdict::Late) + ms(10_000);
+        assert_eq!(pings.handle_timeout(IDLE, Duration::ZERO, resumed), PingVerdict::Yes);
+        assert_eq!(run_until(pings, PingVerdict::Silent), resumed + SILENT_AFTER);
     }
 }

@@ -14,7 +14,7 @@ const HOP: u64 = 100;
 const REPAIR: Duration = Duration::from_millis(10);
 
 /// The links of one node, by the [numbers](crate::cluster::wire::origin_of) of their other ends.
-pub type Links = BTreeMap<u64, LinkEntry>;
+pub type LinkEntries = BTreeMap<u64, LinkEntry>;
 
 /// The quality of a link, as one of its ends publishes it so that all nodes can compute paths.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]

@@ -6,10 +6,10 @@
 
 use std::time::{Duration, Instant};
 
-use super::Transport;
+use super::LinkTransport;
 use super::entry::{Grade, LinkEntry};
 use super::loss::{CALM, LossMeter};
-use super::round_trips::{COUNT_EVERY, RoundTrips};
+use super::round_trips::{COUNT_EVERY, RoundTripEstimator};
 use crate::backoff::Backoff;
 use rumormq_gossip::probe::Conditions;
 
@@ -36,7 +36,7 @@ pub struct LinkProof {
 }
 
 /// The current measurements of an open link, from which its quality is graded.
-pub struct Reading<'a> {
+pub struct LinkReading<'a> {
     /// The number that tells this link from earlier links to the same node.
     pub id: u64,
     /// The hash that identifies the incarnation at the link's other end.
@@ -44,7 +44,7 @@ pub struct Reading<'a> {
     /// When the addresses of either end have last changed.
     pub moved: Option<Instant>,
     /// The protocol under the link.
-    pub transport: Transport,
+    pub transport: LinkTransport,
     /// When the last answered ping was sent and answered.
     pub proof: LinkProof,
     /// When the first unanswered ping was sent, if the link is silent.
@@ -62,8 +62,8 @@ pub struct Reading<'a> {
 /// Grades the link to one node by loss and round trip, and keeps its history across reconnects. Call `handle_reading`
 /// regularly while the link is in use.
 #[derive(Debug, Default)]
-pub struct Gauge {
-    link: Option<Watched>,
+pub struct LinkGauge {
+    link: Option<GaugedConnection>,
     /// The incarnation at the other end of the last link.
     end: u64,
     /// When the addresses of either end last changed, as of the previous reading.
@@ -71,14 +71,14 @@ pub struct Gauge {
     loss: LossMeter,
     /// The loss estimate at the last answered ping. It is restored after an outage, whose losses must not count.
     loss_at_answer: LossMeter,
-    pub round_trips: RoundTrips,
+    pub round_trips: RoundTripEstimator,
     damper: Damper,
     network: Conditions,
 }
 
 /// The measurements that belong to the current connection, and restart when it is replaced.
 #[derive(Debug)]
-struct Watched {
+struct GaugedConnection {
     id: u64,
     answered: Instant,
     silent_since: Option<Instant>,
@@ -97,10 +97,10 @@ struct Damper {
     last_setback: Option<Instant>,
 }
 
-impl Gauge {
+impl LinkGauge {
     /// Handles the measurements of the link, or `None` if it is closed. Returns the entry to publish for computing
     /// paths.
-    pub fn handle_reading(&mut self, reading: Option<Reading<'_>>, now: Instant) -> Option<LinkEntry> {
+    pub fn handle_reading(&mut self, reading: Option<LinkReading<'_>>, now: Instant) -> Option<LinkEntry> {
         let Some(reading) = reading else {
             if self.link.take().is_some() {
                 self.damper.review(Grade::Silent, now);
@@ -112,7 +112,7 @@ impl Gauge {
             // Congestion is no fault of the link. So its degradations are forgotten, as are the TCP losses from just
             // before the congestion was detected.
             self.damper.setbacks = 0;
-            if !former.is_thin && reading.transport == Transport::Tcp {
+            if !former.is_thin && reading.transport == LinkTransport::Tcp {
                 (self.loss, self.loss_at_answer) = Default::default();
             }
         }
@@ -186,8 +186,8 @@ impl Gauge {
     }
 
     /// Returns QUIC if the link loses packets, and TCP otherwise.
-    pub fn best_transport(&self) -> Transport {
-        if self.loss.is_lossy() { Transport::Quic } else { Transport::Tcp }
+    pub fn best_transport(&self) -> LinkTransport {
+        if self.loss.is_lossy() { LinkTransport::Quic } else { LinkTransport::Tcp }
     }
 
     /// Handles the peer's request to redial with QUIC. The peer sees packet loss, but cannot dial this node.
@@ -197,15 +197,15 @@ impl Gauge {
         self.loss_at_answer.take_for_lossy(now + 4 * CALM);
     }
 
-    fn begin(&mut self, reading: &Reading<'_>, now: Instant) -> Watched {
+    fn begin(&mut self, reading: &LinkReading<'_>, now: Instant) -> GaugedConnection {
         // Adopt the transport of the new link. The peer may have chosen it for losses that this node has not seen, or
         // may have seen them end a moment earlier.
         match reading.transport {
-            Transport::Quic => self.loss.take_for_lossy(now),
-            Transport::Tcp => self.loss.end_calm(),
+            LinkTransport::Quic => self.loss.take_for_lossy(now),
+            LinkTransport::Tcp => self.loss.end_calm(),
         }
         self.loss_at_answer = self.loss;
-        Watched {
+        GaugedConnection {
             id: reading.id,
             answered: reading.proof.answered,
             silent_since: None,
@@ -216,7 +216,7 @@ impl Gauge {
         }
     }
 
-    fn check_answers(&mut self, link: &mut Watched, reading: &Reading<'_>, now: Instant) {
+    fn check_answers(&mut self, link: &mut GaugedConnection, reading: &LinkReading<'_>, now: Instant) {
         let LinkProof { answered, asked } = reading.proof;
         if std::mem::replace(&mut link.answered, answered) != answered {
             if !link.had_outage {
@@ -233,7 +233,13 @@ impl Gauge {
         }
     }
 
-    fn count_packets(&mut self, link: &mut Watched, reading: &Reading<'_>, is_strained: bool, now: Instant) {
+    fn count_packets(
+        &mut self,
+        link: &mut GaugedConnection,
+        reading: &LinkReading<'_>,
+        is_strained: bool,
+        now: Instant,
+    ) {
         link.counted = now;
         let (sent, lost) = (reading.packets)().unwrap_or(link.packets);
         let before = std::mem::replace(&mut link.packets, (sent, lost));

@@ -6,12 +6,12 @@ use std::sync::Arc;
 
 use rumormq_gossip::NodeName;
 
-use super::entry::{Delay, Grade, LinkEntry, Links};
+use super::entry::{Delay, Grade, LinkEntries, LinkEntry};
 
 /// The published links. Nodes are known by their [numbers](crate::cluster::wire::origin_of), so each incarnation counts
 /// as another node.
 #[derive(Debug, Default)]
-pub struct Graph(BTreeMap<u64, (NodeName, Links)>);
+pub struct Graph(BTreeMap<u64, (NodeName, LinkEntries)>);
 
 /// The cheapest path to a node.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -30,7 +30,7 @@ pub struct Path {
 
 impl Graph {
     /// Replaces the links of a node.
-    pub fn set(&mut self, node: u64, name: NodeName, links: Links) {
+    pub fn set(&mut self, node: u64, name: NodeName, links: LinkEntries) {
         match links.is_empty() {
             true => self.0.remove(&node),
             false => self.0.insert(node, (name, links)),
@@ -39,7 +39,7 @@ impl Graph {
 
     /// Returns whether all nodes have direct links to each other, and prefer them to any detour. Then paths are the
     /// same with this node's `published` links as with its current ones (`own`), so no update is needed.
-    pub fn is_flat(&self, own: &Links, published: &Links, is_slow: bool) -> bool {
+    pub fn is_flat(&self, own: &LinkEntries, published: &LinkEntries, is_slow: bool) -> bool {
         let others = Vec::from_iter(own.keys().filter_map(|end| Some(&self.0.get(end)?.1)));
         let costs =
             || others.iter().chain([&own, &published]).flat_map(|links| links.values()).map(LinkEntry::cost);
@@ -53,7 +53,12 @@ impl Graph {
 
     /// Returns a direct path for each of this node's `own` links that is good enough for a slow network. These may
     /// replace cheaper detours, because a frame that goes straight to its destination cannot loop.
-    pub fn direct_paths(&self, me: u64, own: &Links, is_thin: bool) -> impl Iterator<Item = (u64, Path)> {
+    pub fn direct_paths(
+        &self,
+        me: u64,
+        own: &LinkEntries,
+        is_thin: bool,
+    ) -> impl Iterator<Item = (u64, Path)> {
         own.iter().filter_map(move |(end, link)| {
             let link =
                 self.0.get(end).and_then(|(_, links)| links.get(&me)).map_or(*link, |back| link.with(back));
@@ -66,7 +71,7 @@ impl Graph {
     ///
     /// A link counts if both ends publish it, so the entry of a dead node leads nowhere. A node knows its own links
     /// better than the set does, and these count at once.
-    pub fn paths(&self, me: u64, own: &Links) -> BTreeMap<u64, Path> {
+    pub fn paths(&self, me: u64, own: &LinkEntries) -> BTreeMap<u64, Path> {
         let mut paths = BTreeMap::<u64, Path>::new();
         // For each node: the least cost so far, the previous node on that path, and the link between the two.
         let mut best = BTreeMap::<u64, (u128, u64, LinkEntry)>::new();

@@ -32,15 +32,15 @@ use std::time::Duration;
 use rumormq_gossip::{IncarnationId, NodeName};
 use serde::{Deserialize, Serialize};
 
-pub use entry::{Delay, LinkEntry, Links};
-pub use gauge::{Gauge, LinkProof, Reading};
+pub use entry::{Delay, LinkEntries, LinkEntry};
+pub use gauge::{LinkGauge, LinkProof, LinkReading};
 pub use graph::{Graph, Path};
 pub use loss::{FAST, is_slow};
 pub use round_trips::{RESOLUTION, UNMEASURED};
 
 /// The protocol under a link.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub enum Transport {
+pub enum LinkTransport {
     /// TCP, which costs the least processor time.
     Tcp,
     /// QUIC, which repairs a loss in a few round trips.
@@ -65,7 +65,7 @@ pub struct LinkStatus {
     /// The node at the other end of the link.
     pub peer: IncarnationId,
     /// The protocol under the link.
-    pub transport: Transport,
+    pub transport: LinkTransport,
     /// The shortest recent round trip.
     pub round_trip: Duration,
     /// The share of the packets that this end has sent lately that were lost, from 0 to 1.
@@ -83,12 +83,12 @@ pub struct PathStatus {
     pub round_trip: Duration,
 }
 
-impl Transport {
+impl LinkTransport {
     /// Returns the name that operators see.
     pub fn name(self) -> &'static str {
         match self {
-            Transport::Tcp => "tcp",
-            Transport::Quic => "quic",
+            LinkTransport::Tcp => "tcp",
+            LinkTransport::Quic => "quic",
         }
     }
 }
@@ -108,10 +108,10 @@ impl TransportChoice {
     }
 
     /// Returns the transport that the settings of a link's two ends force, if any. TCP wins over QUIC.
-    pub(crate) fn forced_with(self, other: TransportChoice) -> Option<Transport> {
+    pub(crate) fn forced_with(self, other: TransportChoice) -> Option<LinkTransport> {
         match (self, other) {
-            (TransportChoice::Tcp, _) | (_, TransportChoice::Tcp) => Some(Transport::Tcp),
-            (TransportChoice::Quic, _) | (_, TransportChoice::Quic) => Some(Transport::Quic),
+            (TransportChoice::Tcp, _) | (_, TransportChoice::Tcp) => Some(LinkTransport::Tcp),
+            (TransportChoice::Quic, _) | (_, TransportChoice::Quic) => Some(LinkTransport::Quic),
             (TransportChoice::Auto, TransportChoice::Auto) => None,
         }
     }
@@ -120,11 +120,11 @@ impl TransportChoice {
 /// Reads lines of bytes as the entries of nodes, and checks that each path begins at a link of the first node.
 #[cfg(any(test, fuzzing))]
 pub(crate) fn fuzz(data: &[u8]) {
-    let (mut graph, mut own) = (Graph::default(), Links::new());
+    let (mut graph, mut own) = (Graph::default(), LinkEntries::new());
     let Ok(name) = NodeName::parse("n@h") else { return };
     for (number, entry) in (0..).zip(data.split(|byte| *byte == b'\n')) {
         let elements = entry.split(|byte| *byte == b',').filter_map(|it| it.split_at_checked(8));
-        let links: Links = elements.filter_map(|(key, value)| LinkEntry::read(key, value)).collect();
+        let links: LinkEntries = elements.filter_map(|(key, value)| LinkEntry::read(key, value)).collect();
         if number == 0 {
             own.clone_from(&links);
         }

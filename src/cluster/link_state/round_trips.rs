@@ -24,7 +24,7 @@ const DISTANT_FROM_MS: u16 = 8;
 
 /// Estimates the round trip of one path from the answers to pings.
 #[derive(Debug, Default)]
-pub struct RoundTrips {
+pub struct RoundTripEstimator {
     answers: u32,
     /// When a ping answer last counted as a sample.
     counted: Option<Instant>,
@@ -35,7 +35,7 @@ pub struct RoundTrips {
     published_ms: u16,
 }
 
-impl RoundTrips {
+impl RoundTripEstimator {
     pub fn handle_answer(&mut self, took: Duration, network: Conditions, now: Instant) {
         // Answers in a burst or under congestion are not counted as samples, because all of them may have waited in a
         // queue.
@@ -105,7 +105,7 @@ mod tests {
         let (ms, began) = (Duration::from_millis, Instant::now());
         let lan = Conditions { delay: ms(1), ..Conditions::default() };
         for (took, answers, delay) in [(1600, 0, 1600), (1600, 1, 1600), (80, 1, 1), (80, 4, 80), (5, 9, 1)] {
-            let mut path = RoundTrips::default();
+            let mut path = RoundTripEstimator::default();
             (0..answers).for_each(|at| path.handle_answer(ms(took), lan, began + ms(1000 * at)));
             assert_eq!(path.conditions(lan, ms(took)).delay, ms(delay), "{answers} answers after {took} ms");
         }

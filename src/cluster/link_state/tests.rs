@@ -7,7 +7,7 @@ use rumormq_gossip::NodeName;
 use rumormq_gossip::probe::Conditions;
 
 use super::entry::Grade;
-use super::{Gauge, Graph, LinkEntry, LinkProof, Links, Path, Reading, Transport};
+use super::{Graph, LinkEntries, LinkEntry, LinkGauge, LinkProof, LinkReading, LinkTransport, Path};
 
 fn link(grade: Grade) -> LinkEntry {
     LinkEntry { id: 1, grade, round_trip_ms: 0 }
@@ -15,7 +15,7 @@ fn link(grade: Grade) -> LinkEntry {
 
 /// The links of nodes 0 to 9, each of which has published its own.
 #[derive(Default)]
-struct Site(BTreeMap<u64, Links>);
+struct Site(BTreeMap<u64, LinkEntries>);
 
 impl Site {
     fn of(links: &[(u64, u64, Grade)]) -> Site {
@@ -98,7 +98,7 @@ fn a_link_is_published_in_the_format_of_protocol_7() {
 
 /// A link with a ping every 500 ms, and its gauge with a reading every 100 ms.
 struct Bench {
-    gauge: Gauge,
+    gauge: LinkGauge,
     now: Instant,
     rounds: u64,
     proof: LinkProof,
@@ -114,7 +114,7 @@ impl Bench {
         let now = Instant::now();
         let (proof, round_trip) = (LinkProof { answered: now, asked: now }, Duration::from_millis(1));
         Bench {
-            gauge: Gauge::default(),
+            gauge: LinkGauge::default(),
             now,
             rounds: 0,
             proof,
@@ -135,11 +135,11 @@ impl Bench {
                 self.proof = LinkProof { answered: self.now, asked: self.now - self.round_trip };
             }
             let (proof, packets) = (self.proof, &|| Some(self.packets));
-            let reading = Reading {
+            let reading = LinkReading {
                 id: 1,
                 end: 7,
                 moved: self.moved,
-                transport: Transport::Tcp,
+                transport: LinkTransport::Tcp,
                 proof,
                 silent_since: Some(proof.answered).filter(|at| self.now >= *at + Duration::from_millis(900)),
                 network: self.network,
@@ -182,16 +182,16 @@ fn the_first_losses_of_a_busy_link_count_at_once_and_those_of_an_outage_do_not()
     bench.run(10_000, true, (30_000, 1));
     bench.run(5_000, false, (1, 1));
     assert_eq!(bench.run(1_000, true, (1, 0)), Grade::Good);
-    assert_eq!(bench.gauge.best_transport(), Transport::Tcp);
+    assert_eq!(bench.gauge.best_transport(), LinkTransport::Tcp);
     bench.run(10_000, true, (30_000, 0));
     bench.run(800, true, (4, 1));
-    assert_eq!(bench.gauge.best_transport(), Transport::Quic);
+    assert_eq!(bench.gauge.best_transport(), LinkTransport::Quic);
     assert_eq!(bench.run(20_000, true, (10, 3)), Grade::Poor);
     assert!((bench.gauge.loss() - 0.3).abs() < 0.01);
     assert_eq!(bench.run(50_000, true, (10, 0)), Grade::Good);
-    assert_eq!(bench.gauge.best_transport(), Transport::Quic);
+    assert_eq!(bench.gauge.best_transport(), LinkTransport::Quic);
     bench.run(30_000, true, (10, 0));
-    assert_eq!(bench.gauge.best_transport(), Transport::Tcp);
+    assert_eq!(bench.gauge.best_transport(), LinkTransport::Tcp);
 }
 
 #[test]
@@ -212,6 +212,6 @@ fn on_a_slow_network_a_few_losses_and_those_of_a_full_queue_cause_no_detour() {
     bench.network = Conditions { delay: 20 * delay, queueing: 19 * delay, is_thin: true, ..bench.network };
     assert_eq!(
         (bench.run(10_000, true, (10, 5)), bench.gauge.best_transport()),
-        (Grade::Good, Transport::Tcp)
+        (Grade::Good, LinkTransport::Tcp)
     );
 }

@@ -22,7 +22,7 @@ const HINTS_MAX: usize = 4;
 /// The members that this node has been in contact with, also before a restart, and their addresses.
 #[derive(Debug)]
 pub struct KnownPeers {
-    peers: BTreeMap<NodeName, Known>,
+    peers: BTreeMap<NodeName, KnownPeerEntry>,
     /// The members that were removed, and not met since. A peer that has not heard of that may still name them.
     removed: BTreeSet<NodeName>,
     /// How long a member without a data directory stays after it was last met.
@@ -30,7 +30,7 @@ pub struct KnownPeers {
 }
 
 #[derive(Debug)]
-struct Known {
+struct KnownPeerEntry {
     address: String,
     last_seen_ms: u64,
     /// When the member was last met, by the monotonic clock. For members from before a restart, it is the start of this
@@ -39,7 +39,7 @@ struct Known {
     hints: MemberHints,
 }
 
-impl Known {
+impl KnownPeerEntry {
     fn is_met_within(&self, time: Duration, now: Instant) -> bool {
         self.met.is_some_and(|met| now.saturating_duration_since(met) < time)
     }
@@ -61,7 +61,7 @@ impl KnownPeers {
                 ..MemberHints::default()
             });
             let is_recent = last_seen_ms == 0 || Duration::from_millis(last_ms - last_seen_ms) < keep_for;
-            (name, Known { address, last_seen_ms, met: is_recent.then_some(now), hints })
+            (name, KnownPeerEntry { address, last_seen_ms, met: is_recent.then_some(now), hints })
         };
         KnownPeers { peers: former.into_iter().map(known).collect(), removed: BTreeSet::new(), keep_for }
     }
@@ -69,7 +69,8 @@ impl KnownPeers {
     /// Notes that a member is present. Returns `true` if it is new or has another address than before.
     pub fn note(&mut self, name: &NodeName, address: &str, now: Instant, now_ms: u64) -> bool {
         let hints = self.hints(name).cloned().unwrap_or_default();
-        let known = Known { address: address.to_owned(), last_seen_ms: now_ms, met: Some(now), hints };
+        let known =
+            KnownPeerEntry { address: address.to_owned(), last_seen_ms: now_ms, met: Some(now), hints };
         self.removed.remove(name);
         let before = self.peers.insert(name.clone(), known);
         if self.peers.len() > MAX_PEERS {
@@ -83,7 +84,7 @@ impl KnownPeers {
 
     /// Notes a link to a member. `dialled` is the address at which this node has reached it.
     pub fn note_link(&mut self, name: &NodeName, dialled: Option<SocketAddr>) {
-        for (other, Known { hints, .. }) in &mut self.peers {
+        for (other, KnownPeerEntry { hints, .. }) in &mut self.peers {
             hints.worked.retain(|address| Some(*address) != dialled);
             if other == name {
                 hints.worked.splice(..0, dialled);
@@ -95,7 +96,7 @@ impl KnownPeers {
 
     /// Notes a member's further addresses, and whether it has no data directory, as far as these are known.
     pub fn note_announced(&mut self, name: &NodeName, addresses: Vec<SocketAddr>, is_diskless: Option<bool>) {
-        let Some(Known { hints, .. }) = self.peers.get_mut(name) else { return };
+        let Some(KnownPeerEntry { hints, .. }) = self.peers.get_mut(name) else { return };
         hints.is_diskless = is_diskless.unwrap_or(hints.is_diskless);
         if !addresses.is_empty() {
             hints.untried =
@@ -110,7 +111,7 @@ impl KnownPeers {
 
     /// Returns all addresses of a member, the most likely one first.
     pub fn addresses_of(&self, name: &NodeName) -> Vec<String> {
-        let Some(Known { address, hints, .. }) = self.peers.get(name) else { return Vec::new() };
+        let Some(KnownPeerEntry { address, hints, .. }) = self.peers.get(name) else { return Vec::new() };
         let others = hints.worked.iter().chain(&hints.untried).map(ToString::to_string);
         [address.clone()].into_iter().chain(others.filter(|it| it != address)).collect()
     }
@@ -171,7 +172,7 @@ impl KnownPeers {
 
     /// Returns all members by name, without their sites.
     pub fn all(&self) -> Vec<KnownPeer> {
-        let peer = |(name, known): (&NodeName, &Known)| KnownPeer {
+        let peer = |(name, known): (&NodeName, &KnownPeerEntry)| KnownPeer {
             name: name.clone(),
             address: known.address.clone(),
             last_seen_ms: known.last_seen_ms,

@@ -11,14 +11,14 @@ use rumormq_gossip::chitchat::{self, Liveness};
 use rumormq_gossip::{IncarnationId, NodeName, Status};
 use tokio::sync::mpsc;
 
-use crate::cluster::link::{Addresses, Hello};
+use crate::cluster::link::{Addresses, LinkHello};
 use crate::cluster::wire::{
     AWAITED, DECLINED, DISKLESS, DRAINING, FORMER_KEEPER, FOUNDED, FULL, HEIR_OF, KEEPER, KNOWS_ALL, PROCESS,
     PROTOCOL, REPLICATED, RESUMED, RETURNING, STATUS, WILLS_KEEPER, WORK_LEFT, ZONE, read_origins,
 };
 use crate::cluster::wire::{EMPTY, INVENTORY};
+use crate::custody::IncarnationEnd;
 use crate::custody::KeeperNames;
-use crate::custody::StartEnd;
 use crate::machine::clock;
 
 /// The time within which a process that has crashed is found dead.
@@ -26,15 +26,15 @@ const DEAD_WITHIN: Duration = Duration::from_secs(10);
 
 /// The other members by incarnation. Membership limits their number.
 #[derive(Debug, Default)]
-pub struct Members {
-    known: Mutex<BTreeMap<IncarnationId, Member>>,
-    /// Whether any member may have [no room for backlogs](Member::is_full). It can be read without the lock.
+pub struct MemberTable {
+    known: Mutex<BTreeMap<IncarnationId, MemberInfo>>,
+    /// Whether any member may have [no room for backlogs](MemberInfo::is_full). It can be read without the lock.
     may_be_full: AtomicBool,
 }
 
 /// The published data of a member.
 #[derive(Clone, Debug, Default)]
-pub struct Member {
+pub struct MemberInfo {
     /// The address for links.
     pub cluster_addr: Option<SocketAddr>,
     /// The addresses that the member announces.
@@ -69,36 +69,36 @@ pub struct Member {
     /// The member's largest named backlogs with their message counts, in JSON; see [`INVENTORY`].
     pub inventory: Option<Arc<str>>,
     /// How this incarnation has ended (for example stopped or crashed), as of the last membership event.
-    end: StartEnd,
+    end: IncarnationEnd,
     /// When the member closed a working link, which suggests a crash. A new link resets this.
     closed_at: Option<Instant>,
     /// The node's previous incarnation and how it ended, once that incarnation is removed from the table.
-    predecessor: Option<(rumormq_gossip::Incarnation, StartEnd)>,
+    predecessor: Option<(rumormq_gossip::Incarnation, IncarnationEnd)>,
     /// Its zone.
     pub zone: Option<String>,
     /// How many milliseconds its clock was ahead when its link came up, including the travel time of the message.
     pub clock_skew_ms: Option<i64>,
 }
 
-impl Member {
+impl MemberInfo {
     /// Returns how the member has ended, assuming that it has. A recently closed link counts as a crash.
-    fn end(&self, now: Instant) -> StartEnd {
+    fn end(&self, now: Instant) -> IncarnationEnd {
         self.end.max(if self.closed_at.is_some_and(|at| now < at + DEAD_WITHIN) {
-            StartEnd::Crashed
+            IncarnationEnd::Crashed
         } else {
-            StartEnd::Silent
+            IncarnationEnd::Silent
         })
     }
 
     /// Creates a member of which only the addresses are known.
-    fn at(addresses: Addresses) -> Member {
-        Member { cluster_addr: addresses.cluster.parse().ok(), addresses, ..Member::default() }
+    fn at(addresses: Addresses) -> MemberInfo {
+        MemberInfo { cluster_addr: addresses.cluster.parse().ok(), addresses, ..MemberInfo::default() }
     }
 }
 
-impl Members {
+impl MemberTable {
     /// Returns what a member has published. All of it is empty if the member is not known.
-    pub fn published_by(&self, incarnation_id: &IncarnationId) -> Member {
+    pub fn published_by(&self, incarnation_id: &IncarnationId) -> MemberInfo {
         self.known.lock().get(incarnation_id).cloned().unwrap_or_default()
     }
 
@@ -117,23 +117,24 @@ impl Members {
             .map(|member| member.founded)
     }
 
-    /// Returns `false` if all members have [room for backlogs](Member::is_full). It takes no lock.
+    /// Returns `false` if all members have [room for backlogs](MemberInfo::is_full). It takes no lock.
     #[inline]
     pub fn may_be_full(&self) -> bool {
         self.may_be_full.load(Ordering::Relaxed)
     }
 
-    /// Returns whether the node with this name has [no room for backlogs](Member::is_full).
+    /// Returns whether the node with this name has [no room for backlogs](MemberInfo::is_full).
     pub fn is_full(&self, name: &NodeName) -> bool {
         self.may_be_full()
             && self.known.lock().iter().any(|(incarnation_id, it)| it.is_full && incarnation_id.name == *name)
     }
 
     /// Notes the addresses and the clock from the HELLO of a link. It does not change whether the member is alive.
-    pub fn note_hello(&self, hello: &Hello, wall_clock_ms: u64) {
+    pub fn note_hello(&self, hello: &LinkHello, wall_clock_ms: u64) {
         let mut known = self.known.lock();
-        let member =
-            known.entry(hello.incarnation_id.clone()).or_insert_with(|| Member::at(hello.addresses.clone()));
+        let member = known
+            .entry(hello.incarnation_id.clone())
+            .or_insert_with(|| MemberInfo::at(hello.addresses.clone()));
         (member.addresses, member.closed_at) = (hello.addresses.clone(), None);
         // The arithmetic wraps, because the peer can send any number.
         member.clock_skew_ms =
@@ -145,7 +146,7 @@ impl Members {
     /// itself, and these are kept. Invalid addresses are ignored.
     pub fn note_introduction(&self, incarnation_id: IncarnationId, addresses: Addresses) {
         if addresses.are_valid() {
-            self.known.lock().entry(incarnation_id).or_insert(Member::at(addresses));
+            self.known.lock().entry(incarnation_id).or_insert(MemberInfo::at(addresses));
         }
     }
 
@@ -168,7 +169,7 @@ impl Members {
         }
         let text = |key: &str| observation.keys.get(key).cloned();
         let before = known.get(&observation.replica);
-        let member = Member {
+        let member = MemberInfo {
             cluster_addr: Some(observation.cluster_addr),
             addresses: Addresses {
                 // If the member's HELLO had a host name, that is kept instead of the address.
@@ -204,10 +205,10 @@ impl Members {
             zone: text(ZONE),
             inventory: text(INVENTORY).map(Into::into),
             end: match before {
-                _ if text(EMPTY).is_some() => StartEnd::Empty,
-                _ if status(observation) == Status::Stopped => StartEnd::Stopped,
+                _ if text(EMPTY).is_some() => IncarnationEnd::Empty,
+                _ if status(observation) == Status::Stopped => IncarnationEnd::Stopped,
                 Some(before) if observation.liveness != Liveness::Alive => before.end(clock::now()),
-                _ => StartEnd::Silent,
+                _ => IncarnationEnd::Silent,
             },
             closed_at: before.and_then(|known| known.closed_at),
             predecessor: before.and_then(|known| known.predecessor),
@@ -253,7 +254,7 @@ impl Members {
 
     /// Returns how an incarnation has ended, assuming that it has. This works after its removal, too, because the
     /// node's next incarnation may ask.
-    pub fn end_of(&self, start: &IncarnationId, now: Instant) -> StartEnd {
+    pub fn end_of(&self, start: &IncarnationId, now: Instant) -> IncarnationEnd {
         let known = self.known.lock();
         let ends =
             known.range(start..).take_while(|(it, _)| it.name == start.name).filter_map(|(it, member)| {
@@ -264,7 +265,7 @@ impl Members {
                     }
                 }
             });
-        ends.fold(StartEnd::Silent, Ord::max)
+        ends.fold(IncarnationEnd::Silent, Ord::max)
     }
 
     /// Returns how many milliseconds the clocks of linked members were ahead.
@@ -277,7 +278,7 @@ impl Members {
     }
 
     /// Returns the members that are alive, or linked according to `is_linked`, with their announced
-    /// addresses and [`Member::is_diskless`].
+    /// addresses and [`MemberInfo::is_diskless`].
     pub fn present(
         &self,
         is_linked: impl Fn(&IncarnationId) -> bool,
@@ -333,7 +334,7 @@ mod tests {
     fn any_clock_of_a_peer_is_handled() {
         let incarnation_id =
             IncarnationId { name: NodeName::parse("a@h").expect("a name"), incarnation: Incarnation(1) };
-        let members = Members::default();
+        let members = MemberTable::default();
         for (theirs, ours, skew) in [
             (1_500, 1_000, 500),
             (1_000, 1_500, -500),
@@ -341,7 +342,7 @@ mod tests {
             (u64::MAX, 0, -1),
             (0, u64::MAX, 1),
         ] {
-            let hello = Hello {
+            let hello = LinkHello {
                 site: Default::default(),
                 transport: Default::default(),
                 listens_at: Vec::new(),
@@ -364,7 +365,7 @@ mod tests {
         let incarnation_id =
             IncarnationId { name: NodeName::parse("a@h").expect("a name"), incarnation: Incarnation(1) };
         let at = |cluster: &str| Addresses { cluster: cluster.to_owned(), ..Addresses::default() };
-        let members = Members::default();
+        let members = MemberTable::default();
         for address in ["", "h", "h:x", &format!("{}:1", "h".repeat(1_000_000))] {
             members.note_introduction(incarnation_id.clone(), at(address));
         }

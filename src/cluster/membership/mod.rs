@@ -13,6 +13,6 @@ mod peers;
 
 pub use known_peers::KnownPeers;
 pub(crate) use members::status;
-pub use members::{Members, Observations};
-pub use peer::{Carried, Destinations, Link, Peer, PeerOrigin, Route, Stall};
+pub use members::{MemberTable, Observations};
+pub use peer::{Destinations, Link, Peer, PeerOrigin, RelayPath, RelayedPeers, Stall};
 pub use peers::Peers;

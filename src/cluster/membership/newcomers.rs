@@ -17,10 +17,10 @@ use crate::topic::SubscriptionFilter;
 /// Tracks the members and groups that appeared while this node was down, so that they get the publishes since its
 /// start. It is `None` once the node has caught up. The locks of peers are taken under this one.
 #[derive(Debug)]
-pub struct Newcomers(Mutex<Option<Expected>>);
+pub struct Newcomers(Mutex<Option<NewcomerState>>);
 
 #[derive(Debug, Default)]
-struct Expected {
+struct NewcomerState {
     /// This node as its own peer, whose stream keeps all publishes. Set once the node serves without a member's routes.
     own: Option<Arc<Peer>>,
     /// The members and the groups that were known at the start, or have been handled since.
@@ -35,7 +35,7 @@ struct Expected {
 impl Newcomers {
     /// Creates the state of a node that starts, and knows these members.
     pub fn new(members: impl Iterator<Item = NodeName>) -> Newcomers {
-        Newcomers(Mutex::new(Some(Expected { members: members.collect(), ..Expected::default() })))
+        Newcomers(Mutex::new(Some(NewcomerState { members: members.collect(), ..NewcomerState::default() })))
     }
 
     /// Notes groups that the node has known before its start, or that have members here.

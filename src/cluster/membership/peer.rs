@@ -26,23 +26,23 @@ use smallvec::SmallVec;
 use crate::backlog::{BacklogSize, LossReason, Run};
 use crate::cluster::activity::Activity;
 use crate::cluster::host::{Receipt, confirm_all};
-use crate::cluster::link_state::Gauge;
+use crate::cluster::link_state::LinkGauge;
 use crate::cluster::observe::ForwardCounters;
 use crate::cluster::sites::WaitFor;
 use crate::cluster::stream::{
-    Forward, ForwardBudget, ForwardLimits, ForwardStream, Forwarding, Outgoing, Sieve,
+    Forward, ForwardBudget, ForwardLimits, ForwardStream, Forwarding, OutgoingStreamFrame, Sieve,
 };
 use crate::cluster::wakeups::{Condition, earliest, next_round, next_slow_round};
 use crate::cluster::wire::forward::{
-    self, ForwardAck, ForwardSkip, Publication, Shares, StreamPosition, append_small,
+    self, ForwardAck, ForwardPosition, ForwardSkip, Publication, Shares, append_small,
 };
 use crate::cluster::wire::{LettersIn, LettersOut, ShareReportAck, ShareReports, frame, kind};
 use crate::machine::clock;
 use crate::message::{ApplicationMessage, Message, ShareOutcome, TokenOrigin};
-pub use link::{Carried, Link};
+pub use link::{Link, RelayedPeers};
 pub use progress::Stall;
-pub use route::Route;
-use route::Routed;
+use route::ActiveRelayPath;
+pub use route::RelayPath;
 
 /// Most bytes of frames that wait for a link's writer. Beyond that, QoS 0 messages to this peer are dropped.
 const QUEUE_MAX: usize = 8 << 20;
@@ -73,7 +73,7 @@ pub struct Peer {
     pub(in crate::cluster) progress: Condition,
     state: Mutex<PeerState>,
     /// Measures the quality of the links to the peer. No other lock of the cluster is taken while this is held.
-    pub(in crate::cluster) gauge: Mutex<Gauge>,
+    pub(in crate::cluster) gauge: Mutex<LinkGauge>,
 }
 
 /// The state of a peer, behind its lock. The lock is held while frames are appended, but not while they are written.
@@ -83,7 +83,7 @@ struct PeerState {
     /// Frames for the link's writer.
     queue: Vec<u8>,
     /// The path through relays, if the peer is not reached over a direct link.
-    routed: Option<Routed>,
+    routed: Option<ActiveRelayPath>,
     /// When the current path was chosen, or an acknowledgement last arrived.
     progress: Instant,
     /// When the peer was last sent outcomes of its messages for shared subscriptions.
@@ -203,7 +203,7 @@ impl Peer {
         }
         let PeerState { routed, queue, .. } = &mut *state;
         let queue = routed.as_mut().map_or(queue, |routed| &mut routed.at_most_once);
-        let place = StreamPosition { sequence: 0, publication };
+        let place = ForwardPosition { sequence: 0, publication };
         if queue.len() > QUEUE_MAX || forward::append(queue, place, application, shares, now).is_err() {
             return self.counters.dropped_link_full.inc();
         }
@@ -292,7 +292,8 @@ impl Peer {
     /// `received`.
     pub fn handle_link_up(&self, link: Arc<Link>, received: u64, now: Instant, done: &mut Vec<Receipt>) {
         let mut state = self.state.lock();
-        let has_route = |it: &Routed| it.route.head.to == link.incarnation_id && it.answered_in.is_some();
+        let has_route =
+            |it: &ActiveRelayPath| it.route.head.to == link.incarnation_id && it.answered_in.is_some();
         let stays_routed = state.routed.as_ref().is_some_and(has_route);
         (state.link, state.queue, state.heard) = (Some(link), Vec::new(), now);
         // The relayed path may still be better than the new link. The next review of the paths decides.
@@ -541,10 +542,10 @@ impl Peer {
             let after = state.stream.sent();
             match state.stream.poll_send(now) {
                 None => break,
-                Some(Outgoing::Skip(to)) => {
+                Some(OutgoingStreamFrame::Skip(to)) => {
                     append_small(queue, kind::FORWARD_SKIP, &ForwardSkip { to, after });
                 }
-                Some(Outgoing::Forward(forwarding)) => {
+                Some(OutgoingStreamFrame::Forward(forwarding)) => {
                     let Forwarding { place, message, shares, again, late } = forwarding;
                     let start = queue.len();
                     // A message within the packet limit fits a frame.

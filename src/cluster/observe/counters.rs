@@ -3,7 +3,7 @@
 use prometheus::core::Collector;
 use prometheus::{Histogram, HistogramOpts, IntCounter, IntCounterVec, Opts, Registry};
 
-use super::SentBytes;
+use super::SentByteCounters;
 
 /// The counters of the cluster. Values that can be computed on request are in its
 /// [`ClusterStatus`](crate::cluster::ClusterStatus).
@@ -16,7 +16,7 @@ pub struct ClusterCounters {
     /// Changes of members' states, by the new state.
     pub member_transitions: IntCounterVec,
     /// Bytes sent to other nodes.
-    pub sent: SentBytes,
+    pub sent: SentByteCounters,
     /// Bytes of deltas sent.
     pub delta_bytes_out: IntCounter,
     /// Bytes of deltas received.
@@ -132,7 +132,7 @@ impl Default for ClusterCounters {
             retained_unconfirmed,
             delta_bytes_out: bytes.with_label_values(&["out"]),
             delta_bytes_in: bytes.with_label_values(&["in"]),
-            sent: SentBytes::new(&sent),
+            sent: SentByteCounters::new(&sent),
             rejected,
             member_transitions,
             propagation_seconds,

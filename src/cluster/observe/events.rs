@@ -55,7 +55,7 @@ pub struct Occurrence {
 
 /// A new event, which has no number and time yet.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct News {
+pub struct NewClusterEvent {
     /// The subject.
     pub subject: EventSubject,
     /// The other node that the event is about.
@@ -66,7 +66,7 @@ pub struct News {
 
 /// The result of a session's move between this node and another one.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Move {
+pub enum MoveResult {
     /// The session arrived at this node.
     Arrived,
     /// An older session from another node was merged into the session here.
@@ -90,17 +90,17 @@ pub enum Newest {
 #[derive(Debug)]
 pub struct Events {
     /// Guards the list. No other lock is taken while it is held.
-    list: Mutex<List>,
+    list: Mutex<EventList>,
     newest: watch::Sender<Newest>,
 }
 
 #[derive(Debug)]
-struct List {
+struct EventList {
     occurrences: VecDeque<Occurrence>,
     /// The number of the next event.
     next: u64,
     /// Moves that are not in the list yet: the first client, and the number of clients.
-    moves: BTreeMap<(Move, NodeName), (String, u64)>,
+    moves: BTreeMap<(MoveResult, NodeName), (String, u64)>,
 }
 
 impl Default for Events {
@@ -115,16 +115,16 @@ impl Events {
     fn starting_at(started_ms: u64) -> Events {
         let (occurrences, moves) = (VecDeque::new(), BTreeMap::new());
         let newest = watch::Sender::new(Newest::Number(started_ms));
-        Events { list: Mutex::new(List { occurrences, next: started_ms + 1, moves }), newest }
+        Events { list: Mutex::new(EventList { occurrences, next: started_ms + 1, moves }), newest }
     }
 
     /// Adds an event.
-    pub fn note(&self, news: News) {
+    pub fn note(&self, news: NewClusterEvent) {
         self.note_all([news]);
     }
 
     /// Adds these events in this order.
-    pub fn note_all(&self, news: impl IntoIterator<Item = News>) {
+    pub fn note_all(&self, news: impl IntoIterator<Item = NewClusterEvent>) {
         let mut list = self.list.lock();
         let before = list.next;
         news.into_iter().for_each(|news| list.push(news, clock::cluster_ms()));
@@ -144,7 +144,7 @@ impl Events {
 
     /// Notes that a session has moved between this node and another one, or failed to. [`Events::sum_up`] adds it to
     /// the list.
-    pub fn note_move(&self, how: Move, client: &str, node: &NodeName) {
+    pub fn note_move(&self, how: MoveResult, client: &str, node: &NodeName) {
         let moves = &mut self.list.lock().moves;
         let key = (how, node.clone());
         if let Some((_, count)) = moves.get_mut(&key) {
@@ -167,7 +167,7 @@ impl Events {
                 1 => format!("session {client:?} {}", how.words()),
                 _ => format!("session {client:?} and {} others {}", count - 1, how.words()),
             };
-            News { subject: EventSubject::Session, node: Some(node), text }
+            NewClusterEvent { subject: EventSubject::Session, node: Some(node), text }
         }));
     }
 
@@ -191,25 +191,25 @@ impl Events {
     }
 }
 
-impl List {
-    fn push(&mut self, news: News, at_ms: u64) {
+impl EventList {
+    fn push(&mut self, news: NewClusterEvent, at_ms: u64) {
         debug_assert!(self.occurrences.len() <= KEPT, "the list of events exceeds its limit");
         if self.occurrences.len() == KEPT {
             self.occurrences.pop_front();
         }
-        let News { subject, node, text } = news;
+        let NewClusterEvent { subject, node, text } = news;
         self.occurrences.push_back(Occurrence { number: self.next, at_ms, subject, node, text });
         self.next += 1;
     }
 }
 
-impl Move {
+impl MoveResult {
     fn words(self) -> &'static str {
         match self {
-            Move::Arrived => "moved here from that node",
-            Move::Merged => "got the rest of its state from that node",
-            Move::Failed => "could not be moved here from that node",
-            Move::Departed => "moved to that node",
+            MoveResult::Arrived => "moved here from that node",
+            MoveResult::Merged => "got the rest of its state from that node",
+            MoveResult::Failed => "could not be moved here from that node",
+            MoveResult::Departed => "moved to that node",
         }
     }
 }
@@ -218,8 +218,8 @@ impl Move {
 mod tests {
     use super::*;
 
-    fn news(text: &str) -> News {
-        News { subject: EventSubject::Node, node: None, text: text.to_owned() }
+    fn news(text: &str) -> NewClusterEvent {
+        NewClusterEvent { subject: EventSubject::Node, node: None, text: text.to_owned() }
     }
 
     fn node(name: &str) -> NodeName {
@@ -265,9 +265,9 @@ mod tests {
         let events = Events::starting_at(1000);
         let (a, b) = (node("a@h"), node("b@h"));
         for client in ["c1", "c2", "c3"] {
-            events.note_move(Move::Arrived, client, &a);
+            events.note_move(MoveResult::Arrived, client, &a);
         }
-        events.note_move(Move::Departed, "\n", &b);
+        events.note_move(MoveResult::Departed, "\n", &b);
         assert_eq!(events.after(0), []);
         events.sum_up();
         assert_eq!(
@@ -282,7 +282,7 @@ mod tests {
     fn moves_between_many_nodes_are_bounded() {
         let events = Events::starting_at(1000);
         for at in 0..1000 {
-            events.note_move(Move::Arrived, &"x".repeat(1000), &node(&format!("n{at:04}@h")));
+            events.note_move(MoveResult::Arrived, &"x".repeat(1000), &node(&format!("n{at:04}@h")));
         }
         events.sum_up();
         let texts = texts(&events, 0);

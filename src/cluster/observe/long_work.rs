@@ -10,7 +10,7 @@ const SHOWN_AFTER: Duration = Duration::from_secs(2);
 
 /// A kind of long work on many sessions, whose progress operators can see.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Work {
+pub enum LongWorkKind {
     /// A new keeper gets this node's sessions.
     Replica,
     /// This node takes over the sessions in another node's replica.
@@ -25,7 +25,7 @@ pub enum Work {
 
 /// The work that is under way. No other lock is taken under this one.
 #[derive(Debug, Default)]
-pub struct LongWork(Mutex<BTreeMap<Work, WorkProgress>>);
+pub struct LongWork(Mutex<BTreeMap<LongWorkKind, WorkProgress>>);
 
 /// The progress of one kind of work.
 #[derive(Clone, Copy, Debug)]
@@ -39,7 +39,7 @@ pub struct WorkProgress {
 
 impl LongWork {
     /// Notes how many sessions are still to do. With none, the work is over.
-    pub fn note(&self, work: Work, left: usize, now: Instant) {
+    pub fn note(&self, work: LongWorkKind, left: usize, now: Instant) {
         let mut all = self.0.lock();
         if left == 0 {
             all.remove(&work);
@@ -52,25 +52,25 @@ impl LongWork {
     /// Returns how many sessions are still to be replicated, and to be taken over, in thousands. Nodes that start or
     /// stop wait for this work.
     pub fn awaited(&self) -> [u64; 2] {
-        [Work::Replica, Work::Takeover]
+        [LongWorkKind::Replica, LongWorkKind::Takeover]
             .map(|work| self.0.lock().get(&work).map_or(0, |it| it.left as u64 / 1000))
     }
 
     /// Returns the work that has lasted for a while.
-    pub fn shown(&self, now: Instant) -> Vec<(Work, WorkProgress)> {
+    pub fn shown(&self, now: Instant) -> Vec<(LongWorkKind, WorkProgress)> {
         self.0.lock().clone().into_iter().filter(|(_, it)| now >= it.began + SHOWN_AFTER).collect()
     }
 }
 
-impl Work {
+impl LongWorkKind {
     /// Returns the name of this kind of work in the HTTP API.
     pub fn label(self) -> &'static str {
         match self {
-            Work::Replica => "copy",
-            Work::Takeover => "takeover",
-            Work::CatchUp => "catch_up",
-            Work::Spread => "spread",
-            Work::Drain => "drain",
+            LongWorkKind::Replica => "copy",
+            LongWorkKind::Takeover => "takeover",
+            LongWorkKind::CatchUp => "catch_up",
+            LongWorkKind::Spread => "spread",
+            LongWorkKind::Drain => "drain",
         }
     }
 }
@@ -97,7 +97,7 @@ mod tests {
         let (all, began) = (LongWork::default(), Instant::now());
         let shown = [(0, 1000), (5, 1000), (10, 750), (20, 0)].map(|(seconds, left)| {
             let now = began + Duration::from_secs(seconds);
-            all.note(Work::Replica, left, now);
+            all.note(LongWorkKind::Replica, left, now);
             all.shown(now).pop().map(|(_, it)| (it.done, it.seconds_left(now)))
         });
         assert_eq!(shown, [None, Some((0, None)), Some((250, Some(30))), None]);

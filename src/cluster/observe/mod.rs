@@ -12,6 +12,6 @@ mod sent_bytes;
 
 pub use congestion::{Bottleneck, Congestion};
 pub use counters::{ClusterCounters, ForwardCounters};
-pub use events::{EventSubject, Events, Move, Newest, News, Occurrence};
-pub use long_work::{LongWork, Work, seconds_for_rest};
-pub use sent_bytes::SentBytes;
+pub use events::{EventSubject, Events, MoveResult, NewClusterEvent, Newest, Occurrence};
+pub use long_work::{LongWork, LongWorkKind, seconds_for_rest};
+pub use sent_bytes::SentByteCounters;

@@ -2,20 +2,20 @@
 
 use prometheus::{IntCounter, IntCounterVec};
 
-use crate::cluster::wire::{BytesByPurpose, Purpose};
+use crate::cluster::wire::{BytesByPurpose, TrafficPurpose};
 
-/// The bytes sent to other nodes, with a counter for each [`Purpose`]. Clones share the counters.
+/// The bytes sent to other nodes, with a counter for each [`TrafficPurpose`]. Clones share the counters.
 #[derive(Clone, Debug)]
-pub struct SentBytes([IntCounter; Purpose::ALL.len()]);
+pub struct SentByteCounters([IntCounter; TrafficPurpose::ALL.len()]);
 
-impl SentBytes {
-    pub(super) fn new(family: &IntCounterVec) -> SentBytes {
-        SentBytes(Purpose::ALL.map(|purpose| family.with_label_values(&[purpose.label()])))
+impl SentByteCounters {
+    pub(super) fn new(family: &IntCounterVec) -> SentByteCounters {
+        SentByteCounters(TrafficPurpose::ALL.map(|purpose| family.with_label_values(&[purpose.label()])))
     }
 
     /// Returns the counter for datagrams and handshakes.
     pub fn membership(&self) -> &IntCounter {
-        &self.0[Purpose::Membership as usize]
+        &self.0[TrafficPurpose::Membership as usize]
     }
 
     /// Counts a write with this content, which has taken `written` bytes after compression and encryption.

@@ -39,20 +39,20 @@ const FLOOR_MAX: f64 = (4 << 20) as f64;
 const TALLY: u64 = 64 * 1200;
 
 /// Builds congestion controllers that tolerate random loss: CUBIC with an adaptive minimum window.
-pub(super) struct Patient;
+pub(super) struct LossTolerantFactory;
 
-struct Window {
+struct LossTolerantCubic {
     cubic: Box<dyn Controller>,
-    floor: Floor,
+    floor: MinimumWindow,
     /// Whether CUBIC is in its first slow start.
     is_starting: bool,
 }
 
 #[derive(Clone, Copy, Debug)]
-struct Floor {
+struct MinimumWindow {
     bytes: f64,
     least: f64,
-    round: Round,
+    round: CongestionRound,
     /// When the window was last halved to measure the shortest round trip, and the number of round trips since.
     paused: (Instant, u32),
     acked: u64,
@@ -81,32 +81,36 @@ impl Jitter {
 
 /// The measurements that are collected during the current round trip.
 #[derive(Clone, Copy, Debug)]
-struct Round {
+struct CongestionRound {
     began: Instant,
     /// Whether the congestion window, and not the application, has limited sending in this round trip.
     is_limited: bool,
     quickest: Duration,
 }
 
-impl Round {
-    fn new(began: Instant) -> Round {
-        Round { began, is_limited: false, quickest: Duration::MAX }
+impl CongestionRound {
+    fn new(began: Instant) -> CongestionRound {
+        CongestionRound { began, is_limited: false, quickest: Duration::MAX }
     }
 }
 
-impl ControllerFactory for Patient {
+impl ControllerFactory for LossTolerantFactory {
     fn build(self: Arc<Self>, now: Instant, mtu: u16) -> Box<dyn Controller> {
         let cubic = Arc::new(CubicConfig::default()).build(now, mtu);
-        Box::new(Window { floor: Floor::new(cubic.initial_window(), mtu, now), cubic, is_starting: true })
+        Box::new(LossTolerantCubic {
+            floor: MinimumWindow::new(cubic.initial_window(), mtu, now),
+            cubic,
+            is_starting: true,
+        })
     }
 }
 
-impl Floor {
-    fn new(bytes: u64, mtu: u16, now: Instant) -> Floor {
-        Floor {
+impl MinimumWindow {
+    fn new(bytes: u64, mtu: u16, now: Instant) -> MinimumWindow {
+        MinimumWindow {
             bytes: bytes as f64,
             least: PACKETS_MIN * f64::from(mtu),
-            round: Round::new(now),
+            round: CongestionRound::new(now),
             paused: (now, PAUSE_ROUNDS),
             acked: 0,
             lost: 0,
@@ -129,7 +133,8 @@ impl Floor {
         self.round.quickest = self.round.quickest.min(took);
         self.jitter.newest = Some(self.jitter.newest.map_or(took, |newest| newest.min(took)));
         if sent > self.round.began && now >= self.round.began + ROUND_MIN {
-            let Round { is_limited, quickest, .. } = std::mem::replace(&mut self.round, Round::new(now));
+            let CongestionRound { is_limited, quickest, .. } =
+                std::mem::replace(&mut self.round, CongestionRound::new(now));
             let most = if is_limited && self.paused.1 > PAUSE_ROUNDS { 2.0 } else { 1.0 };
             let is_due = now >= self.paused.0 + PAUSE_AFTER.0 && self.paused.1 >= PAUSE_AFTER.1;
             self.paused = if is_due { (now, 0) } else { (self.paused.0, self.paused.1 + 1) };
@@ -163,7 +168,7 @@ impl Floor {
     }
 }
 
-impl Controller for Window {
+impl Controller for LossTolerantCubic {
     fn on_sent(&mut self, now: Instant, bytes: u64, last_packet_number: u64) {
         self.cubic.on_sent(now, bytes, last_packet_number);
     }
@@ -199,7 +204,7 @@ impl Controller for Window {
     }
 
     fn clone_box(&self) -> Box<dyn Controller> {
-        Box::new(Window { cubic: self.cubic.clone_box(), ..*self })
+        Box::new(LossTolerantCubic { cubic: self.cubic.clone_box(), ..*self })
     }
 
     fn initial_window(&self) -> u64 {
@@ -219,7 +224,7 @@ mod tests {
     /// the present one in milliseconds, and `loss` the share of lost bytes, both for the bytes in flight.
     fn floor_after(round_trip: impl Fn(f64) -> f64, loss: impl Fn(f64) -> f64) -> f64 {
         let (mut now, shortest) = (Instant::now(), Duration::from_millis(50));
-        let mut floor = Floor::new(12_000, 1200, now);
+        let mut floor = MinimumWindow::new(12_000, 1200, now);
         for _ in 0..100 {
             let (present, lost) =
                 (Duration::from_secs_f64(round_trip(floor.bytes) / 1000.0), loss(floor.bytes));
@@ -248,7 +253,7 @@ mod tests {
     #[test]
     fn a_floor_that_began_behind_a_queue_finds_the_true_round_trip() {
         let (mut now, mut shortest) = (Instant::now(), Duration::MAX);
-        let mut floor = Floor::new(3 * PIPE as u64, 1200, now);
+        let mut floor = MinimumWindow::new(3 * PIPE as u64, 1200, now);
         for _ in 0..100 {
             let (sent, took) = (now + Duration::from_micros(1), (floor.window() as f64 / PIPE).max(1.0));
             now += Duration::from_millis(50).mul_f64(took);

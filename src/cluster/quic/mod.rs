@@ -39,7 +39,7 @@ use crate::machine::socket::{DatagramSocket, PacketCount};
 use crate::machine::{clock, spawn};
 #[cfg(any(test, fuzzing))]
 pub(crate) use port::fuzz;
-use port::{Expected, SharedPort};
+use port::{QuicAddressGuard, SharedPort};
 pub use sender::QuicSender;
 
 /// The longest time for the handshake of a connection that another node opens.
@@ -150,7 +150,7 @@ impl QuicStream {
     fn new(
         (write, read): (SendStream, RecvStream),
         connection: quinn::Connection,
-        expected: Expected,
+        expected: QuicAddressGuard,
     ) -> QuicStream {
         let ((in_use, ended), delivered, closing) = (oneshot::channel(), write.stopped(), connection.clone());
         spawn(async move {

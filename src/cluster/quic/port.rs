@@ -36,22 +36,22 @@ pub(super) struct SharedPort {
     /// The number of QUIC connections with each address. No other lock is taken while this is held.
     expected: Mutex<BTreeMap<SocketAddr, usize>>,
     dropped: IntCounter,
-    gossip: Mutex<Inbox>,
+    gossip: Mutex<GossipInbox>,
     arrived: Notify,
 }
 
 #[derive(Default)]
-struct Inbox {
+struct GossipInbox {
     datagrams: VecDeque<(SocketAddr, Vec<u8>)>,
     bytes: usize,
 }
 
 /// Lets the datagrams of an address through to QUIC, until this is dropped.
-pub(super) struct Expected(Arc<SharedPort>, SocketAddr);
+pub(super) struct QuicAddressGuard(Arc<SharedPort>, SocketAddr);
 
 /// The protocol of a datagram, by its first bytes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Kind {
+enum DatagramKind {
     /// An Initial packet of QUIC 1 that is long enough to open a connection.
     Opening,
     /// Any other packet of QUIC 1 between nodes.
@@ -73,9 +73,9 @@ impl SharedPort {
         }
     }
 
-    pub fn expect(self: &Arc<Self>, address: SocketAddr) -> Expected {
+    pub fn expect(self: &Arc<Self>, address: SocketAddr) -> QuicAddressGuard {
         *self.expected.lock().entry(canonical(address)).or_default() += 1;
-        Expected(self.clone(), canonical(address))
+        QuicAddressGuard(self.clone(), canonical(address))
     }
 
     pub fn has_connections(&self) -> bool {
@@ -92,11 +92,13 @@ impl SharedPort {
 
     /// Returns whether a datagram is for QUIC. Any other is passed on or dropped here.
     fn sort(&self, datagram: &[u8], from: SocketAddr) -> bool {
-        match Kind::of(datagram) {
-            Kind::Opening if self.accepts => return true,
-            Kind::Opening | Kind::Quic if self.expected.lock().contains_key(&from) => return true,
-            Kind::Opening | Kind::Quic => self.dropped.inc(),
-            Kind::Other => {
+        match DatagramKind::of(datagram) {
+            DatagramKind::Opening if self.accepts => return true,
+            DatagramKind::Opening | DatagramKind::Quic if self.expected.lock().contains_key(&from) => {
+                return true;
+            }
+            DatagramKind::Opening | DatagramKind::Quic => self.dropped.inc(),
+            DatagramKind::Other => {
                 let mut inbox = self.gossip.lock();
                 if inbox.datagrams.len() < WAITING_MAX.0 && inbox.bytes < WAITING_MAX.1 {
                     inbox.bytes += datagram.len();
@@ -114,14 +116,14 @@ impl SharedPort {
     }
 }
 
-impl Kind {
-    fn of(datagram: &[u8]) -> Kind {
+impl DatagramKind {
+    fn of(datagram: &[u8]) -> DatagramKind {
         // The first bit marks a long header, and the second is always set (RFC 9000, 17.2 and 17.3).
         match *datagram {
-            [0xc0..=0xcf, 0, 0, 0, 1, ..] if datagram.len() >= OPENING_MIN => Kind::Opening,
-            [0xc0..=0xff, 0, 0, 0, 1, ..] => Kind::Quic,
-            [0x40..=0x7f, first, second, ..] if [first, second] == MARK => Kind::Quic,
-            _ => Kind::Other,
+            [0xc0..=0xcf, 0, 0, 0, 1, ..] if datagram.len() >= OPENING_MIN => DatagramKind::Opening,
+            [0xc0..=0xff, 0, 0, 0, 1, ..] => DatagramKind::Quic,
+            [0x40..=0x7f, first, second, ..] if [first, second] == MARK => DatagramKind::Quic,
+            _ => DatagramKind::Other,
         }
     }
 }
@@ -157,7 +159,7 @@ impl AsyncUdpSocket for SharedPort {
     fn try_send(&self, transmit: &Transmit<'_>) -> io::Result<()> {
         // Stateless resets are not sent. They lack the prefix `MARK`, so the receiver would count them as malformed
         // gossip.
-        if Kind::of(transmit.contents) != Kind::Other
+        if DatagramKind::of(transmit.contents) != DatagramKind::Other
             && let Err(error) = self.send(transmit)
         {
             tracing::trace!(to = %transmit.destination, %error, "a QUIC datagram was not sent");
@@ -223,7 +225,7 @@ impl Datagrams for SharedPort {
     }
 }
 
-impl Drop for Expected {
+impl Drop for QuicAddressGuard {
     fn drop(&mut self) {
         let mut expected = self.0.expected.lock();
         expected.entry(self.1).and_modify(|count| *count -= 1);
@@ -250,7 +252,8 @@ impl UdpPoller for NeverFull {
 #[cfg(any(test, fuzzing))]
 pub(crate) fn fuzz(data: &[u8]) {
     let Some((&stride, datagrams)) = data.split_first() else { return };
-    let (mut buffer, is_quic) = (datagrams.to_vec(), |datagram: &[u8]| Kind::of(datagram) != Kind::Other);
+    let (mut buffer, is_quic) =
+        (datagrams.to_vec(), |datagram: &[u8]| DatagramKind::of(datagram) != DatagramKind::Other);
     let kept = retain_datagrams(&mut buffer, stride.into(), is_quic);
     let expected: Vec<&[u8]> = datagrams.chunks(stride.max(1).into()).filter(|it| is_quic(it)).collect();
     assert_eq!(buffer.get(..kept), Some(&*expected.concat()));

@@ -17,7 +17,7 @@ use tokio_rustls::rustls::sign::{CertifiedKey, SingleCertAndKey};
 use tokio_rustls::rustls::version::TLS13;
 use tokio_rustls::rustls::{self, DigitallySignedStruct, SignatureScheme};
 
-use super::congestion::Patient;
+use super::congestion::LossTolerantFactory;
 use super::port::MARK;
 use crate::cluster::link_state::FAST;
 use crate::machine::clock;
@@ -91,7 +91,7 @@ pub(super) fn transport(delay: Duration) -> Arc<TransportConfig> {
     config.datagram_receive_buffer_size(None);
     config.receive_window(STRANGER_WINDOW).stream_receive_window(WINDOW).send_window(WINDOW.into());
     // All datagrams have at most 1,200 bytes, which every network carries. Loss would spoil MTU discovery.
-    config.mtu_discovery_config(None).congestion_controller_factory(Arc::new(Patient));
+    config.mtu_discovery_config(None).congestion_controller_factory(Arc::new(LossTolerantFactory));
     Arc::new(config)
 }
 

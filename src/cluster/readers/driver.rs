@@ -1,4 +1,4 @@
-//! The task that fetches missed messages for sessions. It owns one [`Reader`] state machine for each origin, and
+//! The task that fetches missed messages for sessions. It owns one [`OriginReader`] state machine for each origin, and
 //! carries out their actions.
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -10,11 +10,13 @@ use tokio::task::coop::consume_budget;
 
 use super::Readers;
 use crate::cluster::host::StepReply;
-use crate::cluster::observe::Work;
-use crate::cluster::sets::{Presence, ROUTES};
+use crate::cluster::observe::LongWorkKind;
+use crate::cluster::sets::{OriginPresence, ROUTES};
 use crate::cluster::wakeups;
 use crate::cluster::wire::custody::ReadMessage;
-use crate::custody::{Action, OwnStream, Read, Reader, Reply, Sources, Step};
+use crate::custody::{
+    OriginReader, OwnStream, PendingRead, Read, ReaderAction, StreamReadReply, StreamSources,
+};
 use crate::machine::clock;
 use crate::message::Message;
 use crate::thin::ThinCollect;
@@ -27,9 +29,9 @@ const SWEEP: usize = 100;
 /// messages is unreachable, which is shown anyway.
 const SHOWN_MIN: usize = 1000;
 
-struct Driver {
+struct CatchUpDriver {
     readers: Arc<Readers>,
-    origins: BTreeMap<u64, Origin>,
+    origins: BTreeMap<u64, OriginCatchUp>,
     /// The clients to check again at the next review, because their sessions were moving to another node at the last
     /// check.
     departing: BTreeSet<Box<str>>,
@@ -38,8 +40,8 @@ struct Driver {
 }
 
 #[derive(Default)]
-struct Origin {
-    reader: Reader,
+struct OriginCatchUp {
+    reader: OriginReader,
     incarnation_id: Option<IncarnationId>,
     round_trip: Duration,
     /// The number of the last request for this origin's messages.
@@ -50,7 +52,7 @@ struct Origin {
 
 /// Fetches the messages that this node's sessions have missed, for example during a move. Runs until the node stops.
 pub async fn keep_reading(readers: Arc<Readers>) {
-    let mut driver = Driver {
+    let mut driver = CatchUpDriver {
         readers: readers.clone(),
         origins: BTreeMap::new(),
         departing: BTreeSet::new(),
@@ -85,7 +87,11 @@ pub async fn keep_reading(readers: Arc<Readers>) {
         driver.drive(&due, clock::now());
         let woken = readers.wake.notified();
         let behind = readers.table.lock().clients.len();
-        readers.context.work.note(Work::CatchUp, if behind < SHOWN_MIN { 0 } else { behind }, clock::now());
+        readers.context.work.note(
+            LongWorkKind::CatchUp,
+            if behind < SHOWN_MIN { 0 } else { behind },
+            clock::now(),
+        );
         let is_idle = driver.origins.is_empty() && behind == 0;
         match is_idle {
             true => woken.await,
@@ -94,7 +100,7 @@ pub async fn keep_reading(readers: Arc<Readers>) {
     }
 }
 
-impl Driver {
+impl CatchUpDriver {
     /// Registers a session with the reader of each origin in whose streams it has its own position. Returns these
     /// origins.
     fn look_at(&mut self, client: Box<str>) -> Vec<u64> {
@@ -133,8 +139,8 @@ impl Driver {
         next.iter().for_each(|client| self.forget_if_done(client));
     }
 
-    async fn handle_answer(&mut self, origin: u64, token: u64, reply: Option<Reply<Arc<Message>>>) {
-        let (readers, Some(Origin { reader, round_trip, .. })) =
+    async fn handle_answer(&mut self, origin: u64, token: u64, reply: Option<StreamReadReply<Arc<Message>>>) {
+        let (readers, Some(OriginCatchUp { reader, round_trip, .. })) =
             (&self.readers, self.origins.get_mut(&origin))
         else {
             return;
@@ -189,7 +195,7 @@ impl Driver {
             return;
         };
         // To keep the order, the messages of a node's earlier incarnations are fetched before those of a later one.
-        let is_earlier = |other: &Origin| {
+        let is_earlier = |other: &OriginCatchUp| {
             other
                 .incarnation_id
                 .as_ref()
@@ -212,11 +218,11 @@ impl Driver {
             }
             let (clients, gives_up) = match action {
                 None => return,
-                Some(Action::Probe(source, token)) => {
+                Some(ReaderAction::Probe(source, token)) => {
                     readers.tell_reader(&source, ReadMessage::Probe(token));
                     continue;
                 }
-                Some(Action::Ask(source, bytes, clients)) => {
+                Some(ReaderAction::Ask(source, bytes, clients)) => {
                     let read = Read {
                         origin: number,
                         routes: readers.sets.last_change(ROUTES),
@@ -230,10 +236,10 @@ impl Driver {
                     origin.reader.handle_asked(step, now);
                     continue;
                 }
-                Some(Action::Rejoin(clients)) => (clients, false),
-                Some(Action::GiveUp(clients)) => (clients, true),
+                Some(ReaderAction::Rejoin(clients)) => (clients, false),
+                Some(ReaderAction::GiveUp(clients)) => (clients, true),
             };
-            let is_enough = clients.len() == Action::ENDS_MAX;
+            let is_enough = clients.len() == ReaderAction::ENDS_MAX;
             for client in clients {
                 readers.pins.tell_not_needed(&client, readers.context.host.rejoin(&client, number, gives_up));
                 match readers.context.host.origins(&client) {
@@ -257,7 +263,7 @@ fn ask(
     mut read: Read,
     received: u64,
     mut clients: Vec<Box<str>>,
-) -> Option<Step> {
+) -> Option<PendingRead> {
     let own = OwnStream { node: readers.context.name_of_node().as_str(), sequence: received };
     let (mut is_full, mut used) = (false, 0);
     clients.retain(|client| {
@@ -274,26 +280,26 @@ fn ask(
     let token = readers.context.number();
     readers.table.lock().asked.insert(token, read.origin);
     readers.tell_reader(source, ReadMessage::Read(token, read.clone()));
-    Some(Step { token, read, received, clients })
+    Some(PendingRead { token, read, received, clients })
 }
 
 /// Returns the nodes that can supply an origin's messages: the origin itself, or else those that have inherited its
 /// streams.
 fn sources(
     readers: &Readers,
-    presence: &Presence,
+    presence: &OriginPresence,
     origin: u64,
     incarnation_id: Option<&IncarnationId>,
-) -> Sources {
+) -> StreamSources {
     let me = readers.context.me();
     let is_there = |node: &IncarnationId| {
         *node == me || readers.context.has_way_to(node) && readers.context.is_understood(node)
     };
     let Some(incarnation_id) = incarnation_id else {
-        return if presence.is_gone(origin) { Sources::Gone } else { Sources::Unreachable };
+        return if presence.is_gone(origin) { StreamSources::Gone } else { StreamSources::Unreachable };
     };
     if is_there(incarnation_id) {
-        return Sources::Origin(incarnation_id.clone());
+        return StreamSources::Origin(incarnation_id.clone());
     }
     let announced = presence.heirs.get(&origin).map_or(&[][..], Vec::as_slice);
     // The origin's next incarnation is asked even before it announces that it has inherited the streams, because its
@@ -305,8 +311,8 @@ fn sources(
     };
     let heirs: BTreeSet<_> = announced.iter().cloned().chain(next).filter(is_there).collect_set();
     match heirs.is_empty() {
-        true => Sources::Unreachable,
-        false => Sources::Heirs(
+        true => StreamSources::Unreachable,
+        false => StreamSources::Heirs(
             heirs.into_iter().collect(),
             presence.ended.contains(&origin) && announced.iter().all(is_there),
         ),

@@ -1,4 +1,4 @@
-//! Fetches missed messages for the sessions of this node that are [behind](crate::custody::Positions), and answers such
+//! Fetches missed messages for the sessions of this node that are [behind](crate::custody::SessionPositions), and answers such
 //! requests (*reads*) of other nodes. The asked node, the *source*, is the origin or an heir that has its streams.
 //!
 //! For example, client `car-7` moves from node A to node B while node C is unreachable. C keeps a publish on
@@ -7,11 +7,11 @@
 //! | message | from, to | when |
 //! |---|---|---|
 //! | `Read` | owner, source | a session is behind, and the origin or one of its heirs can be reached |
-//! | `Reply` | source, owner | the source has found the next entries. The origin first waits for the owner's routes |
+//! | `StreamReadReply` | source, owner | the source has found the next entries. The origin first waits for the owner's routes |
 //! | `Probe` | owner, source | no reply has come for a while |
 //! | `Lost` | source, owner | the source does not work on that read. Its reply, if any, came before |
 //!
-//! [`Reader`](crate::custody::Reader) decides, `driver` carries that out, and `source` answers.
+//! [`Reader`](crate::custody::OriginReader) decides, `driver` carries that out, and `source` answers.
 
 mod driver;
 mod source;
@@ -30,7 +30,7 @@ use crate::cluster::forward::Streams;
 use crate::cluster::pins::Pins;
 use crate::cluster::sets::Sets;
 use crate::cluster::wire::origin_of;
-use crate::custody::Reply;
+use crate::custody::StreamReadReply;
 use crate::message::{Message, PortableMessage, PublishId};
 pub use driver::keep_reading;
 
@@ -43,16 +43,16 @@ pub struct Readers {
     streams: Arc<Streams>,
     sets: Arc<Sets>,
     pins: Arc<Pins>,
-    table: Mutex<Table>,
+    table: Mutex<CatchUpTable>,
     wake: Notify,
 }
 
 /// The answer to a request for missed messages: the origin, the request's number, and the reply (`None` if it was
 /// lost).
-type Answer = (u64, u64, Option<Reply<Arc<Message>>>);
+type ReadAnswer = (u64, u64, Option<StreamReadReply<Arc<Message>>>);
 
 #[derive(Default)]
-struct Table {
+struct CatchUpTable {
     /// The clients whose sessions may lag behind this node in some origin's stream.
     clients: BTreeSet<Box<str>>,
     /// The clients whose stream positions may have changed since the driver last checked them.
@@ -63,7 +63,7 @@ struct Table {
     working: BTreeSet<(IncarnationId, u64)>,
     /// The origin of each unanswered request of this node for missed messages, by request number.
     asked: BTreeMap<u64, u64>,
-    answers: Vec<Answer>,
+    answers: Vec<ReadAnswer>,
 }
 
 impl Readers {
@@ -126,7 +126,7 @@ impl Readers {
     }
 
     /// Gives the driver the answer to its request `token` for missed messages. `None` means that the request was lost.
-    pub(super) fn handle_answer(&self, token: u64, reply: Option<Reply<PortableMessage>>) {
+    pub(super) fn handle_answer(&self, token: u64, reply: Option<StreamReadReply<PortableMessage>>) {
         let Some(origin) = self.table.lock().asked.remove(&token) else { return };
         let now = crate::machine::clock::now();
         let name = |number, message: PortableMessage| {

@@ -6,10 +6,10 @@ use rumormq_gossip::{IncarnationId, NodeName};
 
 use super::Readers;
 use crate::cluster::context::ClusterContext;
-use crate::cluster::stream::{Scan, grace_period};
+use crate::cluster::stream::{StreamScan, grace_period};
 use crate::cluster::wire::custody::{CustodyMessage, ReadMessage};
 use crate::cluster::wire::origin_of;
-use crate::custody::{Read, ReadStream, Reply};
+use crate::custody::{Read, ReadStream, StreamReadReply};
 use crate::machine::{clock, spawn};
 use crate::message::PortableMessage;
 
@@ -79,7 +79,11 @@ fn near_origins(context: &ClusterContext) -> Vec<u64> {
 }
 
 /// Collects the missed messages that `read` asks for. Returns `None` if the routes of the asking node do not arrive.
-async fn answer(readers: &Readers, asker: &IncarnationId, read: Read) -> Option<Reply<PortableMessage>> {
+async fn answer(
+    readers: &Readers,
+    asker: &IncarnationId,
+    read: Read,
+) -> Option<StreamReadReply<PortableMessage>> {
     let is_origin = read.origin == readers.streams.number();
     if is_origin && !knows_routes_of(readers, asker, read.routes).await {
         return None;
@@ -106,7 +110,7 @@ async fn answer(readers: &Readers, asker: &IncarnationId, read: Read) -> Option<
     }
     readers.context.counters.late_replayed.inc_by(entries.len() as u64);
     let complete_below = count.map(|count| stopped_at.unwrap_or(count));
-    let reply = Reply { entries, complete_below, is_end: stopped_at.is_none(), last };
+    let reply = StreamReadReply { entries, complete_below, is_end: stopped_at.is_none(), last };
     Some(reply.filter_map(|_, message| Some(PortableMessage::of(&message, clock::now()))))
 }
 
@@ -118,10 +122,10 @@ async fn knows_routes_of(readers: &Readers, node: &IncarnationId, routes: u64) -
 
 /// Begins to search an origin's streams for the messages that `asker` has missed. The origin is this node, or one whose
 /// streams this node has inherited.
-fn scan(readers: &Readers, asker: &IncarnationId, origin: u64, streams: &[ReadStream]) -> Scan {
+fn scan(readers: &Readers, asker: &IncarnationId, origin: u64, streams: &[ReadStream]) -> StreamScan {
     let stays_here =
         if readers.context.is_far(&asker.name) { &readers.context.site().local_topics[..] } else { &[] };
-    let mut scan = Scan::new(asker.name.clone(), stays_here);
+    let mut scan = StreamScan::new(asker.name.clone(), stays_here);
     for stream in streams {
         let forwards = NodeName::parse(&stream.to)
             .map(|to| readers.streams.forwards_after(origin, &to, stream.position.sequence));

@@ -12,11 +12,11 @@ use super::Replicas;
 use crate::backlog::UnseenLosses;
 use crate::cluster::sets::SESSIONS;
 use crate::cluster::wire::custody::{CustodyMessage, CustodyQuestion};
-use crate::cluster::wire::held::{Answer, Held};
+use crate::cluster::wire::held::{CustodyAnswer, WireAnswer};
 use crate::cluster::wire::origin_of;
 use crate::custody::{
-    ClaimsAnswer, Forgotten, FoundState, HeirsAnswer, Holdings, KeptCopy, LossesAnswer, NeededBlocks,
-    NeedsAnswer, Pace, ReturnAnswer, Settlement, StopAnswer,
+    ClaimsAnswer, Forgotten, HeirsAnswer, LossesAnswer, NeededBlocks, NeedsAnswer, RecoveryAnswer,
+    RecoveryStage, ReplicaSummary, RoundPace, StateOnDisk, StopAnswer, TakeoverAnswer,
 };
 use crate::machine::{clock, spawn};
 
@@ -48,7 +48,7 @@ impl Replicas {
         }
     }
 
-    pub(super) async fn answer(&self, asker: &IncarnationId, question: &CustodyQuestion) -> Held {
+    pub(super) async fn answer(&self, asker: &IncarnationId, question: &CustodyQuestion) -> WireAnswer {
         if !self.is_whole() {
             self.context.host.want_batch();
         }
@@ -65,9 +65,9 @@ impl Replicas {
         }
     }
 
-    async fn answer_return(&self, asker: &IncarnationId, disk: &FoundState) -> ReturnAnswer {
+    async fn answer_return(&self, asker: &IncarnationId, disk: &StateOnDisk) -> RecoveryAnswer {
         let (mut answer, passes_on) =
-            (ReturnAnswer { is_whole: self.is_whole(), ..ReturnAnswer::default() }, self.passes_on());
+            (RecoveryAnswer { is_whole: self.is_whole(), ..RecoveryAnswer::default() }, self.passes_on());
         if *asker != self.context.me() {
             self.ask_for_all_topics();
             answer.reaches = self.context.reachable().len();
@@ -90,11 +90,11 @@ impl Replicas {
         earlier.retain(|start| start != asker);
 
         earlier.iter().for_each(|start| answer.add_start(self.context.members.published_by(start).keepers));
-        ReturnAnswer { holdings: self.holdings(&asker.name, is_busy).await, ..answer }
+        RecoveryAnswer { holdings: self.holdings(&asker.name, is_busy).await, ..answer }
     }
 
     /// Adds the members whose routes the asker cannot get from this node.
-    fn add_unknown_members(&self, answer: &mut ReturnAnswer, asker: &NodeName, disk: &FoundState) {
+    fn add_unknown_members(&self, answer: &mut RecoveryAnswer, asker: &NodeName, disk: &StateOnDisk) {
         let context = &self.context;
         answer.unknown = self.sets.unknown_members(clock::now());
         if !answer.unknown.is_empty() {
@@ -121,19 +121,21 @@ impl Replicas {
         let may_need =
             || !self.context.reachable().is_empty() || !self.readers.is_empty() || self.handovers.has_moves();
         let is_returning =
-            self.settlement() == Settlement::Asking && *asker != self.context.me() && may_need();
+            self.settlement() == RecoveryStage::Asking && *asker != self.context.me() && may_need();
         StopAnswer { is_returning, is_whole: self.is_whole() }
     }
 
-    async fn answer_takeover(&self, asker: &IncarnationId, name: &NodeName) -> Holdings {
-        let (now, period) =
-            (clock::now(), Pace::PROMPT.period(self.context.round_trip()) + self.context.congestion_pause());
+    async fn answer_takeover(&self, asker: &IncarnationId, name: &NodeName) -> TakeoverAnswer {
+        let (now, period) = (
+            clock::now(),
+            RoundPace::PROMPT.period(self.context.round_trip()) + self.context.congestion_pause(),
+        );
         self.given_up.lock().insert(name.clone(), (), now + 2 * period, now);
         let (mut is_busy, passes_on) = (false, self.passes_on());
         for replica in self.replicas_of(name) {
             is_busy |= self.keeper.lock().handle_given_up(&replica, asker, passes_on);
         }
-        self.tell_evidence(asker, name, &FoundState::default());
+        self.tell_evidence(asker, name, &StateOnDisk::default());
         self.holdings(name, is_busy).await
     }
 
@@ -169,7 +171,7 @@ impl Replicas {
         // replica.
         let is_busy = !self.context.reaches_all()
             || self.sets.has_returning()
-            || self.replicas_of(former).iter().any(KeptCopy::is_untaken) && !self.passes_on();
+            || self.replicas_of(former).iter().any(ReplicaSummary::is_untaken) && !self.passes_on();
         NeedsAnswer {
             reaches: self.context.reachable().len(),
             holdings: self.holdings(former, is_busy).await,
@@ -177,7 +179,7 @@ impl Replicas {
     }
 
     fn answer_heirs(&self) -> HeirsAnswer {
-        let is_of_ended = |replica: &KeptCopy| {
+        let is_of_ended = |replica: &ReplicaSummary| {
             replica.is_untaken() && !self.sets.is_member(&replica.head.of) && self.answers_for(replica)
         };
         HeirsAnswer {
@@ -203,7 +205,7 @@ impl Replicas {
     }
 
     /// Returns the replicas of the node `name` for which this node is the responsible keeper.
-    fn replicas_of(&self, name: &NodeName) -> Vec<KeptCopy> {
+    fn replicas_of(&self, name: &NodeName) -> Vec<ReplicaSummary> {
         let mut replicas = self.context.host.replicas();
         replicas.retain(|replica| replica.head.of.name == *name && self.answers_for(replica));
         replicas
@@ -214,9 +216,9 @@ impl Replicas {
         self.is_stopping() && self.is_whole()
     }
 
-    async fn holdings(&self, of: &NodeName, is_busy: bool) -> Holdings {
+    async fn holdings(&self, of: &NodeName, is_busy: bool) -> TakeoverAnswer {
         let searches = !is_busy && !self.readers.is_empty();
-        Holdings {
+        TakeoverAnswer {
             is_busy,
             needs: if searches { self.readers.needed_origins(of).await } else { BTreeSet::new() },
         }

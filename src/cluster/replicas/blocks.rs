@@ -26,7 +26,7 @@ use crate::backlog::UnusedBlock;
 use crate::cluster::wakeups;
 use crate::cluster::wire::DECLINED;
 use crate::cluster::wire::custody::{CustodyMessage, CustodyQuestion};
-use crate::custody::{KeptCopy, NeededBlocks, Pace, QUIET_ROUNDS};
+use crate::custody::{NeededBlocks, QUIET_ROUNDS, ReplicaSummary, RoundPace};
 use crate::machine::{clock, spawn, spawn_in};
 use crate::thin::{ThinCollect, ThinSort};
 
@@ -52,10 +52,10 @@ const QUESTION_MAX: usize = 32_768;
 
 /// The state of block transfers from and to other nodes. No other lock is taken under this one.
 #[derive(Debug, Default)]
-pub(super) struct BlockExchange(Mutex<Exchange>);
+pub(super) struct BlockExchange(Mutex<BlockTransfers>);
 
 #[derive(Debug, Default)]
-struct Exchange {
+struct BlockTransfers {
     /// The blocks that are asked for, each with the asked node.
     asked: HashMap<(u64, IncarnationId), oneshot::Sender<()>>,
     /// When another node last got a block from this one.
@@ -90,8 +90,8 @@ pub(in crate::cluster) async fn fetch_blocks(replicas: Arc<Replicas>) {
             () = blocks.wanted.notified() => continue,
         };
         under_way.remove(&name);
-        let have_all_answered = found == Found::Nowhere;
-        if let Found::At(node) = found {
+        let have_all_answered = found == BlockSearchResult::Nowhere;
+        if let BlockSearchResult::At(node) = found {
             source = Some(node);
         }
         if !blocks.is_missing(name) {
@@ -115,7 +115,7 @@ pub(in crate::cluster) async fn fetch_blocks(replicas: Arc<Replicas>) {
 
 /// The result of a search for a block.
 #[derive(PartialEq)]
-enum Found {
+enum BlockSearchResult {
     At(IncarnationId),
     /// All members have said that they do not have the block.
     Nowhere,
@@ -124,7 +124,11 @@ enum Found {
 }
 
 /// Asks one node after the other for a block, `first` before the others.
-async fn search(replicas: Arc<Replicas>, name: u64, first: Option<IncarnationId>) -> (u64, Found) {
+async fn search(
+    replicas: Arc<Replicas>,
+    name: u64,
+    first: Option<IncarnationId>,
+) -> (u64, BlockSearchResult) {
     // A node that has announced its stop still serves its blocks.
     let mut nodes: Vec<_> =
         replicas.context.peers.all().iter().filter_map(|peer| peer.destination()).collect();
@@ -138,10 +142,10 @@ async fn search(replicas: Arc<Replicas>, name: u64, first: Option<IncarnationId>
         have_all_answered &= replicas.ask_for_block(&node, name).await;
         replicas.blocks.0.lock().asked.remove(&(name, node.clone()));
         if !replicas.context.blocks().is_missing(name) {
-            return (name, Found::At(node));
+            return (name, BlockSearchResult::At(node));
         }
     }
-    (name, if have_all_answered { Found::Nowhere } else { Found::NotYet })
+    (name, if have_all_answered { BlockSearchResult::Nowhere } else { BlockSearchResult::NotYet })
 }
 
 /// Deletes the blocks that no node needs any more, until the node stops.
@@ -163,7 +167,7 @@ pub(in crate::cluster) async fn collect_blocks(replicas: Arc<Replicas>) {
         shared.retain(|block| reaches_all || !block.is_lent);
         for part in shared.chunks(QUESTION_MAX) {
             let mut names: BTreeSet<u64> = part.iter().map(|block| block.name).collect_set();
-            let mut asker = Asker::new(&replicas, Pace::PROMPT);
+            let mut asker = Asker::new(&replicas, RoundPace::PROMPT);
             for _ in 0..QUIET_ROUNDS {
                 asker.next_round().await;
                 let answers = asker
@@ -275,7 +279,7 @@ impl Replicas {
         let began = clock::now();
         for part in self.context.blocks().names().chunks(QUESTION_MAX) {
             let (mut asker, question) =
-                (Asker::new(self, Pace::PROMPT), CustodyQuestion::Blocks(part.to_vec()));
+                (Asker::new(self, RoundPace::PROMPT), CustodyQuestion::Blocks(part.to_vec()));
             loop {
                 asker.next_round().await;
                 let is_needed =
@@ -289,7 +293,7 @@ impl Replicas {
     }
 
     /// Gossips the names of the nodes whose blocks this keeper has declined for lack of room.
-    pub(super) fn announce_declined(&self, replicas: &[KeptCopy]) {
+    pub(super) fn announce_declined(&self, replicas: &[ReplicaSummary]) {
         let nodes =
             replicas.iter().filter(|replica| replica.has_declined).filter_map(|replica| replica.nodes.last());
         let names = Vec::from_iter(nodes.map(|node| node.name.as_str()).collect_set()).join(" ");

@@ -1,4 +1,4 @@
-//! Collects [evidence](StartEvidence) of how a node's earlier incarnations have ended, and reports a possible loss for
+//! Collects [evidence](IncarnationEvidence) of how a node's earlier incarnations have ended, and reports a possible loss for
 //! those whose last state is neither on a disk nor in a replica.
 
 use std::collections::BTreeMap;
@@ -10,7 +10,9 @@ use rumormq_gossip::{Incarnation, IncarnationId, NodeName};
 use super::Replicas;
 use crate::cluster::link::QUIET_PROTOCOL;
 use crate::cluster::wire::custody::CustodyMessage;
-use crate::custody::{DiskEnd, FoundState, ReplicaEnd, ReplicaEvidence, StartEnd, StartEvidence};
+use crate::custody::{
+    DiskEnd, IncarnationEnd, IncarnationEvidence, ReplicaEnd, ReplicaEvidence, StateOnDisk,
+};
 use crate::machine::{self, clock};
 
 /// The most incarnations about which evidence is kept. The limit is needed because peers can name any number of them.
@@ -21,7 +23,7 @@ const STARTS_MAX: usize = 4096;
 pub(super) struct Gaps {
     /// For each incarnation of the members that this node has asked about: how it has ended, and how current its
     /// replica was.
-    evidence: Mutex<BTreeMap<IncarnationId, StartEvidence>>,
+    evidence: Mutex<BTreeMap<IncarnationId, IncarnationEvidence>>,
     /// For each restarted member, the last of its replicas that this node has told it about. That replica may be
     /// dropped by the time the member asks again.
     told: Mutex<BTreeMap<NodeName, ReplicaEvidence>>,
@@ -43,7 +45,7 @@ impl Gaps {
         self.evidence.lock().iter().any(|(start, it)| start.name == *name && it.replica.is_some())
     }
 
-    pub fn note(&self, start: IncarnationId, evidence: StartEvidence) {
+    pub fn note(&self, start: IncarnationId, evidence: IncarnationEvidence) {
         let mut all = self.evidence.lock();
         if all.len() < STARTS_MAX || all.contains_key(&start) {
             all.entry(start).or_default().merge(evidence);
@@ -52,7 +54,7 @@ impl Gaps {
 
     /// Adds what a member was told before about the replica of an incarnation, because that answer may have been lost
     /// with its link.
-    fn repeat_told(&self, of: &IncarnationId, evidence: &mut StartEvidence) {
+    fn repeat_told(&self, of: &IncarnationId, evidence: &mut IncarnationEvidence) {
         let (mut told, start) = (self.told.lock(), of.incarnation);
         let before = told.get(&of.name).copied();
         evidence.replica =
@@ -68,7 +70,7 @@ impl Gaps {
     pub fn note_replica(&self, name: NodeName, ReplicaEvidence { start, series, end }: ReplicaEvidence) {
         self.note(
             IncarnationId { name, incarnation: start },
-            StartEvidence { replica: Some((series, end)), ..StartEvidence::default() },
+            IncarnationEvidence { replica: Some((series, end)), ..IncarnationEvidence::default() },
         );
     }
 }
@@ -76,7 +78,7 @@ impl Gaps {
 impl Replicas {
     /// Tells `asker`, which may be this node, how the earlier incarnations of the node `about` and their replicas have
     /// ended. `disk` is the state that `about` has found on its disk.
-    pub(super) fn tell_evidence(&self, asker: &IncarnationId, about: &NodeName, disk: &FoundState) {
+    pub(super) fn tell_evidence(&self, asker: &IncarnationId, about: &NodeName, disk: &StateOnDisk) {
         for (start, mut evidence) in
             self.evidence_about(about).into_iter().filter(|(start, _)| start != asker)
         {
@@ -131,7 +133,7 @@ impl Replicas {
             .start
             .filter(|_| disk.is_restored)
             .map(|incarnation| IncarnationId { incarnation, ..me.clone() });
-        last_start.iter().for_each(|start| self.gaps.note(start.clone(), StartEvidence::default()));
+        last_start.iter().for_each(|start| self.gaps.note(start.clone(), IncarnationEvidence::default()));
         self.report_starts(&me.name, |start| match () {
             () if Some(start) == last_start.as_ref() => last_end,
             () if disk.batch_of(start).is_some() || [&config.incarnation_id, &me].contains(&start) => {
@@ -152,7 +154,7 @@ impl Replicas {
         }
     }
 
-    pub(super) fn evidence_about(&self, name: &NodeName) -> BTreeMap<IncarnationId, StartEvidence> {
+    pub(super) fn evidence_about(&self, name: &NodeName) -> BTreeMap<IncarnationId, IncarnationEvidence> {
         let mut replicas = self.context.host.replicas();
         replicas.retain(|replica| replica.head.of.name == *name && self.have_sessions());
         let replicated =
@@ -164,7 +166,7 @@ impl Replicas {
                 || self.context.members.published_by(&head.of).replicated >= Some(head.series);
             // Acknowledgements to clients do not wait for a keeper in another site, so its replica may lag unless the
             // node has stopped cleanly.
-            let is_awaited = !self.context.is_far(name) || known.end >= StartEnd::Stopped;
+            let is_awaited = !self.context.is_far(name) || known.end >= IncarnationEnd::Stopped;
             let end = if replica.has_followed && is_complete && is_awaited {
                 ReplicaEnd::NodeSilent
             } else {

@@ -7,11 +7,12 @@ use rumormq_gossip::{Incarnation, IncarnationId};
 
 use super::Replicas;
 use super::own::ReplicaScope;
-use crate::cluster::observe::Work;
+use crate::cluster::observe::LongWorkKind;
 use crate::cluster::wakeups::{ROUND, earliest, next_round, next_slow_round};
 use crate::cluster::wire::custody::CustodyMessage;
 use crate::custody::{
-    Duty, FoundState, KeeperStep, KeptCopy, Outdated, Phase, ReplicaId, ReplicaStage, Sighting,
+    KeeperDuty, KeeperObservation, KeeperStep, NodePhase, Outdated, ReplicaId, ReplicaStage, ReplicaSummary,
+    StateOnDisk,
 };
 use crate::machine::clock;
 
@@ -67,7 +68,7 @@ impl Replicas {
         for start in &settled {
             self.sets.with_replication(now, |it| it.node.handle_settled(start, now));
         }
-        self.context.work.note(Work::Takeover, untaken, now);
+        self.context.work.note(LongWorkKind::Takeover, untaken, now);
         self.incoming.retain(|from| {
             replicas.iter().any(|replica| replica.head.of == *from) || self.context.has_way_to(from)
         });
@@ -104,7 +105,7 @@ impl Replicas {
     /// restart or a long partition.
     pub fn awaits_notice(&self, now: Instant) -> bool {
         let was_apart = self.separation.lock().was_long(now);
-        self.context.phase() == Phase::Restored || was_apart && self.sets.has_met_lately(now)
+        self.context.phase() == NodePhase::Restored || was_apart && self.sets.has_met_lately(now)
     }
 
     /// Returns whether this node sees fewer than half of the members of its site. Those that have announced a stop do not count.
@@ -119,7 +120,7 @@ impl Replicas {
     /// Returns whether this node is the responsible keeper of another node's replica. It is, unless the replica is
     /// still arriving, or an earlier keeper that passed it on is still reachable. A stopping keeper counts as
     /// unreachable.
-    pub(super) fn answers_for(&self, replica: &KeptCopy) -> bool {
+    pub(super) fn answers_for(&self, replica: &ReplicaSummary) -> bool {
         let me = self.context.me();
         let is_unreachable = |node: &IncarnationId| {
             *node != me && !(self.context.answers(node) && self.context.is_reachable(node))
@@ -131,9 +132,9 @@ impl Replicas {
     /// result.
     pub(super) fn handle_disk(
         &self,
-        replica: &KeptCopy,
+        replica: &ReplicaSummary,
         start: Incarnation,
-        disk: &FoundState,
+        disk: &StateOnDisk,
         now: Instant,
     ) {
         let steps = self.keeper.lock().handle_disk(replica, start, disk);
@@ -142,7 +143,7 @@ impl Replicas {
 
     /// Passes a replica on to this node's own keeper while the node that sent it is unreachable, so that two nodes have
     /// it.
-    fn pass_on_if_alone(&self, replica: &KeptCopy) {
+    fn pass_on_if_alone(&self, replica: &ReplicaSummary) {
         let is_alone = !replica.head.is_arriving
             && replica.nodes.last().is_some_and(|node| !self.context.is_reachable(node));
         // A stopping keeper refuses further changes and closes its links, so it cannot conclude that the other node is
@@ -153,17 +154,17 @@ impl Replicas {
         self.context.host.pass_on(replica.id, is_alone);
     }
 
-    fn sighting(&self, replica: &KeptCopy, is_cut_off: bool) -> Sighting {
+    fn sighting(&self, replica: &ReplicaSummary, is_cut_off: bool) -> KeeperObservation {
         let (context, of, me) = (&self.context, &replica.head.of, self.context.me());
         let duty = match () {
-            () if replica.head.parent.is_none() && *of == me => Duty::Owns,
-            () if !self.answers_for(replica) || self.is_stopping() => Duty::Stores,
+            () if replica.head.parent.is_none() && *of == me => KeeperDuty::Owns,
+            () if !self.answers_for(replica) || self.is_stopping() => KeeperDuty::Stores,
             // The silence of another site is no sign that its nodes are lost.
-            () if is_cut_off || context.is_far(&of.name) => Duty::Waits,
-            () => Duty::Answers,
+            () if is_cut_off || context.is_far(&of.name) => KeeperDuty::Waits,
+            () => KeeperDuty::Answers,
         };
         let has_left = self.sets.node().has_left(of);
-        Sighting {
+        KeeperObservation {
             duty,
             present: if of.name == me.name { Some(me) } else { context.peers.destination(of.name.as_str()) },
             answers: context.answers(of),
@@ -175,7 +176,7 @@ impl Replicas {
 
     /// Carries out one step of the keeper for a replica. Returns `true` if the step is a takeover that has run out of
     /// time.
-    fn keep(&self, replica: &KeptCopy, step: KeeperStep, now: Instant) -> bool {
+    fn keep(&self, replica: &ReplicaSummary, step: KeeperStep, now: Instant) -> bool {
         let (context, host, id) = (&self.context, &self.context.host, replica.id);
         match step {
             KeeperStep::NoteWhole => host.change_replica(id, |head| head.is_complete = true),

@@ -5,12 +5,12 @@ use std::collections::BTreeMap;
 
 use rumormq_gossip::{IncarnationId, NodeName, Stamp};
 
-use crate::backlog::{Exit, LossReason, Publishes, Receiver};
+use crate::backlog::{BacklogReceiver, Exit, LossReason, Publishes};
 use crate::cluster::context::ClusterContext;
 use crate::cluster::forward::Streams;
 use crate::cluster::sets::Sets;
 use crate::cluster::wire::custody::CustodyMessage;
-use crate::custody::{Accounted, FoundState};
+use crate::custody::{RecoveredIncarnations, StateOnDisk};
 use crate::thin::ThinCollect;
 
 /// The most claims in one message.
@@ -21,7 +21,7 @@ pub(super) fn announce_before(
     context: &ClusterContext,
     sets: &Sets,
     start: &IncarnationId,
-    found: &Accounted,
+    found: &RecoveredIncarnations,
 ) {
     let mut lost = sets.starts_of(&start.name);
     lost.retain(|it| it < start && found.lacks(it));
@@ -30,14 +30,14 @@ pub(super) fn announce_before(
     tell_owners(context, sets, &lost);
 }
 
-/// Reports as lost the sessions of a peer's [skipped](Accounted::skips) incarnations, unless they were claimed again.
+/// Reports as lost the sessions of a peer's [skipped](RecoveredIncarnations::skips) incarnations, unless they were claimed again.
 /// The peer cannot do that itself, because a node keeps no claims of its own earlier incarnations.
 pub(super) fn announce_skipped(
     context: &ClusterContext,
     sets: &Sets,
     peer: &IncarnationId,
-    found: &Accounted,
-    disk: &FoundState,
+    found: &RecoveredIncarnations,
+    disk: &StateOnDisk,
 ) {
     for start in sets.starts_of(&peer.name).iter().filter(|start| found.skips(start, disk)) {
         let is_unclaimed =
@@ -115,5 +115,5 @@ fn claims_of(sets: &Sets, starts: &[IncarnationId]) -> BTreeMap<String, Stamp> {
 
 fn announce_one(context: &ClusterContext, client: &str) {
     let exit = Exit::PossibleLoss(LossReason::Session);
-    context.blocks().note_exit(exit, Receiver::Client(client), || Publishes::unnamed(1));
+    context.blocks().note_exit(exit, BacklogReceiver::Client(client), || Publishes::unnamed(1));
 }

@@ -58,7 +58,7 @@ use crate::cluster::shared::SharedCopies;
 use crate::cluster::transport::ClusterTransport;
 use crate::cluster::wire::custody::{CustodyMessage, ReplicaMessage};
 use crate::cluster::wire::{PROCESS, RETURNING};
-use crate::custody::{Keeper, Life, LifeTimes, Phase, Settlement};
+use crate::custody::{Keeper, LifecycleTimeouts, NodeLifecycle, NodePhase, RecoveryStage};
 use crate::expiring_map::{ExpiringMap, WhenFull};
 use crate::machine::clock;
 pub(super) use blocks::{collect_blocks, fetch_blocks};
@@ -66,7 +66,7 @@ use own::OwnReplica;
 pub use own::{KeeperChoice, ReplicaAnswer, ReplicaScope, ReplicaTarget};
 use questions::OpenQuestions;
 use receiving::IncomingReplicas;
-use separation::Separation;
+use separation::PartitionTimes;
 pub use successors::await_successors;
 pub(super) use waking::watch_pulse;
 
@@ -89,7 +89,7 @@ pub struct Replicas {
     acknowledged: watch::Sender<(u64, u64)>,
     incoming: IncomingReplicas,
     keeper: Mutex<Keeper>,
-    separation: Mutex<Separation>,
+    separation: Mutex<PartitionTimes>,
     /// The newest claim and the longest will delay for which keepers have published wills of this node's clients, as
     /// far as this node has acted on that.
     ended_wills: Mutex<Option<(rumormq_gossip::Stamp, std::time::Duration)>>,
@@ -109,7 +109,7 @@ pub struct Replicas {
     given_up: Mutex<ExpiringMap<NodeName, ()>>,
     /// A random number that identifies this process. It is gossiped under the key [`PROCESS`].
     process: u64,
-    life: Mutex<Life>,
+    life: Mutex<NodeLifecycle>,
     /// Held while steps of the lifecycle state machine are carried out, so that they run in order.
     life_steps: Mutex<()>,
     /// Notified when the recovery after a restart may have to question the other nodes again.
@@ -130,10 +130,13 @@ impl Replicas {
         handovers: Arc<Handovers>,
     ) -> Replicas {
         let (config, forget_after) = (&context.config, context.config.gossip.forget_after);
-        let times =
-            LifeTimes { join_grace: config.join_grace, announcements: config.takeover_timeout, forget_after };
+        let times = LifecycleTimeouts {
+            join_grace: config.join_grace,
+            announcements: config.takeover_timeout,
+            forget_after,
+        };
         Replicas {
-            life: Mutex::new(Life::new(times)),
+            life: Mutex::new(NodeLifecycle::new(times)),
             keeper: Mutex::new(Keeper::new(forget_after)),
             context,
             transport,
@@ -166,7 +169,7 @@ impl Replicas {
     /// Returns the keys that the node publishes about itself by gossip.
     pub(super) fn published_keys(&self) -> Vec<(String, String)> {
         let returning =
-            (self.settlement() != Settlement::Done).then(|| (RETURNING.to_owned(), "yes".to_owned()));
+            (self.settlement() != RecoveryStage::Done).then(|| (RETURNING.to_owned(), "yes".to_owned()));
         returning.into_iter().chain([(PROCESS.to_owned(), format!("{:016x}", self.process))]).collect()
     }
 
@@ -175,13 +178,13 @@ impl Replicas {
         self.own.lock().scope != Some(ReplicaScope::Wills)
     }
 
-    fn settlement(&self) -> Settlement {
+    fn settlement(&self) -> RecoveryStage {
         self.life.lock().settlement()
     }
 
     /// Returns whether the node stops or leaves.
     pub fn is_stopping(&self) -> bool {
-        self.context.phase() == Phase::Stopping
+        self.context.phase() == NodePhase::Stopping
     }
 
     /// Handles a message of this node's keeper, or of a node whose keeper this one is.
@@ -212,7 +215,7 @@ impl Replicas {
             CustodyMessage::Block(name, bytes) => self.handle_block(from, name, bytes),
             CustodyMessage::Reading(message) => self.readers.handle_read_message(from, message),
             CustodyMessage::AskRoutes => {
-                let has_all = self.settlement() == Settlement::Done && !self.streams.are_held();
+                let has_all = self.settlement() == RecoveryStage::Done && !self.streams.are_held();
                 self.context
                     .tell(from, &CustodyMessage::Routes(has_all.then(|| self.sets.last_change(ROUTES))));
             }

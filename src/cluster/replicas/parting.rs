@@ -8,7 +8,7 @@ use rumormq_gossip::NodeName;
 use super::questions::Asker;
 use super::{Replicas, lost_sessions};
 use crate::cluster::wire::custody::CustodyQuestion;
-use crate::custody::{Forgotten, NeededBlocks, Pace, Stopping, Takeover};
+use crate::custody::{Forgotten, NeededBlocks, RoundPace, Stopping, Takeover};
 use crate::machine::clock;
 
 impl Replicas {
@@ -16,7 +16,7 @@ impl Replicas {
     /// goes on without this keeper, because the question follows the announcement of the stop. A node that does not had
     /// failed unnoticed before, so its replica is not outdated.
     pub(super) async fn probe_replicated_nodes(self: Arc<Self>) {
-        let (context, mut asker) = (&self.context, Asker::new(&self, Pace::PROMPT));
+        let (context, mut asker) = (&self.context, Asker::new(&self, RoundPace::PROMPT));
         let mut replicas = context.host.replicas();
         replicas.retain(|replica| replica.head.parent.is_none() && context.is_reachable(&replica.head.of));
         while !replicas.is_empty() {
@@ -35,7 +35,7 @@ impl Replicas {
 
     /// Waits until the other nodes of the site have complete replicas without this node, which is stopping.
     pub async fn await_whole(&self) {
-        let (mut asker, mut stopping) = (Asker::new(self, Pace::PROMPT), Stopping::new(clock::now()));
+        let (mut asker, mut stopping) = (Asker::new(self, RoundPace::PROMPT), Stopping::new(clock::now()));
         loop {
             asker.next_round().await;
             let mut mates = self.context.reachable();
@@ -53,7 +53,7 @@ impl Replicas {
     /// last batch.
     pub async fn hand_over(&self) {
         let question = CustodyQuestion::TakeOver(self.context.name_of_node().clone());
-        let (mut asker, mut takeover) = (Asker::new(self, Pace::PROMPT), Takeover::default());
+        let (mut asker, mut takeover) = (Asker::new(self, RoundPace::PROMPT), Takeover::default());
         while !takeover.is_over() {
             asker.next_round().await;
             let answers = asker.ask_all(&question).await;
@@ -67,7 +67,7 @@ impl Replicas {
         if self.possible_keepers(name).iter().any(|it| self.sets.member_answers(it) == Some(false)) {
             tracing::warn!(member = %name, "the member is forgotten only when all other members are back or forgotten, too: bring them back, and run `rumormq forget` again if this node restarts first");
         }
-        let (mut asker, mut takeover) = (Asker::new(self, Pace::PROMPT), Takeover::default());
+        let (mut asker, mut takeover) = (Asker::new(self, RoundPace::PROMPT), Takeover::default());
         loop {
             asker.next_round().await;
             if self.sets.member_answers(name) != Some(false) {

@@ -11,9 +11,9 @@ use tokio::time::{sleep_until, timeout_at};
 use super::Replicas;
 use crate::cluster::wakeups;
 use crate::cluster::wire::custody::{CustodyMessage, CustodyQuestion};
-use crate::cluster::wire::held::{Answer, Held};
+use crate::cluster::wire::held::{CustodyAnswer, WireAnswer};
 use crate::cluster::wire::origin_of;
-use crate::custody::{Answers, Pace, RoundStep, Rounds, Way};
+use crate::custody::{QuestionPath, RoundAnswers, RoundPace, RoundStep, Rounds};
 use crate::machine::clock;
 use crate::thin::ThinCollect;
 
@@ -24,23 +24,23 @@ const REPEATS_MAX: usize = 8;
 
 /// The askers that wait for answers, by the numbers of their questions.
 #[derive(Default)]
-pub(super) struct OpenQuestions(Mutex<BTreeMap<u64, mpsc::Sender<(IncarnationId, Held)>>>);
+pub(super) struct OpenQuestions(Mutex<BTreeMap<u64, mpsc::Sender<(IncarnationId, WireAnswer)>>>);
 
 /// Sends questions to other nodes in paced rounds, and collects their answers.
 pub(super) struct Asker<'a> {
     replicas: &'a Replicas,
-    rounds: Rounds<Held>,
+    rounds: Rounds<WireAnswer>,
 }
 
 impl OpenQuestions {
-    pub fn handle_answer(&self, number: u64, from: &IncarnationId, answer: Held) {
+    pub fn handle_answer(&self, number: u64, from: &IncarnationId, answer: WireAnswer) {
         // An answer that finds no asker or no room counts as silence.
         self.0.lock().get(&number).map(|asker| asker.try_send((from.clone(), answer)).is_ok());
     }
 }
 
 impl<'a> Asker<'a> {
-    pub fn new(replicas: &'a Replicas, pace: Pace) -> Asker<'a> {
+    pub fn new(replicas: &'a Replicas, pace: RoundPace) -> Asker<'a> {
         Asker { replicas, rounds: Rounds::new(pace, clock::now()) }
     }
 
@@ -71,37 +71,37 @@ impl<'a> Asker<'a> {
     }
 
     /// Asks all nodes that can be reached, and this one.
-    pub async fn ask_all<A: Answer>(&mut self, question: &CustodyQuestion) -> Answers<A> {
+    pub async fn ask_all<A: CustodyAnswer>(&mut self, question: &CustodyQuestion) -> RoundAnswers<A> {
         self.ask_with_own(&self.replicas.context.reachable(), question).await
     }
 
     /// Asks `nodes` the question, then answers it on this node, too. Returns all answers.
-    pub async fn ask_with_own<A: Answer>(
+    pub async fn ask_with_own<A: CustodyAnswer>(
         &mut self,
         nodes: &[IncarnationId],
         question: &CustodyQuestion,
-    ) -> Answers<A> {
+    ) -> RoundAnswers<A> {
         let answers = self.ask(nodes, question).await;
-        Answers {
+        RoundAnswers {
             own: Some(A::read(self.replicas.answer(&self.replicas.context.me(), question).await)),
             ..answers
         }
     }
 
     /// Sends the question to `nodes`, repeats it where needed, and returns the answers that arrive in this round.
-    pub async fn ask<A: Answer>(
+    pub async fn ask<A: CustodyAnswer>(
         &mut self,
         nodes: &[IncarnationId],
         question: &CustodyQuestion,
-    ) -> Answers<A> {
+    ) -> RoundAnswers<A> {
         let Replicas { context, questions, .. } = self.replicas;
         let (number, (sender, mut arrivals)) =
             (context.number(), mpsc::channel(REPEATS_MAX * nodes.len().max(1)));
         let send = |to: &IncarnationId| context.tell(to, &CustodyMessage::Ask(number, question.clone()));
         let way_to = |to: &IncarnationId| match context.peers.link_to(&to.name).and(context.way_to(to)) {
-            _ if !context.answers(to) || !context.is_understood(to) => Way::Silent,
-            Some((link, route)) => Way::Link(link, route),
-            None => Way::Indirect,
+            _ if !context.answers(to) || !context.is_understood(to) => QuestionPath::Silent,
+            Some((link, route)) => QuestionPath::Link(link, route),
+            None => QuestionPath::Indirect,
         };
         questions.0.lock().insert(number, sender);
         let ways = nodes.iter().map(|to| (to.clone(), way_to(to))).collect();
@@ -127,7 +127,7 @@ impl<'a> Asker<'a> {
 
 impl Replicas {
     /// Returns the origin numbers (as in publish IDs) of this node and of the nodes that a round has asked.
-    pub(super) fn origins_in<A>(&self, answers: &Answers<A>) -> BTreeSet<u64> {
+    pub(super) fn origins_in<A>(&self, answers: &RoundAnswers<A>) -> BTreeSet<u64> {
         answers.asked.iter().chain([&self.context.me()]).map(origin_of).collect_set()
     }
 }

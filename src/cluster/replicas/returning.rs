@@ -1,4 +1,4 @@
-//! Drives [`Life`], the state machine of this node's start, recovery and stop: reports the state of the cluster to it,
+//! Drives [`NodeLifecycle`], the state machine of this node's start, recovery and stop: reports the state of the cluster to it,
 //! asks other nodes its questions, and carries out its steps.
 
 use std::collections::BTreeSet;
@@ -13,7 +13,8 @@ use crate::cluster::wire::custody::{CustodyMessage, CustodyQuestion};
 use crate::cluster::wire::{AWAITED, LAST_FOUND, RESUMED, RETURNING, origin_of};
 use crate::custody::DiskEnd;
 use crate::custody::{
-    Accounted, Answers, FoundState, Life, LifeStep, Outlook, Pace, Phase, ReturnAnswer, Settlement,
+    LifecycleStep, NodeLifecycle, NodePhase, RecoveredIncarnations, RecoveryAnswer, RecoveryStage,
+    RecoveryView, RoundAnswers, RoundPace, StateOnDisk,
 };
 use crate::machine::clock;
 use crate::topic::TopicFilter;
@@ -24,7 +25,7 @@ const ANNOUNCED_MAX: usize = 4;
 impl Replicas {
     /// Notes that the node has found its sessions on its disk. Call this before the node communicates with others.
     pub fn note_restored(&self) {
-        self.note(Life::handle_restored);
+        self.note(NodeLifecycle::handle_restored);
     }
 
     /// Waits until the sessions of this node's earlier incarnations are accounted for, and all replicas are whole
@@ -46,7 +47,7 @@ impl Replicas {
             let has_peers =
                 !context.peers.all().is_empty() || !self.sets.unknown_members(clock::now()).is_empty();
             self.poll(|life| life.handle_announcements(are_missing, has_peers, clock::now()));
-            context.phase() >= Phase::Serving
+            context.phase() >= NodePhase::Serving
         };
         context.custody_news.wait_until(is_serving).await;
         self.review_life(clock::now());
@@ -54,21 +55,21 @@ impl Replicas {
 
     /// Returns whether [`Replicas::review_life`] may have work even if the topology stays as it is.
     pub(in crate::cluster) fn has_life_to_review(&self) -> bool {
-        self.context.phase() < Phase::Serving
+        self.context.phase() < NodePhase::Serving
             || self.age.founded().is_none()
             || self.age.has_to_ask()
-            || self.settlement() == Settlement::Alone && !self.context.reachable().is_empty()
+            || self.settlement() == RecoveryStage::Alone && !self.context.reachable().is_empty()
     }
 
     /// Reports changes in the cluster, such as the first reachable peer, to this node's lifecycle state machine.
     pub(in crate::cluster) fn review_life(&self, now: Instant) {
         let was_emptied = self.life.lock().was_emptied();
         self.age.review(was_emptied, &self.context, &self.transport);
-        if self.context.phase() < Phase::Serving {
+        if self.context.phase() < NodePhase::Serving {
             let left = self.context.work_left().collect();
             self.poll(|life| life.handle_work(left, now));
         }
-        if self.settlement() == Settlement::Alone && !self.context.reachable().is_empty() {
+        if self.settlement() == RecoveryStage::Alone && !self.context.reachable().is_empty() {
             self.note(|life| life.handle_peer(now));
             self.has_rounds.notify_one();
         }
@@ -80,7 +81,7 @@ impl Replicas {
 
     /// Notes that the node stops or leaves.
     pub fn note_stopping(self: &Arc<Self>) {
-        self.note(Life::handle_stop);
+        self.note(NodeLifecycle::handle_stop);
         self.transport.spawn(self.clone().probe_replicated_nodes());
     }
 
@@ -93,13 +94,13 @@ impl Replicas {
     /// subscriptions. Call this when any node starts or this one ends.
     pub fn ask_for_all_topics(&self) {
         if self.awaits_keeper() {
-            self.advance(Life::handle_routes_in_doubt);
+            self.advance(NodeLifecycle::handle_routes_in_doubt);
         }
     }
 
     /// Returns whether the node belongs to a cluster, and has reached no member of it since its start.
     fn awaits_first_peer(&self) -> bool {
-        self.settlement() == Settlement::Alone
+        self.settlement() == RecoveryStage::Alone
             && !self.context.has_links()
             && !self.transport.is_cluster_of_one()
     }
@@ -108,17 +109,17 @@ impl Replicas {
     /// has abandoned a CONNECT during the start must then not get Session Present on its next CONNECT.
     pub fn may_lack_sessions(&self, now: Instant) -> bool {
         match self.settlement() {
-            Settlement::Done => self.life.lock().has_just_lost_sessions(now),
+            RecoveryStage::Done => self.life.lock().has_just_lost_sessions(now),
             _ => self.awaits_first_peer() || self.sets.is_unknown(self.context.name_of_node()),
         }
     }
 
     /// Returns which state of its earlier incarnations this node has: the last batch of changes of each.
-    pub(super) fn disk_state(&self) -> FoundState {
+    pub(super) fn disk_state(&self) -> StateOnDisk {
         let (me, mut batches) = (self.context.me(), self.context.host.restored_batches());
         let earlier = self.own.lock().incarnations.clone().into_iter().filter(|it| *it != me);
         batches.extend(earlier.map(|earlier| (earlier, u64::MAX)));
-        FoundState { is_restored: self.life.lock().is_restored(), batches }
+        StateOnDisk { is_restored: self.life.lock().is_restored(), batches }
     }
 
     /// Tells a keeper that asks for it what this node has of its earlier incarnations.
@@ -150,7 +151,7 @@ impl Replicas {
 
     /// Applies `change` to the lifecycle state machine, and carries out the resulting steps. Other tasks see the new
     /// phase only after these steps.
-    fn advance(&self, change: impl FnOnce(&mut Life) -> Vec<LifeStep>) {
+    fn advance(&self, change: impl FnOnce(&mut NodeLifecycle) -> Vec<LifecycleStep>) {
         let _in_order = self.life_steps.lock();
         let steps = change(&mut self.life.lock());
         self.context.activity.note_if(|| !steps.is_empty());
@@ -160,24 +161,24 @@ impl Replicas {
 
     /// Like [`Replicas::advance`], but does nothing while another task carries out lifecycle steps. The caller must try
     /// again.
-    fn poll(&self, change: impl FnOnce(&mut Life) -> Vec<LifeStep>) {
+    fn poll(&self, change: impl FnOnce(&mut NodeLifecycle) -> Vec<LifecycleStep>) {
         if !self.life_steps.is_locked() {
             self.advance(change);
         }
     }
 
     /// Applies a change that results in no steps to the lifecycle state machine.
-    fn note(&self, change: impl FnOnce(&mut Life)) {
+    fn note(&self, change: impl FnOnce(&mut NodeLifecycle)) {
         self.advance(|life| {
             change(life);
             Vec::new()
         });
     }
 
-    fn carry_out(&self, step: LifeStep, now: Instant) {
+    fn carry_out(&self, step: LifecycleStep, now: Instant) {
         let Replicas { context, sets, streams, transport, .. } = self;
         match step {
-            LifeStep::AwaitKeepers(names, begins) => {
+            LifecycleStep::AwaitKeepers(names, begins) => {
                 let text = Vec::from_iter(names.iter().take(ANNOUNCED_MAX).map(NodeName::as_str)).join(" ");
                 if begins {
                     tracing::warn!(
@@ -187,45 +188,47 @@ impl Replicas {
                 }
                 transport.announce(AWAITED, text);
             }
-            LifeStep::RouteAllTopics(true) => {
+            LifecycleStep::RouteAllTopics(true) => {
                 _ = sets.add_interest(&[TopicFilter::everything().into()], &[], true, now)
             }
-            LifeStep::RouteAllTopics(false) => sets.remove_interest(&[TopicFilter::everything().into()], now),
-            LifeStep::AnnounceResumed => transport.announce(RETURNING, RESUMED.to_owned()),
-            LifeStep::EndRestoredSessions => context.host.end_restored_sessions(),
-            LifeStep::DropRestoredShares => context.host.drop_restored_shares(&context.live_origins()),
-            LifeStep::Account(found, has_earlier_start) => {
+            LifecycleStep::RouteAllTopics(false) => {
+                sets.remove_interest(&[TopicFilter::everything().into()], now)
+            }
+            LifecycleStep::AnnounceResumed => transport.announce(RETURNING, RESUMED.to_owned()),
+            LifecycleStep::EndRestoredSessions => context.host.end_restored_sessions(),
+            LifecycleStep::DropRestoredShares => context.host.drop_restored_shares(&context.live_origins()),
+            LifecycleStep::Account(found, has_earlier_start) => {
                 self.announce_lost_sessions(found, has_earlier_start)
             }
-            LifeStep::Settle => {
+            LifecycleStep::Settle => {
                 tracing::debug!("the earlier starts of this node are settled");
                 let (me, origins) = (context.me(), context.reachable().iter().map(origin_of).collect());
                 streams.inbound().note_settled(&me, origins);
                 context.tell_all(&CustodyMessage::Settled);
                 transport.announce(RETURNING, String::new());
             }
-            LifeStep::Release(needs) => {
+            LifecycleStep::Release(needs) => {
                 streams.inbound().release(&needs);
                 if !needs.contains(&streams.number()) {
                     sets.unroute_earlier_starts();
                 }
             }
-            LifeStep::WarnOfReplicas => tracing::warn!(
+            LifecycleStep::WarnOfReplicas => tracing::warn!(
                 "clients are let in before all sessions have a replica again: check that session_copies is 2 on all nodes before you stop another one"
             ),
-            LifeStep::KeepForUnknown => {
+            LifecycleStep::KeepForUnknown => {
                 sets.route_to_unknown(&sets.unknown_members(now), now);
                 let (mut members, awaited) = (transport.known_peers(), sets.with_routes_to_come(now));
                 members.retain(|member| awaited.contains(&member.name));
                 sets.route_to_unknown(&members, now);
             }
-            LifeStep::KeepForEarlier => sets.route_to_earlier_starts(),
+            LifecycleStep::KeepForEarlier => sets.route_to_earlier_starts(),
         }
     }
 
     /// Reports the sessions of this node's earlier incarnations that no disk and no keeper has brought back. A peer is
     /// asked to do that if possible, because WAN links never send a site its own claims.
-    fn announce_lost_sessions(&self, found: Accounted, has_earlier_start: bool) {
+    fn announce_lost_sessions(&self, found: RecoveredIncarnations, has_earlier_start: bool) {
         let (me, Replicas { context, sets, transport, .. }) = (self.context.me(), self);
         self.report_own_starts();
         if !has_earlier_start {
@@ -247,7 +250,7 @@ impl Replicas {
         }
     }
 
-    fn outlook(&self, answers: &Answers<ReturnAnswer>, now: Instant) -> Outlook {
+    fn outlook(&self, answers: &RoundAnswers<RecoveryAnswer>, now: Instant) -> RecoveryView {
         let Replicas { context, sets, .. } = self;
         let (reachable, me) = (context.reachable(), context.me());
         let incarnation_ids: Vec<IncarnationId> = sets.node().replicas().cloned().collect();
@@ -259,7 +262,7 @@ impl Replicas {
         let gets_replicas = |name: &NodeName| context.site().copies_across || !context.is_far(name);
         let is_stranded = |id: &str| sets.owner_elsewhere(id).is_some_and(|it| !context.answers(&it.owner));
         let unreachable = incarnation_ids.iter().filter(|it| **it != me && !reachable.contains(it));
-        Outlook {
+        RecoveryView {
             reached: reachable.len(),
             origins: (self.origins_in(answers), unreachable.map(origin_of).collect()),
             members: incarnation_ids.into_iter().map(|it| it.name).collect(),
@@ -281,17 +284,17 @@ impl Replicas {
 /// Asks the other nodes in rounds what they have or need of this node's earlier incarnations. Runs until the node
 /// stops.
 async fn run(replicas: Arc<Replicas>) {
-    let mut asker = Asker::new(&replicas, Pace::PROMPT);
+    let mut asker = Asker::new(&replicas, RoundPace::PROMPT);
     loop {
         asker.next_round().await;
         if !replicas.life.lock().poll_round() {
             replicas.has_rounds.notified().await;
-            asker = Asker::new(&replicas, Pace::PROMPT);
+            asker = Asker::new(&replicas, RoundPace::PROMPT);
             continue;
         }
         let joins_late = replicas.age.has_to_ask();
         let mut answers =
-            asker.ask_all::<ReturnAnswer>(&CustodyQuestion::Returned(replicas.disk_state())).await;
+            asker.ask_all::<RecoveryAnswer>(&CustodyQuestion::Returned(replicas.disk_state())).await;
         let now = clock::now();
         // Replicas stay within their site, so this node does not wait for those of other sites to become complete.
         answers.others.iter_mut().for_each(|(from, it)| it.is_whole |= replicas.context.is_far(&from.name));

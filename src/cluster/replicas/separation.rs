@@ -11,7 +11,7 @@ const TOLD_WITHIN: Duration = Duration::from_secs(5);
 /// The periods of this node's last partition. Each is extended by the time that keepers need to say what they have
 /// done.
 #[derive(Debug, Default)]
-pub(super) struct Separation {
+pub(super) struct PartitionTimes {
     /// Since when this node sees fewer than half of the members.
     minority_since: Option<Instant>,
     /// The last period in which this node was in a minority, and assumed that its own network had failed.
@@ -20,7 +20,7 @@ pub(super) struct Separation {
     apart: Option<Range<Instant>>,
 }
 
-impl Separation {
+impl PartitionTimes {
     /// Notes whether this node is in a minority. Returns `true` for the first `wait` of that state, during which the
     /// node assumes that its own network has failed.
     pub fn handle_minority(&mut self, is_minority: bool, wait: Duration, now: Instant) -> bool {

@@ -16,16 +16,16 @@ use rumormq_gossip::{IncarnationId, NodeName};
 
 use super::Replicas;
 use super::questions::Asker;
-use crate::cluster::sets::Doubts;
+use crate::cluster::sets::UnresolvedOrigins;
 use crate::cluster::wire::custody::CustodyQuestion;
-use crate::custody::{HeirsAnswer, NeedsAnswer, Pace, ReturnAnswer, Successors};
+use crate::custody::{HeirsAnswer, NeedsAnswer, RecoveryAnswer, RoundPace, Successors};
 use crate::machine::clock;
 
 /// Releases the messages kept for departed nodes and earlier incarnations, once no session on any member needs them.
 /// Runs until the node stops.
 pub async fn await_successors(replicas: Arc<Replicas>) {
     let Replicas { context, sets, streams, .. } = &*replicas;
-    let (asker, me) = (&mut Asker::new(&replicas, Pace::SLOW), context.name_of_node());
+    let (asker, me) = (&mut Asker::new(&replicas, RoundPace::SLOW), context.name_of_node());
     let mut rounds: BTreeMap<NodeName, Successors> = BTreeMap::new();
     let mut of_heirs = (0, Successors::default());
     let read = || {
@@ -56,7 +56,7 @@ pub async fn await_successors(replicas: Arc<Replicas>) {
         }
         if !new.is_empty() {
             let answers =
-                asker.ask_all::<ReturnAnswer>(&CustodyQuestion::Returned(replicas.disk_state())).await;
+                asker.ask_all::<RecoveryAnswer>(&CustodyQuestion::Returned(replicas.disk_state())).await;
             let needed = answers.sure_needs(&replicas.life.lock().needing());
             streams.inbound().end_new(&handle_round(
                 "successors",
@@ -71,7 +71,12 @@ pub async fn await_successors(replicas: Arc<Replicas>) {
 
 /// Asks members whether they are heirs of ended origins, that is, hold their undelivered messages. Origins with a
 /// possible heir that cannot be asked are left out of this round.
-async fn ask_for_heirs(replicas: &Replicas, asker: &mut Asker<'_>, doubts: Doubts, rounds: &mut Successors) {
+async fn ask_for_heirs(
+    replicas: &Replicas,
+    asker: &mut Asker<'_>,
+    doubts: UnresolvedOrigins,
+    rounds: &mut Successors,
+) {
     let (mut origins, mut members) = (BTreeSet::new(), BTreeSet::new());
     for (origin, node) in &doubts.origins {
         if let Some(possible) = replicas.possible_heirs(node.as_ref()) {

@@ -7,7 +7,7 @@ use rumormq_gossip::IncarnationId;
 
 use super::Replicas;
 use crate::cluster::wire::custody::{CustodyMessage, TakenNotice};
-use crate::custody::{KeptCopy, Outdated, ReplicaId};
+use crate::custody::{Outdated, ReplicaId, ReplicaSummary};
 use crate::machine::clock;
 use crate::rules::SinkKeys;
 
@@ -31,7 +31,7 @@ impl Replicas {
 
     /// Takes over the sessions of a replica, a few at a time, and then the rest of it. Returns whether its time has run
     /// out.
-    pub(super) fn take_over(&self, replica: &KeptCopy, now: Instant) -> bool {
+    pub(super) fn take_over(&self, replica: &ReplicaSummary, now: Instant) -> bool {
         if self.sets.awaits_announcements(now) {
             return false;
         }
@@ -81,7 +81,7 @@ impl Replicas {
     }
 
     /// Tells the present incarnation of a replica's node what was taken from the replica.
-    pub(super) fn tell_taken(&self, to: &IncarnationId, replica: &KeptCopy, outdates: Outdated) {
+    pub(super) fn tell_taken(&self, to: &IncarnationId, replica: &ReplicaSummary, outdates: Outdated) {
         let notice = TakenNotice {
             replica: replica.id,
             of: replica.head.of.clone(),

@@ -1,5 +1,5 @@
-//! Detects with [`Pulse`] that this process was suspended, and then asks the peers which sessions have moved
-//! ([`Waking`]).
+//! Detects with [`SuspensionDetector`] that this process was suspended, and then asks the peers which sessions have moved
+//! ([`WaitAfterSuspension`]).
 
 use std::sync::Arc;
 
@@ -10,20 +10,20 @@ use super::questions::Asker;
 use crate::cluster::sets::SESSIONS;
 use crate::cluster::wakeups;
 use crate::cluster::wire::custody::CustodyQuestion;
-use crate::custody::{Pace, Pulse, Waking};
+use crate::custody::{RoundPace, SuspensionDetector, WaitAfterSuspension};
 use crate::machine::clock;
 
 /// Watches for suspensions of this process, until the node stops. This is a separate task, because the periodic work
 /// may be blocked by a large merge.
 pub(in crate::cluster) async fn watch_pulse(replicas: Arc<Replicas>) {
-    let (mut pulse, mut activity) = (Pulse::default(), replicas.context.activity.watch());
+    let (mut pulse, mut activity) = (SuspensionDetector::default(), replicas.context.activity.watch());
     loop {
         let peers = replicas.context.reachable().into_iter().map(|peer| peer.name).collect();
         let last_beat = pulse.last_beat();
         if let Some(waking) = pulse.handle_beat(peers, clock::now()) {
             let is_informed = replicas.wake(waking).await;
             replicas.context.note_standstill(last_beat.map(clock::since).unwrap_or_default(), is_informed);
-            pulse = Pulse::default();
+            pulse = SuspensionDetector::default();
             continue;
         }
         replicas.context.trust_input_until(pulse.trusted_until());
@@ -36,8 +36,8 @@ pub(in crate::cluster) async fn watch_pulse(replicas: Arc<Replicas>) {
 impl Replicas {
     /// Waits, after a suspension, until this node has its peers' latest session claims. Returns whether they have come
     /// in time.
-    async fn wake(&self, mut waking: Waking) -> bool {
-        let (mut asker, began) = (Asker::new(self, Pace::PROMPT), clock::now());
+    async fn wake(&self, mut waking: WaitAfterSuspension) -> bool {
+        let (mut asker, began) = (Asker::new(self, RoundPace::PROMPT), clock::now());
         let has_claims = |peer: &IncarnationId, last| {
             self.sets.node().applied(SESSIONS, peer).map_or(0, |head| head.seq) >= last
         };

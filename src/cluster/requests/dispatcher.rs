@@ -5,7 +5,7 @@ use std::sync::Arc;
 use futures_util::future::BoxFuture;
 use parking_lot::RwLock;
 
-use super::request::{Request, RequestClass, UNKNOWN, decode_request, encode_response};
+use super::request::{InterNodeRequest, RequestClass, UNKNOWN, decode_request, encode_response};
 use crate::machine::spawn_blocking;
 
 /// The longest response, in bytes. It must not hold up the other traffic of a link.
@@ -22,7 +22,7 @@ pub struct Dispatcher(RwLock<Vec<(Vec<u8>, RequestClass, Handler)>>);
 
 impl Dispatcher {
     /// Registers `answer` as the handler for requests of type `R`. It runs on a thread where it may block.
-    pub fn serve<R: Request, S: ?Sized + Send + Sync + 'static>(
+    pub fn serve<R: InterNodeRequest, S: ?Sized + Send + Sync + 'static>(
         &self,
         server: &Arc<S>,
         answer: fn(&R, &S) -> Option<R::Response>,
@@ -41,7 +41,7 @@ impl Dispatcher {
     }
 
     /// Like [`Dispatcher::serve`], for an asynchronous handler, which must not block.
-    pub fn serve_async<R: Request, S: Send + Sync + 'static>(
+    pub fn serve_async<R: InterNodeRequest, S: Send + Sync + 'static>(
         &self,
         server: &Arc<S>,
         answer: fn(R, Arc<S>) -> BoxFuture<'static, R::Response>,

@@ -1,6 +1,6 @@
 //! Requests between nodes, and their responses.
 //!
-//! For example, `rumormq clients` on node `a` asks the members `b` and `c` for a page of their clients. A [`Request`]
+//! For example, `rumormq clients` on node `a` asks the members `b` and `c` for a page of their clients. A [`InterNodeRequest`]
 //! names the type of its response, and each node has one [`Dispatcher`] with the handlers. A request travels over a
 //! link or through other nodes, and is repeated if that path changes. This folder does not know what the requests are
 //! about.
@@ -30,7 +30,9 @@ use crate::cluster::wire::kind;
 use crate::expiring_map::{ExpiringMap, WhenFull};
 use crate::machine::{clock, spawn};
 pub use dispatcher::{Dispatcher, RESPONSE_MAX};
-pub use request::{Format, Request, RequestClass, Unanswered, decode_response, encode_request};
+pub use request::{
+    InterNodeRequest, RequestClass, RequestFormat, Unanswered, decode_response, encode_request,
+};
 
 /// A request fails when its destination has been unreachable for this long.
 const UNREACHABLE_MAX: Duration = Duration::from_secs(5);
@@ -86,21 +88,21 @@ impl RequestClass {
 }
 
 /// An encoded request for other nodes, with its class and its timeout.
-pub struct Outgoing {
+pub struct EncodedRequest {
     body: Vec<u8>,
     class: RequestClass,
     patience: Duration,
 }
 
-impl Outgoing {
+impl EncodedRequest {
     /// Encodes a request.
-    pub fn of<R: Request>(request: &R) -> Outgoing {
-        Outgoing { body: encode_request(request), class: R::CLASS, patience: request.patience() }
+    pub fn of<R: InterNodeRequest>(request: &R) -> EncodedRequest {
+        EncodedRequest { body: encode_request(request), class: R::CLASS, patience: request.patience() }
     }
 
     /// Takes an operator's request that is encoded already.
-    pub fn of_operator(body: Vec<u8>) -> Outgoing {
-        Outgoing { body, class: RequestClass::Operator, patience: request::PATIENCE }
+    pub fn of_operator(body: Vec<u8>) -> EncodedRequest {
+        EncodedRequest { body, class: RequestClass::Operator, patience: request::PATIENCE }
     }
 
     /// Returns the time after which an unanswered request with a sink's rows is resent on the same path. Returns `None`
@@ -133,17 +135,17 @@ impl Requests {
     }
 
     /// Asks the other members that `is_asked` accepts. Returns a result for each of them, sorted by name.
-    pub async fn ask<R: Request>(
+    pub async fn ask<R: InterNodeRequest>(
         &self,
         request: &R,
         is_asked: &(dyn Fn(&NodeName) -> bool + Sync),
     ) -> Responses<R::Response> {
-        let responses = self.ask_encoded(Outgoing::of(request), is_asked).await.into_iter();
+        let responses = self.ask_encoded(EncodedRequest::of(request), is_asked).await.into_iter();
         responses.map(|(node, response)| (node, response.and_then(|it| decode_response::<R>(&it)))).collect()
     }
 
     /// Asks one other member. Returns `None` if there is no such member.
-    pub async fn ask_one<R: Request>(
+    pub async fn ask_one<R: InterNodeRequest>(
         &self,
         request: &R,
         member: &str,
@@ -154,7 +156,7 @@ impl Requests {
     /// Like [`Requests::ask`], but takes an encoded request and returns the responses as bytes.
     pub async fn ask_encoded(
         &self,
-        request: Outgoing,
+        request: EncodedRequest,
         is_asked: &(dyn Fn(&NodeName) -> bool + Sync),
     ) -> Responses<Vec<u8>> {
         let deadline = clock::now()
@@ -191,14 +193,14 @@ impl Requests {
     async fn exchange(
         &self,
         to: IncarnationId,
-        request: &Outgoing,
+        request: &EncodedRequest,
         deadline: Instant,
     ) -> Result<Vec<u8>, Unanswered> {
         let peer =
             self.context.peers.find(&to.name).filter(|it| it.has_way_to(&to)).ok_or(Unanswered::NoWay)?;
         let frame = Numbered { id: self.context.number(), body: Bytes::new(&request.body) };
         let (sender, mut response) = oneshot::channel();
-        let pending = Pending { requests: self, key: (to.clone(), frame.id) };
+        let pending = PendingRequestGuard { requests: self, key: (to.clone(), frame.id) };
         self.pending.lock().insert(pending.key.clone(), sender);
         // A node of protocol 7 detects a repeated request only for a sink's rows, and would run any other request
         // twice.
@@ -283,12 +285,12 @@ impl Requests {
 }
 
 /// A guard that removes a request from the table of pending requests when its task stops waiting.
-struct Pending<'a> {
+struct PendingRequestGuard<'a> {
     requests: &'a Requests,
     key: RequestKey,
 }
 
-impl Drop for Pending<'_> {
+impl Drop for PendingRequestGuard<'_> {
     fn drop(&mut self) {
         self.requests.pending.lock().remove(&self.key);
     }

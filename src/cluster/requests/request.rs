@@ -9,13 +9,13 @@ use serde::de::DeserializeOwned;
 pub(super) const PATIENCE: Duration = Duration::from_secs(2);
 
 /// A request to another node.
-pub trait Request: Serialize + DeserializeOwned + Send + Sync + 'static {
+pub trait InterNodeRequest: Serialize + DeserializeOwned + Send + Sync + 'static {
     /// The type of the response to this request.
     type Response: Serialize + DeserializeOwned + Send + 'static;
     /// The encoding of the request. Its prefix must differ from those of all other request types.
-    const FORMAT: Format;
+    const FORMAT: RequestFormat;
     /// The encoding of the response.
-    const RESPONSE_FORMAT: Format = Format::Json(&[]);
+    const RESPONSE_FORMAT: RequestFormat = RequestFormat::Json(&[]);
     /// The class whose limit on concurrent requests applies.
     const CLASS: RequestClass = RequestClass::Operator;
 
@@ -45,7 +45,7 @@ pub enum RequestClass {
 
 /// The encoding of a request or a response.
 #[derive(Clone, Copy, Debug)]
-pub enum Format {
+pub enum RequestFormat {
     /// JSON within nested objects that have these keys.
     Json(&'static [&'static str]),
     /// This string in JSON, for a unit struct.
@@ -56,38 +56,40 @@ pub enum Format {
     Postcard(&'static [u8]),
 }
 
-impl Format {
+impl RequestFormat {
     /// Returns the bytes with which each value begins.
     pub(super) fn prefix(self) -> Vec<u8> {
         match self {
-            Format::Json(keys) => keys.iter().flat_map(|key| Format::Fields(key).prefix()).collect(),
-            Format::Name(name) => format!("\"{name}\"").into(),
-            Format::Fields(key) => format!("{{\"{key}\":").into(),
-            Format::Postcard(mark) => mark.into(),
+            RequestFormat::Json(keys) => {
+                keys.iter().flat_map(|key| RequestFormat::Fields(key).prefix()).collect()
+            }
+            RequestFormat::Name(name) => format!("\"{name}\"").into(),
+            RequestFormat::Fields(key) => format!("{{\"{key}\":").into(),
+            RequestFormat::Postcard(mark) => mark.into(),
         }
     }
 
     const fn is_binary(self) -> bool {
-        matches!(self, Format::Postcard(_))
+        matches!(self, RequestFormat::Postcard(_))
     }
 
     fn wrap(self, body: Option<Vec<u8>>) -> Vec<u8> {
         let body = body.expect("requests and responses are plain data");
         match self {
-            Format::Json(keys) => [self.prefix(), body, vec![b'}'; keys.len()]].concat(),
-            Format::Name(_) => self.prefix(),
-            Format::Fields(_) | Format::Postcard([]) => body,
-            Format::Postcard(mark) => [mark, &body].concat(),
+            RequestFormat::Json(keys) => [self.prefix(), body, vec![b'}'; keys.len()]].concat(),
+            RequestFormat::Name(_) => self.prefix(),
+            RequestFormat::Fields(_) | RequestFormat::Postcard([]) => body,
+            RequestFormat::Postcard(mark) => [mark, &body].concat(),
         }
     }
 
     fn body(self, bytes: &[u8]) -> Option<&[u8]> {
         let rest = bytes.strip_prefix(&*self.prefix())?;
         match self {
-            Format::Json(keys) => rest.strip_suffix(&*vec![b'}'; keys.len()]),
-            Format::Name(_) => Some(b"null"),
-            Format::Fields(_) => Some(bytes),
-            Format::Postcard(_) => Some(rest),
+            RequestFormat::Json(keys) => rest.strip_suffix(&*vec![b'}'; keys.len()]),
+            RequestFormat::Name(_) => Some(b"null"),
+            RequestFormat::Fields(_) => Some(bytes),
+            RequestFormat::Postcard(_) => Some(rest),
         }
     }
 }
@@ -145,20 +147,20 @@ pub enum Unanswered {
 }
 
 /// Returns the bytes of a request.
-pub fn encode_request<R: Request>(request: &R) -> Vec<u8> {
+pub fn encode_request<R: InterNodeRequest>(request: &R) -> Vec<u8> {
     encode!(R::FORMAT, request)
 }
 
-pub(super) fn decode_request<R: Request>(bytes: &[u8]) -> Option<R> {
+pub(super) fn decode_request<R: InterNodeRequest>(bytes: &[u8]) -> Option<R> {
     decode!(R::FORMAT, bytes)
 }
 
-pub(super) fn encode_response<R: Request>(response: &R::Response) -> Vec<u8> {
+pub(super) fn encode_response<R: InterNodeRequest>(response: &R::Response) -> Vec<u8> {
     encode!(R::RESPONSE_FORMAT, response)
 }
 
 /// Reads the response to a request.
-pub fn decode_response<R: Request>(bytes: &[u8]) -> Result<R::Response, Unanswered> {
+pub fn decode_response<R: InterNodeRequest>(bytes: &[u8]) -> Result<R::Response, Unanswered> {
     match bytes {
         UNKNOWN => Err(Unanswered::Unknown),
         _ => decode!(R::RESPONSE_FORMAT, bytes).ok_or(Unanswered::Malformed),
@@ -174,10 +176,10 @@ mod tests {
         after: u64,
     }
 
-    impl Request for Samples {
+    impl InterNodeRequest for Samples {
         type Response = Vec<u8>;
-        const FORMAT: Format = Format::Json(&["inspect", "history"]);
-        const RESPONSE_FORMAT: Format = Format::Json(&["history"]);
+        const FORMAT: RequestFormat = RequestFormat::Json(&["inspect", "history"]);
+        const RESPONSE_FORMAT: RequestFormat = RequestFormat::Json(&["history"]);
     }
 
     #[test]

@@ -12,7 +12,7 @@ use super::Sets;
 use super::claims::Claim;
 use super::interest::{LOCAL_ROUTES, ROUTES, SESSIONS, filter_of, is_transient};
 use super::replication::Replication;
-use crate::backlog::{Exit, LossReason, Publishes, Receiver};
+use crate::backlog::{BacklogReceiver, Exit, LossReason, Publishes};
 use crate::cluster::context::ClusterContext;
 use crate::cluster::membership::Peer;
 use crate::topic::TopicFilter;
@@ -119,7 +119,7 @@ impl Replication {
     pub(super) fn note_missed(&self, context: &ClusterContext) {
         tracing::info!(node = %self.node.me(), "other nodes have forgotten this node, so it begins a new incarnation");
         if self.routes_of(self.node.me()).next().is_some() {
-            let receiver = Receiver::Node(self.node.me().name.as_str());
+            let receiver = BacklogReceiver::Node(self.node.me().name.as_str());
             context
                 .blocks()
                 .note_exit(Exit::PossibleLoss(LossReason::Abandoned), receiver, || Publishes::unnamed(1));
@@ -218,7 +218,7 @@ impl Sets {
         let is_lost = self.replication.lock().awaited.names.remove(peer.name()) && !has_left;
         let dropped = self.streams.abandon_buffer(&self.context.me(), peer, (has_left, !is_lost), now);
         if is_lost {
-            let receiver = Receiver::Node(peer.name().as_str());
+            let receiver = BacklogReceiver::Node(peer.name().as_str());
             self.context.blocks().note_exit(Exit::PossibleLoss(LossReason::Abandoned), receiver, || dropped);
         }
     }

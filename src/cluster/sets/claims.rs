@@ -32,7 +32,7 @@ pub struct ClaimValue {
 
 /// The kind of session for which a client connects.
 #[derive(Clone, Copy, Debug, Default)]
-pub struct Wanted {
+pub struct WantedSession {
     /// Whether the client's earlier sessions end.
     pub discard: bool,
     /// Whether the session ends with its connection.
@@ -150,7 +150,7 @@ impl Sets {
     pub(crate) fn write_claim(
         &self,
         id: &str,
-        Wanted { discard, is_transient }: Wanted,
+        WantedSession { discard, is_transient }: WantedSession,
         waits: bool,
         own: Stamp,
         now: Instant,

@@ -15,11 +15,11 @@ use crate::thin::ThinCollect;
 /// The last incarnation of each member that this process has not seen alive, or no longer waits for. The second table
 /// has the entries that were removed from the first.
 #[derive(Debug)]
-pub(super) struct UnseenStarts(BTreeMap<NodeName, Incarnation>, BTreeMap<NodeName, Incarnation>);
+pub(super) struct UnseenIncarnations(BTreeMap<NodeName, Incarnation>, BTreeMap<NodeName, Incarnation>);
 
-impl UnseenStarts {
-    pub fn new(stored: &[IncarnationId]) -> UnseenStarts {
-        UnseenStarts(
+impl UnseenIncarnations {
+    pub fn new(stored: &[IncarnationId]) -> UnseenIncarnations {
+        UnseenIncarnations(
             stored.iter().map(|start| (start.name.clone(), start.incarnation)).collect(),
             BTreeMap::new(),
         )

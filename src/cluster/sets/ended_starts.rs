@@ -11,7 +11,7 @@ use rumormq_gossip::{Incarnation, IncarnationId, MemberState, NodeName};
 use super::replication::Replication;
 use super::{ACCESS, Sets};
 use crate::cluster::context::ClusterContext;
-use crate::custody::{DiskEnd, ReplicaEnd, StartEnd, StartEvidence};
+use crate::custody::{DiskEnd, IncarnationEnd, IncarnationEvidence, ReplicaEnd};
 
 /// The prefix of the key under which keepers record that they have taken over a node's replicas. The node's name
 /// follows.
@@ -20,7 +20,7 @@ pub const TAKEN: &str = "taken/";
 const RECEIPTS_MAX: usize = 3;
 
 /// For each incarnation that a keeper has taken over: the number and the fate of its last replica, and how it ended.
-type Receipts = BTreeMap<Incarnation, (Option<(u64, ReplicaEnd)>, StartEnd)>;
+type Receipts = BTreeMap<Incarnation, (Option<(u64, ReplicaEnd)>, IncarnationEnd)>;
 
 impl Replication {
     fn receipts(&self, of: &NodeName) -> Receipts {
@@ -28,17 +28,17 @@ impl Replication {
         stored.and_then(|it| postcard::from_bytes(it.entry.value()?).ok()).unwrap_or_default()
     }
 
-    fn evidence(&self, start: &IncarnationId, context: &ClusterContext, now: Instant) -> StartEvidence {
+    fn evidence(&self, start: &IncarnationId, context: &ClusterContext, now: Instant) -> IncarnationEvidence {
         let (member, state) = (context.members.published_by(start), self.node.member_state(start));
         let has_gone_on = member.keepers.present.is_none() && member.keepers.former.is_some();
         let replica = member.replicated.map(|series| {
             (series, if has_gone_on { ReplicaEnd::NodeWentOn } else { ReplicaEnd::KeeperEnded })
         });
         let (taken, end) = self.receipts(&start.name).remove(&start.incarnation).unwrap_or_default();
-        StartEvidence {
+        IncarnationEvidence {
             replica: replica.max(taken),
             end: context.members.end_of(start, now).max(if state == Some(MemberState::Stopped) {
-                StartEnd::Stopped
+                IncarnationEnd::Stopped
             } else {
                 end
             }),
@@ -68,7 +68,7 @@ impl Sets {
         name: &NodeName,
         further: Vec<Incarnation>,
         now: Instant,
-    ) -> BTreeMap<IncarnationId, StartEvidence> {
+    ) -> BTreeMap<IncarnationId, IncarnationEvidence> {
         let replication = self.replication.lock();
         let in_sets = replication.node.replicas().filter(|it| it.name == *name).map(|it| it.incarnation);
         let all = in_sets.chain(further).chain(replication.unseen.last_missed(name));
@@ -82,7 +82,9 @@ impl Sets {
     pub fn has_seen_end_of(&self, name: &NodeName, now: Instant) -> bool {
         let replication = self.replication.lock();
         let last = replication.node.replicas().filter(|it| it.name == *name).max();
-        last.is_some_and(|start| replication.evidence(start, &self.context, now).end >= StartEnd::Crashed)
+        last.is_some_and(|start| {
+            replication.evidence(start, &self.context, now).end >= IncarnationEnd::Crashed
+        })
     }
 
     /// Returns the last incarnation of a node whose replica a keeper has taken over.
@@ -94,7 +96,7 @@ impl Sets {
     pub(in crate::cluster) fn write_receipt(
         &self,
         of: &IncarnationId,
-        evidence: &StartEvidence,
+        evidence: &IncarnationEvidence,
         now: Instant,
     ) {
         let mut receipts = self.replication.lock().receipts(&of.name);

@@ -6,7 +6,7 @@ use std::time::{Duration, Instant};
 use rumormq_gossip::{Counters, LinkState, MemberStatus, NodeName};
 
 use super::status::ClusterStatus;
-use crate::cluster::observe::{EventSubject, News};
+use crate::cluster::observe::{EventSubject, NewClusterEvent};
 
 /// A node that lacks changes of other nodes is reported only after this time. A shorter lag is normal.
 const LAG_REPORTED_AFTER: Duration = Duration::from_secs(1);
@@ -27,7 +27,7 @@ impl HealthWatch {
     }
 
     /// Returns the changes since the last call.
-    pub fn poll_news(&mut self, snapshot: &ClusterStatus, now: Instant) -> Vec<News> {
+    pub fn poll_news(&mut self, snapshot: &ClusterStatus, now: Instant) -> Vec<NewClusterEvent> {
         let mut news = Vec::new();
         self.report_ways(snapshot, &mut news);
         self.report_repairs(&snapshot.counters, &mut news);
@@ -36,7 +36,7 @@ impl HealthWatch {
     }
 
     /// Reports changed paths to members. If a node has several incarnations, the one that can be reached counts.
-    fn report_ways(&mut self, snapshot: &ClusterStatus, news: &mut Vec<News>) {
+    fn report_ways(&mut self, snapshot: &ClusterStatus, news: &mut Vec<NewClusterEvent>) {
         let mut ways: BTreeMap<NodeName, LinkState> = BTreeMap::new();
         let others = snapshot.members.iter().filter(|member| member.replica.name != snapshot.me.name);
         for MemberStatus { replica: incarnation_id, link, .. } in others {
@@ -59,12 +59,12 @@ impl HealthWatch {
                 (LinkState::Direct, LinkState::None) => "link lost".to_owned(),
                 (_, LinkState::None) => "no longer reached".to_owned(),
             };
-            news.push(News { subject: EventSubject::Link, node: Some(name.clone()), text });
+            news.push(NewClusterEvent { subject: EventSubject::Link, node: Some(name.clone()), text });
         }
         self.ways = ways;
     }
 
-    fn report_repairs(&mut self, counters: &Counters, news: &mut Vec<News>) {
+    fn report_repairs(&mut self, counters: &Counters, news: &mut Vec<NewClusterEvent>) {
         let before = std::mem::replace(&mut self.counters, *counters);
         let counts = |it: &Counters| {
             [it.repair_range_origin, it.repair_range_peer, it.repair_snapshot_origin, it.repair_snapshot_peer]
@@ -81,11 +81,11 @@ impl HealthWatch {
                 1 => words.to_owned(),
                 times => format!("{words}, {times} times"),
             };
-            news.push(News { subject: EventSubject::Repair, node: None, text });
+            news.push(NewClusterEvent { subject: EventSubject::Repair, node: None, text });
         }
     }
 
-    fn report_convergence(&mut self, converged: bool, now: Instant, news: &mut Vec<News>) {
+    fn report_convergence(&mut self, converged: bool, now: Instant, news: &mut Vec<NewClusterEvent>) {
         let text = match (converged, &mut self.lag) {
             (true, None) => return,
             (true, lag) => match lag.take() {
@@ -107,7 +107,7 @@ impl HealthWatch {
                 return;
             }
         };
-        news.push(News { subject: EventSubject::Convergence, node: None, text });
+        news.push(NewClusterEvent { subject: EventSubject::Convergence, node: None, text });
     }
 }
 
@@ -142,8 +142,8 @@ mod tests {
         }
     }
 
-    fn texts(news: Vec<News>) -> Vec<String> {
-        let text = |news: News| match news.node {
+    fn texts(news: Vec<NewClusterEvent>) -> Vec<String> {
+        let text = |news: NewClusterEvent| match news.node {
             Some(node) => format!("{node}: {}", news.text),
             None => news.text,
         };

@@ -35,11 +35,11 @@ pub struct Introduction {
 #[derive(Debug, Default)]
 pub struct Introduced {
     /// By link, then by the number that stands for the member.
-    links: HashMap<u64, HashMap<u64, Turn>>,
+    links: HashMap<u64, HashMap<u64, IntroductionTimer>>,
 }
 
 #[derive(Debug)]
-struct Turn {
+struct IntroductionTimer {
     next: Instant,
     count: u32,
 }
@@ -47,7 +47,7 @@ struct Turn {
 impl Introduced {
     /// Returns whether it is time to introduce a member to the peer on this link. If so, the next time is set.
     fn take_turn(&mut self, link: u64, member: u64, now: Instant) -> bool {
-        let first = || Turn { next: now, count: 0 };
+        let first = || IntroductionTimer { next: now, count: 0 };
         let turn = self.links.entry(link).or_default().entry(member).or_insert_with(first);
         let due = now >= turn.next;
         if due {

@@ -45,7 +45,7 @@ use crate::cluster::wakeups::Condition;
 use crate::cluster::wan_link::WanLink;
 use crate::machine::clock;
 pub use access::AccessWatermark;
-pub use claims::{Claim, ClaimValue, Claimed, Wanted};
+pub use claims::{Claim, ClaimValue, Claimed, WantedSession};
 pub use ended_starts::TAKEN;
 pub use health_watch::HealthWatch;
 use interest::LOCAL;
@@ -54,11 +54,11 @@ pub use interest::{
 };
 pub use introductions::{Introduced, Introduction};
 use presence::EndedOrigins;
-pub(crate) use presence::{Doubts, Presence};
+pub(crate) use presence::{OriginPresence, UnresolvedOrigins};
 pub use replication::{Replication, state_label};
 pub use retained::{RetainAt, SILENT};
 pub use status::ClusterStatus;
-use unknown_members::Unknown;
+use unknown_members::UnknownRoutes;
 
 /// How long a node waits for the routes of a session's new owner. After that, it leaves the request that needs them
 /// unanswered.
@@ -85,7 +85,7 @@ pub struct Sets {
     ended: Mutex<EndedOrigins>,
     /// The nodes whose routes are not known. Only the locks of the peers and of the broker's routes are taken under
     /// this one.
-    unknown: Mutex<Unknown>,
+    unknown: Mutex<UnknownRoutes>,
     started: Instant,
 }
 

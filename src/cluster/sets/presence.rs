@@ -9,7 +9,7 @@ use rumormq_gossip::{IncarnationId, MemberState, NodeName};
 use super::Sets;
 use crate::cluster::link::SPOKEN;
 use crate::cluster::wire::origin_of;
-use crate::custody::StreamPosition;
+use crate::custody::SessionStreamPosition;
 use crate::machine::clock;
 use crate::thin::ThinCollect;
 
@@ -17,7 +17,7 @@ use crate::thin::ThinCollect;
 const CHANGES_WITHIN: Duration = Duration::from_secs(5);
 
 /// The other origins of which publishes may still come.
-pub(crate) struct Presence {
+pub(crate) struct OriginPresence {
     /// The origins, by the number that identifies each in its publishes.
     pub incarnation_ids: HashMap<u64, IncarnationId>,
     /// For each origin, the nodes that send its undelivered messages in its place. This node may be among them.
@@ -33,7 +33,7 @@ pub(crate) struct Presence {
 /// The ended origins for which this node has to ask the members who holds their undelivered messages. Each has its
 /// node's name if that is known.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub(crate) struct Doubts {
+pub(crate) struct UnresolvedOrigins {
     pub origins: BTreeMap<u64, Option<NodeName>>,
     /// A counter of membership changes. Answers are ignored if it has changed since the question.
     pub epoch: u64,
@@ -82,7 +82,7 @@ impl EndedOrigins {
     }
 }
 
-impl Presence {
+impl OriginPresence {
     /// Returns whether no more publishes can come from this origin: its node has restarted, has left or was forgotten,
     /// and no other node holds its undelivered messages.
     pub fn is_gone(&self, origin: u64) -> bool {
@@ -120,7 +120,7 @@ impl Sets {
 
     /// Notes origins whose messages a moved session waits for. For those that are no members, this node will ask who
     /// holds their undelivered messages.
-    pub(crate) fn want_heirs(&self, presence: &Presence, origins: impl Iterator<Item = u64>) {
+    pub(crate) fn want_heirs(&self, presence: &OriginPresence, origins: impl Iterator<Item = u64>) {
         let doubted = origins.filter(|it| !presence.members.contains(it) && !presence.ended.contains(it));
         self.ended.lock().named.extend(doubted);
     }
@@ -157,7 +157,7 @@ impl Sets {
     }
 
     /// Returns whether this node has everything that nodes which may return have written to the replicated sets.
-    pub(crate) fn is_current(&self, presence: &Presence) -> bool {
+    pub(crate) fn is_current(&self, presence: &OriginPresence) -> bool {
         let node = self.node();
         let is_live = |incarnation_id| node.member_state(incarnation_id).is_some_and(MemberState::is_live);
         presence.is_complete && node.converged() && node.replicas().all(is_live)
@@ -220,9 +220,9 @@ impl Sets {
     /// `positions` has the positions that `of` had recorded. For other origins, the position is zero.
     pub fn origins_after(
         &self,
-        positions: &BTreeMap<IncarnationId, StreamPosition>,
+        positions: &BTreeMap<IncarnationId, SessionStreamPosition>,
         of: &IncarnationId,
-    ) -> BTreeMap<u64, StreamPosition> {
+    ) -> BTreeMap<u64, SessionStreamPosition> {
         // Include all origins in `positions`: just after its start, this node may not know whose messages still exist.
         let named =
             positions.keys().map(|incarnation_id| (origin_of(incarnation_id), incarnation_id.clone()));
@@ -270,7 +270,7 @@ impl Sets {
     }
 
     /// Returns the origins from which publishes may still come, and the nodes that deliver in place of ended ones.
-    pub(crate) fn presence(&self, now: Instant) -> Presence {
+    pub(crate) fn presence(&self, now: Instant) -> OriginPresence {
         let incarnation_ids = self.present_replicas();
         let members: HashSet<IncarnationId> = self.node().replicas().cloned().collect();
         let names: HashSet<&NodeName> = members.iter().map(|incarnation_id| &incarnation_id.name).collect();
@@ -285,7 +285,7 @@ impl Sets {
             .for_each(|(origin, heir)| heirs.entry(origin_of(origin)).or_default().push(heir.clone()));
         let members: HashSet<u64> = members.iter().map(origin_of).chain([self.streams.number()]).collect();
         let ended = origins.certain.difference(&members).copied().filter(|_| knows_all).collect();
-        Presence { incarnation_ids, heirs, ended, members, is_complete }
+        OriginPresence { incarnation_ids, heirs, ended, members, is_complete }
     }
 
     /// Returns whether the gossip of a newly met member is still missing. That member may hold undelivered messages of
@@ -295,14 +295,14 @@ impl Sets {
     }
 
     /// Returns the ended origins for which this node has to ask the members who holds their undelivered messages.
-    pub(crate) fn doubts(&self) -> Doubts {
+    pub(crate) fn doubts(&self) -> UnresolvedOrigins {
         let members: HashSet<u64> = self.node().replicas().map(origin_of).collect();
         let mut ended = self.ended.lock();
         ended.named.retain(|origin| !members.contains(origin));
         ended.uncertain.retain(|origin| !members.contains(&origin_of(origin)));
         let numbers = ended.uncertain.iter().map(origin_of).chain(ended.named.iter().copied());
         let mut doubts =
-            Doubts { origins: numbers.map(|origin| (origin, None)).collect(), epoch: ended.epoch };
+            UnresolvedOrigins { origins: numbers.map(|origin| (origin, None)).collect(), epoch: ended.epoch };
         drop(ended);
         if !doubts.origins.is_empty() {
             let had = self.streams.inbound().all().into_iter().map(|(origin, _)| origin);

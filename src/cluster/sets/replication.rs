@@ -13,7 +13,7 @@ use rumormq_gossip::{
 use tokio::sync::watch;
 
 use super::awaited_members::AwaitedMembers;
-use super::departures::UnseenStarts;
+use super::departures::UnseenIncarnations;
 use super::interest::{
     ACCESS, EXCLUSIVE, Interest, LINKS, LOCAL, LOCAL_RETAINED, LOCAL_ROUTES, RETAINED, ROUTES, SESSIONS,
     SETS, SITES,
@@ -26,7 +26,7 @@ use crate::cluster::context::ClusterContext;
 use crate::cluster::host::{Host, Receipt, RetainedSource, confirm_all};
 use crate::cluster::link::GossipEncoder;
 use crate::cluster::membership::{Link, Peer, Peers};
-use crate::cluster::observe::{EventSubject, News};
+use crate::cluster::observe::{EventSubject, NewClusterEvent};
 use crate::cluster::sites::WaitFor;
 use crate::cluster::wire::forward::append_small;
 use crate::cluster::wire::kind;
@@ -43,7 +43,7 @@ pub struct Replication {
     pub node: Node,
     pub(super) interest: Interest,
     pub(super) awaited: AwaitedMembers,
-    pub(super) unseen: UnseenStarts,
+    pub(super) unseen: UnseenIncarnations,
     pub(super) user_connections: super::user_connections::UserConnections,
     /// Publishers that wait until other nodes have their retained messages: all nodes, and those of this site.
     pub(super) retained_waiters: [RetainedWaiters; 2],
@@ -96,7 +96,7 @@ struct Effects {
     has_met: bool,
     /// Whether a member's state, its links or its entry in the set of sites has changed.
     changes_topology: bool,
-    news: Vec<News>,
+    news: Vec<NewClusterEvent>,
 }
 
 impl Replication {
@@ -122,7 +122,7 @@ impl Replication {
         Replication {
             node,
             awaited: AwaitedMembers::default(),
-            unseen: UnseenStarts::new(&config.last_starts),
+            unseen: UnseenIncarnations::new(&config.last_starts),
             interest: Interest::new(config.site.local_topics.clone()),
             user_connections: Default::default(),
             retained_waiters: Default::default(),
@@ -355,7 +355,7 @@ impl Replication {
                     tracing::info!(member = %incarnation_id, "the member {text}");
                 }
                 let node = Some(incarnation_id.name.clone());
-                effects.news.push(News { subject: EventSubject::Member, node, text });
+                effects.news.push(NewClusterEvent { subject: EventSubject::Member, node, text });
                 match to {
                     Some(MemberState::Left) | None => {
                         if !self.unseen.has_later(&incarnation_id) {

@@ -22,7 +22,7 @@ const GROUPS_MAX: usize = 10_000;
 
 /// The nodes whose routes are not known.
 #[derive(Default)]
-pub(super) struct Unknown {
+pub(super) struct UnknownRoutes {
     /// The nodes, each with the integer that stands for it in the trie.
     nodes: BTreeMap<NodeName, PeerIndex>,
     /// The shared subscriptions that had members on other nodes before this node's start.
@@ -110,7 +110,7 @@ impl Sets {
     /// Notes that these groups had members on other nodes. Nodes whose routes are not known count as having an offline
     /// member in each, so that the groups' messages wait for them.
     pub fn note_former_groups(&self, groups: impl IntoIterator<Item = SubscriptionFilter>) {
-        let Unknown { nodes, groups: known } = &mut *self.unknown.lock();
+        let UnknownRoutes { nodes, groups: known } = &mut *self.unknown.lock();
         for group in groups {
             if known.len() < GROUPS_MAX && known.insert(group.clone()) {
                 nodes.iter().for_each(|(name, index)| self.add_member(&group, name, *index));
@@ -128,7 +128,7 @@ impl Sets {
     /// Gives a node a route for all topics, and an offline member in each group from before this node's start. Returns
     /// whether the route was added.
     fn route_all_to(&self, name: &NodeName) -> bool {
-        let Unknown { nodes, groups } = &mut *self.unknown.lock();
+        let UnknownRoutes { nodes, groups } = &mut *self.unknown.lock();
         let index =
             (!nodes.contains_key(name)).then(|| self.context.peers.index_of(&stand_in(name))).flatten();
         let Some((all, index)) = TopicFilter::parse("#").ok().zip(index) else { return false };
@@ -140,7 +140,7 @@ impl Sets {
     /// Removes the route for all topics and the group members that `route_all_to` gave a node. Returns whether it had
     /// them.
     fn unroute_all_to(&self, name: &NodeName) -> bool {
-        let Unknown { nodes, groups } = &mut *self.unknown.lock();
+        let UnknownRoutes { nodes, groups } = &mut *self.unknown.lock();
         let Some((all, index)) = TopicFilter::parse("#").ok().zip(nodes.remove(name)) else { return false };
         self.context.host.remove_route(&all, index);
         groups.iter().for_each(|group| self.context.host.remove_peer_members(group, index));

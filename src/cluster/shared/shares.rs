@@ -12,7 +12,7 @@ use tokio::sync::Notify;
 
 use super::named_backlogs::{AppendedJob, NamedBacklogs};
 use super::unacknowledged_shares::{GroupLoad, UnacknowledgedShares};
-use crate::backlog::{Exit, LossReason, Publishes, Receiver, UNLIMITED};
+use crate::backlog::{BacklogReceiver, Exit, LossReason, Publishes, UNLIMITED};
 use crate::cluster::context::ClusterContext;
 use crate::cluster::host::SharedMessage;
 use crate::cluster::membership::PeerOrigin;
@@ -26,7 +26,7 @@ pub struct SharedCopies {
     pub(super) context: Arc<ClusterContext>,
     sets: Arc<Sets>,
     /// Only the locks of blocks and of the store's changes are taken while this is held.
-    table: Mutex<Table>,
+    table: Mutex<SharedMessageTable>,
     /// The bytes of the copies of unacknowledged messages. Like `waiting`, it mirrors the table, so that a publish
     /// needs no lock.
     held_bytes: AtomicUsize,
@@ -35,7 +35,7 @@ pub struct SharedCopies {
     wake: Notify,
 }
 
-struct Table {
+struct SharedMessageTable {
     held: UnacknowledgedShares,
     waiting: NamedBacklogs,
     /// The groups with a backlog whose members may have room now.
@@ -61,14 +61,17 @@ impl SharedCopies {
     pub(crate) fn new(context: Arc<ClusterContext>, sets: Arc<Sets>) -> SharedCopies {
         let waiting =
             NamedBacklogs::new(context.blocks().clone(), context.config.incarnation_id.incarnation.0);
-        let table =
-            Mutex::new(Table { held: UnacknowledgedShares::default(), waiting, due: BTreeSet::new() });
+        let table = Mutex::new(SharedMessageTable {
+            held: UnacknowledgedShares::default(),
+            waiting,
+            due: BTreeSet::new(),
+        });
         SharedCopies { context, sets, table, held_bytes: 0.into(), waiting: 0.into(), wake: Notify::new() }
     }
 
     /// Keeps a copy of a message that `holder` gets for one of its members, or adds it to its group's backlog.
     pub fn keep(&self, mut kept: SharedMessage, holder: Option<&IncarnationId>) -> KeptShare {
-        self.change(|Table { held, waiting, .. }| {
+        self.change(|SharedMessageTable { held, waiting, .. }| {
             let mut result = KeptShare::default();
             waiting.place(&mut kept);
             result.name = kept.name(self.context.identity);
@@ -93,7 +96,7 @@ impl SharedCopies {
         key: u64,
         is_awaited: bool,
     ) -> (AppendedJob, u64) {
-        self.change(|Table { held, waiting, .. }| {
+        self.change(|SharedMessageTable { held, waiting, .. }| {
             (waiting.append_job(share, message, key, is_awaited), self.keep_limit(held, waiting))
         })
     }
@@ -113,20 +116,20 @@ impl SharedCopies {
             let exit = waiting.loss_of_oldest(&share, LossReason::Limit);
             let lost = waiting.drop_oldest(&share);
             dropped += lost.count();
-            self.context.blocks().note_exit(exit, Receiver::Group(&share), || lost);
+            self.context.blocks().note_exit(exit, BacklogReceiver::Group(&share), || lost);
         }
         dropped
     }
 
     /// Stores these copies with the next batch, because the nodes that are to get their messages do not answer.
     pub fn store_copies(&self, copies: &[u64]) {
-        let Table { held, waiting, .. } = &mut *self.table.lock();
+        let SharedMessageTable { held, waiting, .. } = &mut *self.table.lock();
         copies.iter().for_each(|copy| held.get_mut(*copy).into_iter().for_each(|kept| waiting.store(kept)));
     }
 
     /// Notes that a new keeper has none of the stored messages.
     pub fn begin_resend(&self) {
-        let Table { held, waiting, .. } = &mut *self.table.lock();
+        let SharedMessageTable { held, waiting, .. } = &mut *self.table.lock();
         waiting.begin_resend(held.all_mut());
     }
 
@@ -137,7 +140,7 @@ impl SharedCopies {
 
     /// Returns the number of shared messages that no member has acknowledged, as far as this node keeps copies of them.
     pub fn unacknowledged_shares(&self) -> usize {
-        self.change(|Table { held, waiting, .. }| {
+        self.change(|SharedMessageTable { held, waiting, .. }| {
             let of_groups = waiting.backlogs().filter(|(share, _)| share.share.is_some());
             held.count() + waiting.lent_count() + of_groups.map(|(_, backlog)| backlog.len()).sum::<usize>()
         })
@@ -220,14 +223,14 @@ impl SharedCopies {
         }
     }
 
-    fn change<T>(&self, change: impl FnOnce(&mut Table) -> T) -> T {
+    fn change<T>(&self, change: impl FnOnce(&mut SharedMessageTable) -> T) -> T {
         let mut table = self.table.lock();
         let was_due = !table.due.is_empty();
         let result = change(&mut table);
         for (share, name) in table.held.take_lost() {
             let exit =
                 Exit::PossibleLoss(if self.is_limited() { LossReason::Limit } else { LossReason::Budget });
-            self.context.blocks().note_exit(exit, Receiver::Group(&share), || Publishes::one(name));
+            self.context.blocks().note_exit(exit, BacklogReceiver::Group(&share), || Publishes::one(name));
         }
         self.held_bytes.store(table.held.bytes(), Ordering::Relaxed);
         let count = table.waiting.count();
@@ -241,7 +244,7 @@ impl SharedCopies {
     }
 }
 
-impl Table {
+impl SharedMessageTable {
     fn note_room(&mut self, share: &SubscriptionFilter) {
         if self.waiting.count() > 0 && !self.due.contains(share) && self.waiting.backlog(share).is_some() {
             self.due.insert(Arc::new(share.clone()));
@@ -283,7 +286,7 @@ impl SharedCopies {
 
     /// Chooses other members for messages whose node is gone.
     pub(crate) fn share_again(&self, now: Instant) {
-        let holders: Vec<IncarnationId> = self.change(|Table { held, waiting, .. }| {
+        let holders: Vec<IncarnationId> = self.change(|SharedMessageTable { held, waiting, .. }| {
             waiting.forget_idle(|share| held.loads(share).next().is_some());
             held.holders().cloned().collect()
         });

@@ -4,7 +4,7 @@ use std::sync::Arc;
 use rumormq_gossip::{Incarnation, IncarnationId, NodeName};
 
 use super::unacknowledged_shares::{GroupLoad, UnacknowledgedShares};
-use crate::backlog::{Blocks, Budget, Entry, Run};
+use crate::backlog::{BacklogBudget, BacklogEntry, Blocks, Run};
 use crate::cluster::host::{GroupEntry, SharedMessage};
 use crate::machine::clock::Clocks;
 use crate::message::{Message, ShareOutcome};
@@ -87,7 +87,7 @@ struct Stored {
 impl Stored {
     fn with(count: u32) -> Stored {
         let blocks = Arc::new(Blocks::default());
-        blocks.set_budget(Budget { memory: 1 << 20, ..Budget::default() });
+        blocks.set_budget(BacklogBudget { memory: 1 << 20, ..BacklogBudget::default() });
         let mut waiting = NamedBacklogs::new(blocks.clone(), 0);
         waiting.begin_saving();
         (0..count).for_each(|number| _ = waiting.insert(kept(number)));

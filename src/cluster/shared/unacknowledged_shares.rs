@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 use rumormq_gossip::IncarnationId;
 
-use crate::backlog::Entry;
+use crate::backlog::BacklogEntry;
 use crate::cluster::host::SharedMessage;
 use crate::message::{PublishId, ShareOutcome};
 use crate::topic::SubscriptionFilter;
@@ -15,7 +15,7 @@ use crate::topic::SubscriptionFilter;
 /// order.
 #[derive(Debug, Default)]
 pub struct UnacknowledgedShares {
-    held: BTreeMap<IncarnationId, Held>,
+    held: BTreeMap<IncarnationId, SharesOnNode>,
     last_replica: u64,
     bytes: usize,
     /// The messages that need another member, and whose copies were dropped.
@@ -26,7 +26,7 @@ pub struct UnacknowledgedShares {
 pub type Uncopied = (Arc<SubscriptionFilter>, Option<PublishId>);
 
 #[derive(Debug, Default)]
-struct Held {
+struct SharesOnNode {
     copies: BTreeMap<u64, SharedMessage>,
     /// The unacknowledged messages whose copies were dropped for lack of room. The receiving node's budget limits their
     /// number.
@@ -99,7 +99,7 @@ impl UnacknowledgedShares {
 
     /// Takes the copies of all messages that this holder has, by number.
     pub fn take_held(&mut self, holder: &IncarnationId) -> BTreeMap<u64, SharedMessage> {
-        let Held { copies: taken, uncopied, .. } = self.held.remove(holder).unwrap_or_default();
+        let SharesOnNode { copies: taken, uncopied, .. } = self.held.remove(holder).unwrap_or_default();
         self.lost.extend(uncopied.into_values());
         self.bytes -= taken.values().map(|kept| kept.entry.size()).sum::<usize>();
         taken
@@ -158,7 +158,7 @@ impl UnacknowledgedShares {
     }
 }
 
-impl Held {
+impl SharesOnNode {
     fn insert(&mut self, copy: u64, kept: SharedMessage) {
         debug_assert!(!self.copies.contains_key(&copy), "two copies have the same number");
         let load = self.loads.entry(kept.share.clone()).or_default();

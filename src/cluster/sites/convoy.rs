@@ -15,9 +15,9 @@ const REACH: u64 = 1 << 20;
 /// Keeps the backlogs for the nodes of another site in step, so that the WAN link can deduplicate their messages. For
 /// each node it has the number of the next publish, and until when the others wait for that node.
 #[derive(Debug, Default)]
-pub struct Convoy(Mutex<BTreeMap<NodeName, (u64, Instant)>>);
+pub struct SiteStreamPacer(Mutex<BTreeMap<NodeName, (u64, Instant)>>);
 
-impl Convoy {
+impl SiteStreamPacer {
     /// Returns the highest publish number that may be sent to the node `of` without running too far ahead of the other
     /// nodes of its site. `next` and `size` describe the next publish for `of`.
     pub fn horizon(&self, of: &NodeName, (next, size): (u64, usize), now: Instant) -> u64 {

@@ -11,7 +11,7 @@ use super::config::{SiteGreeting, SiteName};
 use crate::thin::ThinCollect;
 
 /// The facts that each incarnation has published for other sites: its site, its WAN links and the members that it sees.
-pub type Directory = BTreeMap<IncarnationId, NodeEntry>;
+pub type SiteDirectory = BTreeMap<IncarnationId, NodeEntry>;
 
 /// The facts that other sites know of a node.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -22,7 +22,7 @@ pub struct NodeEntry {
     /// The node's WAN links, by the node at the other end.
     pub wan_links: BTreeMap<IncarnationId, WanLinkEntry>,
     /// The states of the other members of the node's site. Only a node with a WAN link lists them.
-    pub sees: BTreeMap<IncarnationId, Seen>,
+    pub sees: BTreeMap<IncarnationId, SiteMemberState>,
 }
 
 /// A node's site and address.
@@ -48,7 +48,7 @@ pub struct WanLinkEntry {
 
 /// The state of a member within its site.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub enum Seen {
+pub enum SiteMemberState {
     Live,
     /// The member has announced that it stops, but still has its links.
     Ending,
@@ -57,17 +57,17 @@ pub enum Seen {
 }
 
 #[derive(Serialize, Deserialize)]
-enum Key {
+enum SiteEntryKey {
     Placement,
     Announced(String),
     WanLink(IncarnationId),
     Sees(IncarnationId),
 }
 
-impl Seen {
+impl SiteMemberState {
     /// Returns whether frames reach such a member.
     pub fn is_there(self) -> bool {
-        matches!(self, Seen::Live | Seen::Ending)
+        matches!(self, SiteMemberState::Live | SiteMemberState::Ending)
     }
 }
 
@@ -84,15 +84,15 @@ impl NodeEntry {
             <(Option<Placement>, BTreeMap<_, _>, BTreeMap<_, _>, BTreeMap<_, _>)>::default();
         for (key, value) in elements {
             match postcard::from_bytes(key) {
-                Ok(Key::Placement) => placement = postcard::from_bytes(value).ok(),
-                Ok(Key::Announced(key)) => {
+                Ok(SiteEntryKey::Placement) => placement = postcard::from_bytes(value).ok(),
+                Ok(SiteEntryKey::Announced(key)) => {
                     announced.extend(postcard::from_bytes(value).ok().map(|it| (key, it)))
                 }
-                Ok(Key::WanLink(end)) => {
+                Ok(SiteEntryKey::WanLink(end)) => {
                     wan_links.extend(postcard::from_bytes::<WanLinkEntry>(value).ok().map(|it| (end, it)))
                 }
-                Ok(Key::Sees(member)) => {
-                    sees.extend(postcard::from_bytes::<Seen>(value).ok().map(|it| (member, it)))
+                Ok(SiteEntryKey::Sees(member)) => {
+                    sees.extend(postcard::from_bytes::<SiteMemberState>(value).ok().map(|it| (member, it)))
                 }
                 Err(_) => {}
             }
@@ -103,15 +103,22 @@ impl NodeEntry {
 
     /// Encodes this entry as keys and values for the replicated set of sites.
     pub fn elements(&self) -> BTreeMap<Vec<u8>, Vec<u8>> {
-        let announced = self.announced.iter().map(|(key, value)| element(Key::Announced(key.clone()), value));
-        let wan_links =
-            self.wan_links.iter().map(|(end, wan_link)| element(Key::WanLink(end.clone()), wan_link));
-        let sees = self.sees.iter().map(|(member, seen)| element(Key::Sees(member.clone()), seen));
-        announced.chain(wan_links).chain(sees).chain([element(Key::Placement, &self.placement)]).collect_map()
+        let announced =
+            self.announced.iter().map(|(key, value)| element(SiteEntryKey::Announced(key.clone()), value));
+        let wan_links = self
+            .wan_links
+            .iter()
+            .map(|(end, wan_link)| element(SiteEntryKey::WanLink(end.clone()), wan_link));
+        let sees = self.sees.iter().map(|(member, seen)| element(SiteEntryKey::Sees(member.clone()), seen));
+        announced
+            .chain(wan_links)
+            .chain(sees)
+            .chain([element(SiteEntryKey::Placement, &self.placement)])
+            .collect_map()
     }
 }
 
 /// Encodes a key and a value with postcard. That cannot fail for the types used here.
-fn element(key: Key, value: &impl Serialize) -> (Vec<u8>, Vec<u8>) {
+fn element(key: SiteEntryKey, value: &impl Serialize) -> (Vec<u8>, Vec<u8>) {
     (postcard::to_stdvec(&key).unwrap_or_default(), postcard::to_stdvec(value).unwrap_or_default())
 }

@@ -23,7 +23,7 @@ mod tests;
 pub(super) mod topology;
 
 pub use config::{DEFAULT_SITE, MEMBERS_MAX, SiteConfig, SiteGreeting, SiteName, WaitFor};
-pub use convoy::Convoy;
+pub use convoy::SiteStreamPacer;
 pub use dialing::{DialTarget, SiteDialer};
-pub use directory::{Directory, NodeEntry, Placement, Seen, WanLinkEntry};
-pub use topology::{FarMember, Route};
+pub use directory::{NodeEntry, Placement, SiteDirectory, SiteMemberState, WanLinkEntry};
+pub use topology::{FarMember, SitePath};

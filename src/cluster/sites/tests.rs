@@ -3,7 +3,7 @@ use std::time::{Duration, Instant};
 use rumormq_gossip::{Incarnation, IncarnationId, NodeName};
 
 use super::dialing::{DialTarget, SiteDialer};
-use super::directory::{Directory, NodeEntry, Placement, Seen, WanLinkEntry};
+use super::directory::{NodeEntry, Placement, SiteDirectory, SiteMemberState, WanLinkEntry};
 use super::topology::far_members;
 
 fn node(site: usize, number: usize) -> IncarnationId {
@@ -14,7 +14,7 @@ fn node(site: usize, number: usize) -> IncarnationId {
 }
 
 /// Returns sites of this size. The first node of each has a WAN link of 100 ms to the first of the next.
-fn chain(sites: usize, size: usize) -> Directory {
+fn chain(sites: usize, size: usize) -> SiteDirectory {
     let entry = |site: usize, number: usize| {
         let address = ([127, 0, 0, 1], 1).into();
         let mut entry = NodeEntry::new(Placement {
@@ -28,7 +28,7 @@ fn chain(sites: usize, size: usize) -> Directory {
             entry.wan_links = others
                 .map(|other| (node(other, 0), WanLinkEntry { id: (site + other) as u64, round_trip_ms: 100 }))
                 .collect();
-            entry.sees = (1..size).map(|number| (node(site, number), Seen::Live)).collect();
+            entry.sees = (1..size).map(|number| (node(site, number), SiteMemberState::Live)).collect();
         }
         (node(site, number), entry)
     };
@@ -38,7 +38,7 @@ fn chain(sites: usize, size: usize) -> Directory {
 #[test]
 fn a_thousand_nodes_in_four_sites_are_reached_until_a_line_in_between_ends() {
     let mut directory = chain(4, 250);
-    let reached = |directory: &Directory| {
+    let reached = |directory: &SiteDirectory| {
         let far = far_members(directory, &"s0".into(), [&node(0, 0)].into_iter());
         let routes: Vec<_> = far.values().filter_map(|member| member.route.as_ref()).collect();
         (far.len(), routes.len(), routes.iter().map(|route| route.round_trip.as_millis()).max())

@@ -11,12 +11,12 @@ use std::time::Duration;
 use rumormq_gossip::{IncarnationId, NodeName};
 
 use super::config::SiteName;
-use super::directory::{Directory, NodeEntry, Seen, WanLinkEntry};
+use super::directory::{NodeEntry, SiteDirectory, SiteMemberState, WanLinkEntry};
 use crate::thin::{ThinCollect, ThinSort};
 
 /// The path to a member of another site.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Route {
+pub struct SitePath {
     /// The node of this site that has the first WAN link of the path. `far_end` is the other end of that link.
     pub holder: IncarnationId,
     pub far_end: IncarnationId,
@@ -30,14 +30,14 @@ pub struct Route {
 pub struct FarMember {
     pub site: SiteName,
     /// The member's state according to its own site. `None` while that site is unreachable.
-    pub seen: Option<Seen>,
-    pub route: Option<Route>,
+    pub seen: Option<SiteMemberState>,
+    pub route: Option<SitePath>,
 }
 
 /// Returns the members of all sites but `site`, as the nodes `near` of that site see them. Each route has the fewest
 /// WAN links.
 pub fn far_members<'a>(
-    directory: &'a Directory,
+    directory: &'a SiteDirectory,
     site: &SiteName,
     near: impl Iterator<Item = &'a IncarnationId>,
 ) -> BTreeMap<IncarnationId, FarMember> {
@@ -47,21 +47,24 @@ pub fn far_members<'a>(
         others.map(|(it, entry)| (it.clone(), unreached(&entry.placement.site))).collect_map();
     let mut reached_sites = BTreeSet::new();
     let mut next: VecDeque<_> =
-        wan_links_of(directory, near).into_iter().map(|wan_link| (wan_link, None::<Route>)).collect();
+        wan_links_of(directory, near).into_iter().map(|wan_link| (wan_link, None::<SitePath>)).collect();
     while let Some(((holder, end, wan_link), before)) = next.pop_front() {
         let Some(entry) = directory.get(end) else { continue };
         if members.get(end).is_none_or(|member| member.route.is_some()) {
             continue;
         }
         let first =
-            || Route { holder: holder.clone(), far_end: end.clone(), path: 0, round_trip: Duration::ZERO };
+            || SitePath { holder: holder.clone(), far_end: end.clone(), path: 0, round_trip: Duration::ZERO };
         let mut route = before.unwrap_or_else(first);
         route.path = route.path.rotate_left(17) ^ wan_link.id;
         route.round_trip += Duration::from_millis(wan_link.round_trip_ms.into());
         reached_sites.insert(&entry.placement.site);
         let mut holders = Vec::new();
-        for (incarnation_id, seen) in
-            entry.sees.iter().map(|(incarnation_id, seen)| (incarnation_id, *seen)).chain([(end, Seen::Live)])
+        for (incarnation_id, seen) in entry
+            .sees
+            .iter()
+            .map(|(incarnation_id, seen)| (incarnation_id, *seen))
+            .chain([(end, SiteMemberState::Live)])
         {
             if directory.get(incarnation_id).is_some_and(|it| it.placement.site != entry.placement.site) {
                 continue;
@@ -81,14 +84,14 @@ pub fn far_members<'a>(
     }
     // A member of a reachable site counts as dead if that site no longer lists it.
     for member in members.values_mut().filter(|member| reached_sites.contains(&member.site)) {
-        member.seen.get_or_insert(Seen::Dead);
+        member.seen.get_or_insert(SiteMemberState::Dead);
     }
     members
 }
 
 /// Returns the WAN links of these nodes that both ends report, the latest first.
 pub fn wan_links_of<'a>(
-    directory: &'a Directory,
+    directory: &'a SiteDirectory,
     holders: impl Iterator<Item = &'a IncarnationId>,
 ) -> Vec<(&'a IncarnationId, &'a IncarnationId, WanLinkEntry)> {
     let mut wan_links = Vec::new();
@@ -111,14 +114,14 @@ pub fn wan_links_of<'a>(
 /// Returns whether the WAN link `id` to `end` is redundant: one of the nodes `near` has a newer WAN link to `end`, or
 /// to a node of that site which reaches `end`.
 pub fn is_replaced<'a>(
-    directory: &'a Directory,
+    directory: &'a SiteDirectory,
     near: impl Iterator<Item = &'a IncarnationId>,
     end: &IncarnationId,
     id: u64,
 ) -> bool {
     let is_beside = |other: &IncarnationId| {
         let sees = |one: &IncarnationId, other: &IncarnationId| {
-            directory.get(one).and_then(|it| it.sees.get(other)) == Some(&Seen::Live)
+            directory.get(one).and_then(|it| it.sees.get(other)) == Some(&SiteMemberState::Live)
         };
         other.name == end.name || sees(other, end) && sees(end, other)
     };
@@ -127,7 +130,7 @@ pub fn is_replaced<'a>(
 
 /// Returns the incarnations whose changes to the replicated sets reach `end` without its WAN link to `me`.
 pub fn reached_otherwise(
-    directory: &Directory,
+    directory: &SiteDirectory,
     me: &IncarnationId,
     end: &IncarnationId,
 ) -> BTreeSet<IncarnationId> {
@@ -155,7 +158,7 @@ pub fn reached_otherwise(
 /// Returns the nodes that have WAN links but are partitioned from each other within their site, by site. `reached` are
 /// the members of all sites that can be reached.
 pub fn kept_apart<'a>(
-    directory: &'a Directory,
+    directory: &'a SiteDirectory,
     reached: impl Iterator<Item = &'a IncarnationId>,
 ) -> BTreeMap<SiteName, BTreeSet<NodeName>> {
     let mut holders: BTreeMap<&SiteName, BTreeMap<&IncarnationId, &NodeEntry>> = BTreeMap::new();

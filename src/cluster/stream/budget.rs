@@ -79,15 +79,15 @@ impl ForwardBudget {
 
 /// The bytes that one stream counts against the budget of all forward buffers. They are given back on drop.
 #[derive(Debug)]
-pub struct Charge {
+pub struct StreamCharge {
     budget: Arc<ForwardBudget>,
     charged: usize,
 }
 
-impl Charge {
+impl StreamCharge {
     /// Creates the charge of an empty stream, which is zero bytes.
-    pub fn new(budget: Arc<ForwardBudget>) -> Charge {
-        Charge { budget, charged: 0 }
+    pub fn new(budget: Arc<ForwardBudget>) -> StreamCharge {
+        StreamCharge { budget, charged: 0 }
     }
 
     /// Returns the budget that all forward buffers share.
@@ -116,7 +116,7 @@ impl Charge {
     }
 }
 
-impl Drop for Charge {
+impl Drop for StreamCharge {
     fn drop(&mut self) {
         self.settle(0);
     }
@@ -129,7 +129,7 @@ mod tests {
     #[test]
     fn what_streams_hold_is_known_to_within_two_steps_each() {
         let budget = Arc::new(ForwardBudget::new(10 * STEP, Arc::default()));
-        let mut charges = [0; 3].map(|_| Charge::new(budget.clone()));
+        let mut charges = [0; 3].map(|_| StreamCharge::new(budget.clone()));
         let mut held = [0usize; 3];
         let mut random = 1u64;
         for _ in 0..10_000 {

@@ -10,7 +10,7 @@ use rumormq_gossip::{Incarnation, IncarnationId};
 use crate::cluster::wire::forward::{ForwardAck, ForwardSkip};
 use crate::cluster::wire::origin_of;
 use crate::custody::unsettled::Unsettled;
-use crate::custody::{Floors, StreamPosition};
+use crate::custody::{Floors, SessionStreamPosition};
 use crate::thin::ThinSort;
 
 /// The most streams of ended incarnations whose positions are remembered. Other nodes may still deliver their forwards.
@@ -18,12 +18,12 @@ const ENDED_MAX: usize = 64;
 
 /// The progress of one received stream. It is locked while a forward is delivered to sessions, so that two links of one
 /// origin cannot both deliver it.
-pub type Received = Arc<Mutex<HighWater>>;
+pub type Received = Arc<Mutex<InboundProgress>>;
 
 /// The receiver's state of one stream: the last forward that arrived without a gap, and the origin's newest QoS 0
 /// publish.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct HighWater {
+pub struct InboundProgress {
     sequence: u64,
     /// All publishes up to `sequence` had lower numbers than this.
     next_number: u64,
@@ -43,22 +43,22 @@ pub struct HighWater {
     /// The origin must still send those, because an inherited stream has nothing for shared subscriptions.
     overtaken: Option<u64>,
     /// The number of the newest QoS 0 publish, and the link or path on which it arrived.
-    newest: (u64, Way),
+    newest: (u64, InboundPathId),
     /// The number of the newest QoS 0 publish that arrived on another link or path than `newest`.
     newest_elsewhere: u64,
     /// The forwards that persistent sessions have only in memory. They are not acknowledged yet.
-    pub unsettled: Unsettled<StreamPosition>,
+    pub unsettled: Unsettled<SessionStreamPosition>,
 }
 
 /// Identifies a link or a relayed path on which frames arrive. The number is unique within the process.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct Way(u64);
+pub struct InboundPathId(u64);
 
-impl Way {
+impl InboundPathId {
     /// Returns an identifier that no other link or path of this process has.
-    pub fn next() -> Way {
+    pub fn next() -> InboundPathId {
         static WAYS: AtomicU64 = AtomicU64::new(1);
-        Way(WAYS.fetch_add(1, Ordering::Relaxed))
+        InboundPathId(WAYS.fetch_add(1, Ordering::Relaxed))
     }
 }
 
@@ -76,7 +76,7 @@ pub enum ForwardVerdict {
     Gap,
 }
 
-impl HighWater {
+impl InboundProgress {
     /// Notes a forward from the origin, which carries the publish `number`. Returns what to do with it.
     pub fn admit(&mut self, sequence: u64, number: u64) -> ForwardVerdict {
         let last = self.sequence_for_origin();
@@ -94,7 +94,7 @@ impl HighWater {
         }
     }
 
-    /// Like [`HighWater::admit`], for a forward that another node delivers in the origin's place. Gaps are allowed.
+    /// Like [`InboundProgress::admit`], for a forward that another node delivers in the origin's place. Gaps are allowed.
     /// Returns whether the forward is new.
     pub fn admit_from_heir(&mut self, sequence: u64, number: u64) -> bool {
         let is_new = (self.sequence.saturating_add(1)..=u64::MAX / 2).contains(&sequence);
@@ -159,12 +159,12 @@ impl HighWater {
     }
 
     /// Returns the position of this node's sessions in the stream.
-    pub fn position(&self) -> StreamPosition {
-        StreamPosition { sequence: self.sequence, from: self.next_number }
+    pub fn position(&self) -> SessionStreamPosition {
+        SessionStreamPosition { sequence: self.sequence, from: self.next_number }
     }
 
     /// Returns the position up to which all messages for persistent sessions are acknowledged or written.
-    pub fn settled(&self) -> StreamPosition {
+    pub fn settled(&self) -> SessionStreamPosition {
         self.unsettled.limit().unwrap_or(self.position())
     }
 
@@ -182,7 +182,7 @@ impl HighWater {
         ForwardAck { sequence, released: self.told.min(self.sequence_for_origin()), is_pinned }
     }
 
-    /// Like [`HighWater::acknowledgement`], for a node that delivers in the origin's place. Returns the positions up to
+    /// Like [`InboundProgress::acknowledgement`], for a node that delivers in the origin's place. Returns the positions up to
     /// which forwards are accepted, and up to which they may be deleted.
     pub fn acknowledgement_for_heir(&self, floors: &Floors, origin: u64) -> (u64, u64) {
         (self.settled().sequence, self.released(floors.of(origin)))
@@ -190,14 +190,14 @@ impl HighWater {
 
     /// Notes a QoS 0 publish. Returns `false` if a newer one has arrived on another link or path. Then this one would
     /// be out of order [MQTT-4.6.0-6].
-    pub fn admit_at_most_once(&mut self, way: Way, publish: u64) -> bool {
+    pub fn admit_at_most_once(&mut self, way: InboundPathId, publish: u64) -> bool {
         let (newest, by) = self.newest;
         if by == way {
             self.newest.0 = newest.max(publish);
             return publish >= self.newest_elsewhere;
         }
         // The first publish is recognised by the unset path, because 0 is a valid publish number.
-        let is_first = by == Way::default();
+        let is_first = by == InboundPathId::default();
         if is_first || publish > newest {
             (self.newest, self.newest_elsewhere) = ((publish, way), newest);
             return true;
@@ -224,14 +224,14 @@ pub struct InboundStreams {
 impl InboundStreams {
     /// Notes that sessions are stored from now on. The streams continue after `positions`, which the node had reached
     /// before it was restarted.
-    pub fn begin_storing(&self, positions: impl Iterator<Item = (IncarnationId, StreamPosition)>) {
+    pub fn begin_storing(&self, positions: impl Iterator<Item = (IncarnationId, SessionStreamPosition)>) {
         self.are_stored.store(true, Ordering::Release);
-        let high_water = |position: StreamPosition| HighWater {
+        let high_water = |position: SessionStreamPosition| InboundProgress {
             sequence: position.sequence,
             next_number: position.from,
             stored: Some(position.sequence),
             held: self.are_held().then_some(0),
-            ..HighWater::default()
+            ..InboundProgress::default()
         };
         let streams =
             positions.map(|(origin, position)| (origin, Arc::new(Mutex::new(high_water(position)))));
@@ -299,7 +299,7 @@ impl InboundStreams {
             let stored = self.are_stored.load(Ordering::Acquire).then_some(0);
             let held = (self.are_held() || self.needed.lock().contains(&origin_of(origin))).then_some(0);
             let is_new = !self.needed.lock().is_empty() || self.was_out_of_reach(origin);
-            Arc::new(Mutex::new(HighWater { stored, held, is_new, ..HighWater::default() }))
+            Arc::new(Mutex::new(InboundProgress { stored, held, is_new, ..InboundProgress::default() }))
         };
         self.streams.lock().entry(origin.clone()).or_insert_with(new).clone()
     }
@@ -340,8 +340,8 @@ mod tests {
 
     #[test]
     fn what_comes_by_one_way_is_late_only_behind_what_came_by_the_other() {
-        let ways = [Way::next(), Way::next(), Way::next()];
-        let mut high_water = HighWater::default();
+        let ways = [InboundPathId::next(), InboundPathId::next(), InboundPathId::next()];
+        let mut high_water = InboundProgress::default();
         let mut admits = |way: usize, publish: u64| high_water.admit_at_most_once(ways[way], publish);
         assert!(admits(0, 5));
         assert!(
@@ -358,7 +358,7 @@ mod tests {
 
     #[test]
     fn the_origin_answers_for_a_forward_that_goes_back() {
-        let mut high_water = HighWater::default();
+        let mut high_water = InboundProgress::default();
         high_water.admit(1, 0);
         high_water.note_returned();
         high_water.admit(2, 1);
@@ -369,7 +369,7 @@ mod tests {
 
     #[test]
     fn the_origin_goes_on_where_an_heir_has_overtaken_it() {
-        let (mut high_water, floors) = (HighWater::default(), Floors::default());
+        let (mut high_water, floors) = (InboundProgress::default(), Floors::default());
         high_water.admit(1, 0);
         assert!(high_water.admit_from_heir(3, 2) && !high_water.admit_from_heir(3, 2));
         assert_eq!(high_water.acknowledgement_for_heir(&floors, 0), (3, 3));
@@ -381,7 +381,7 @@ mod tests {
 
     #[test]
     fn a_skip_does_not_hide_a_forward_that_a_relay_has_dropped() {
-        let (mut high_water, skip) = (HighWater::default(), ForwardSkip { to: 9, after: 1 });
+        let (mut high_water, skip) = (InboundProgress::default(), ForwardSkip { to: 9, after: 1 });
         high_water.handle_skip(skip, true);
         assert_eq!(high_water.admit(1, 0), ForwardVerdict::Next);
         high_water.handle_skip(skip, true);
@@ -390,8 +390,8 @@ mod tests {
 
     #[test]
     fn the_first_of_all_counts() {
-        let (mut high_water, way) = (HighWater::default(), Way::next());
+        let (mut high_water, way) = (InboundProgress::default(), InboundPathId::next());
         assert!(high_water.admit_at_most_once(way, 0));
-        assert!(!high_water.admit_at_most_once(Way::next(), 0));
+        assert!(!high_water.admit_at_most_once(InboundPathId::next(), 0));
     }
 }

@@ -8,7 +8,9 @@ use std::time::{Duration, Instant};
 
 use rumormq_gossip::Stamp;
 
-use crate::backlog::{Backlog, Blocks, Entry, How, Run, RunChanges, SavedRuns, Stub};
+use crate::backlog::{
+    Backlog, BacklogEntry, Blocks, EncodedDelivery, MessageStub, Run, RunChanges, SavedRuns,
+};
 use crate::cluster::host::Receipt;
 use crate::cluster::wire::forward::{Publication, Shares};
 use crate::machine::clock::Clocks;
@@ -90,7 +92,7 @@ impl Forward {
     }
 }
 
-impl Entry for Forward {
+impl BacklogEntry for Forward {
     const IDLE_CAPACITY: usize = 16 << 10;
 
     #[inline]
@@ -113,8 +115,8 @@ impl Entry for Forward {
     }
 
     /// Returns the forward's publish ID, retained stamp and time. The ID's origin is 0 if the message carries none.
-    fn describe(&self) -> (Option<PublishId>, How, Option<Instant>) {
-        let how = self.publication.retained.map(|stamp| How::from_slice(&stamp.0.to_le_bytes()));
+    fn describe(&self) -> (Option<PublishId>, EncodedDelivery, Option<Instant>) {
+        let how = self.publication.retained.map(|stamp| EncodedDelivery::from_slice(&stamp.0.to_le_bytes()));
         (
             Some(PublishId {
                 origin: self.message.publish.map_or(0, |it| it.origin),
@@ -125,7 +127,7 @@ impl Entry for Forward {
         )
     }
 
-    fn load(stub: &Stub, message: Message, clocks: Clocks) -> Option<Forward> {
+    fn load(stub: &MessageStub, message: Message, clocks: Clocks) -> Option<Forward> {
         let retained = stub.how.first_chunk().map(|stamp| Stamp(u64::from_le_bytes(*stamp)));
         let publication = Publication { number: stub.publish?.number, retained };
         let since = clocks.to_past_instant(stub.times.newest_ms);

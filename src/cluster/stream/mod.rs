@@ -26,9 +26,9 @@ mod sieve;
 mod tests;
 
 pub use budget::ForwardBudget;
-pub use inbound::{ForwardVerdict, InboundStreams, Received, Way};
+pub use inbound::{ForwardVerdict, InboundPathId, InboundStreams, Received};
 pub use limits::ForwardLimits;
 pub use log::{Forward, ForwardLog, Forwards, SavedForward};
-pub use outbound::{ForwardStream, Forwarding, Outgoing};
-pub use scan::Scan;
+pub use outbound::{ForwardStream, Forwarding, OutgoingStreamFrame};
+pub use scan::StreamScan;
 pub use sieve::Sieve;

@@ -8,15 +8,15 @@ mod saved;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use super::budget::{Charge, ForwardBudget};
+use super::budget::{ForwardBudget, StreamCharge};
 use super::limits::ForwardLimits;
 use super::log::{Forward, ForwardLog, Forwards, SavedForward};
-use super::send_window::SendWindow;
+use super::send_window::StreamSendWindow;
 use super::sieve::Sieve;
-use crate::backlog::{BacklogSize, Entry, Item, Publishes, interleave};
+use crate::backlog::{BacklogEntry, BacklogItem, BacklogSize, Publishes, interleave};
 use crate::cluster::host::Receipt;
 use crate::cluster::link_state::Delay;
-use crate::cluster::wire::forward::{Publication, Shares, StreamPosition};
+use crate::cluster::wire::forward::{ForwardPosition, Publication, Shares};
 use crate::message::{LeaseId, Message};
 
 /// How many delayed forwards, for which no publisher waits any more, may be in flight. They arrive in a burst, for
@@ -46,7 +46,7 @@ pub struct ForwardStream {
     sent_ever: u64,
     /// The bytes that were sent on the current link and that the destination has not acknowledged.
     under_way: usize,
-    pace: SendWindow,
+    pace: StreamSendWindow,
     /// The number of forwards with a publisher that waits for the destination.
     receipts: usize,
     /// The publishers that wait only until this node has stored their forwards, with the positions of these.
@@ -59,7 +59,7 @@ pub struct ForwardStream {
     /// The dropped forwards that are still to be [reported as lost](ForwardStream::note_loss).
     dropped: Publishes,
     limits: ForwardLimits,
-    charge: Charge,
+    charge: StreamCharge,
     /// The copy numbers of the shared-subscription messages that were dropped. This node must choose other members for
     /// them.
     lost: Vec<u64>,
@@ -83,7 +83,7 @@ pub struct ForwardStream {
 
 /// The next frame to send.
 #[derive(Debug)]
-pub enum Outgoing<'a> {
+pub enum OutgoingStreamFrame<'a> {
     /// Announces that no forward up to this number will come.
     Skip(u64),
     /// Carries one forwarded message.
@@ -94,7 +94,7 @@ pub enum Outgoing<'a> {
 #[derive(Debug)]
 pub struct Forwarding<'a> {
     /// The forward's position in the stream.
-    pub place: StreamPosition,
+    pub place: ForwardPosition,
     /// The message.
     pub message: &'a Message,
     /// The shared subscriptions for which the destination is to choose a member.
@@ -118,7 +118,7 @@ impl ForwardStream {
             acked: 0,
             sent_ever: 0,
             under_way: 0,
-            pace: SendWindow::default(),
+            pace: StreamSendWindow::default(),
             receipts: 0,
             awaiting_storage: Vec::new(),
             has_expiring: false,
@@ -126,7 +126,7 @@ impl ForwardStream {
             unkept: 0,
             dropped: Publishes::default(),
             limits,
-            charge: Charge::new(budget),
+            charge: StreamCharge::new(budget),
             lost: Vec::new(),
             handed_on: Vec::new(),
             saved: 0,
@@ -162,8 +162,8 @@ impl ForwardStream {
         let mut items = interleave(loose, runs).peekable();
         while let Some(item) = items.next() {
             match item {
-                Item::Loose(it) => self.push(it.publication, it.message, None, None, it.since),
-                Item::Stub(stub) => {
+                BacklogItem::Loose(it) => self.push(it.publication, it.message, None, None, it.since),
+                BacklogItem::Stub(stub) => {
                     let mut stubs = stub.with_following(&mut items);
                     (self.last + 1..).zip(&mut stubs).for_each(|(number, stub)| stub.number = number);
                     self.last += stubs.len() as u64;
@@ -252,12 +252,12 @@ impl ForwardStream {
         let mut items = self.log.backlog.split_off(first).peekable();
         while let Some(item) = items.next() {
             match item {
-                Item::Loose(mut forward) => {
+                BacklogItem::Loose(mut forward) => {
                     self.log.note_gone([&forward]);
                     forward.sequence += shift;
                     self.log.backlog.push(forward);
                 }
-                Item::Stub(stub) => {
+                BacklogItem::Stub(stub) => {
                     let mut stubs = stub.with_following(&mut items);
                     stubs.iter_mut().for_each(|stub| stub.number += shift);
                     self.log.backlog.push_stubs(stubs);
@@ -321,7 +321,7 @@ impl ForwardStream {
 
     /// Returns the next frame to send. Returns `None` if there is none, the window is full, or the next forward is not
     /// in memory.
-    pub fn poll_send(&mut self, now: Instant) -> Option<Outgoing<'_>> {
+    pub fn poll_send(&mut self, now: Instant) -> Option<OutgoingStreamFrame<'_>> {
         let from = (self.sent + 1).max(self.first);
         if self.is_paused || self.sent >= self.last {
             return None;
@@ -333,7 +333,7 @@ impl ForwardStream {
         let next = self.log.next_number(from).unwrap_or(self.last + 1);
         if next > self.sent + 1 {
             self.note_sent(next - 1);
-            return Some(Outgoing::Skip(self.sent));
+            return Some(OutgoingStreamFrame::Skip(self.sent));
         }
         let is_unwanted = |it: &&Forward| it.shares.is_none() && self.sieve.drops(it.message.topic());
         if matches!(self.sieve, Sieve::Open(..))
@@ -342,7 +342,7 @@ impl ForwardStream {
         {
             self.log.backlog.unload(|run| run.first() >= next && run.last() <= last);
             self.note_sent(last);
-            return Some(Outgoing::Skip(last));
+            return Some(OutgoingStreamFrame::Skip(last));
         }
         if self.under_way >= self.pace.window() {
             self.pace.handle_full();
@@ -360,9 +360,15 @@ impl ForwardStream {
         (self.sent, self.sent_ever) = (next, self.sent_ever.max(next));
         self.under_way += forward.size();
         self.pace.handle_sent(next, now);
-        let place = StreamPosition { sequence: next, publication: forward.publication };
+        let place = ForwardPosition { sequence: next, publication: forward.publication };
         let (shares, late) = (forward.shares.as_deref(), forward.receipt.is_none());
-        Some(Outgoing::Forward(Forwarding { place, message: &forward.message, shares, again, late }))
+        Some(OutgoingStreamFrame::Forward(Forwarding {
+            place,
+            message: &forward.message,
+            shares,
+            again,
+            late,
+        }))
     }
 
     /// Returns the copy numbers of the shared-subscription messages that the destination has stored since the last

@@ -8,34 +8,34 @@ use std::sync::Arc;
 use rumormq_gossip::NodeName;
 
 use super::log::{Forward, Forwards};
-use crate::backlog::{Blocks, Exit, LossReason, Receiver, Run};
-use crate::custody::{ReadEntry, ReadStream, StreamPosition};
+use crate::backlog::{BacklogReceiver, Blocks, Exit, LossReason, Run};
+use crate::custody::{ReadEntry, ReadStream, SessionStreamPosition};
 use crate::machine::clock::Clocks;
 use crate::message::Message;
 use crate::topic::{Topic, TopicFilter};
 
 /// A search for the publishes that sessions have missed. It yields each publish once, in the order of their numbers.
-pub struct Scan {
+pub struct StreamScan {
     asker: NodeName,
     /// The filters whose messages the asking node must not get.
     withheld: Vec<TopicFilter>,
-    streams: Vec<Wanted>,
+    streams: Vec<ScanCriteria>,
     found: BTreeMap<u64, ReadEntry<Arc<Message>>>,
     /// The runs of paged-out forwards that are still to be loaded, each with its lowest publish number and the index of
     /// its stream. The lowest number comes last.
     runs: Vec<(u64, Run, usize)>,
 }
 
-struct Wanted {
-    position: StreamPosition,
+struct ScanCriteria {
+    position: SessionStreamPosition,
     topics: HashSet<Box<str>>,
     wildcards: Vec<TopicFilter>,
 }
 
-impl Scan {
+impl StreamScan {
     /// Begins a search for a node that must not get the messages of these filters.
-    pub fn new(asker: NodeName, withheld: &[TopicFilter]) -> Scan {
-        Scan {
+    pub fn new(asker: NodeName, withheld: &[TopicFilter]) -> StreamScan {
+        StreamScan {
             asker,
             withheld: withheld.to_vec(),
             streams: Vec::new(),
@@ -50,7 +50,7 @@ impl Scan {
         let (wildcards, topics): (Vec<_>, Vec<_>) =
             filters.iter().cloned().partition(TopicFilter::has_wildcards);
         let (topics, stream) = (topics.iter().map(|it| it.as_str().into()).collect(), self.streams.len());
-        self.streams.push(Wanted { position: *position, topics, wildcards });
+        self.streams.push(ScanCriteria { position: *position, topics, wildcards });
         for Forwards { loose, runs } in forwards {
             loose.into_iter().for_each(|(sequence, it)| self.consider(Forward::new(sequence, it), stream));
             for run in runs {
@@ -72,7 +72,7 @@ impl Scan {
             let (forwards, lost) = blocks.load(run).await.entries(Clocks::read());
             blocks.note_exit(
                 Exit::PossibleLoss(LossReason::Damage),
-                Receiver::Node(self.asker.as_str()),
+                BacklogReceiver::Node(self.asker.as_str()),
                 || lost,
             );
             forwards.into_iter().for_each(|forward| self.consider(forward, stream));
@@ -81,7 +81,8 @@ impl Scan {
     }
 
     fn consider(&mut self, Forward { sequence, publication, message, .. }: Forward, stream: usize) {
-        let (Wanted { position, topics, wildcards }, number) = (&self.streams[stream], publication.number);
+        let (ScanCriteria { position, topics, wildcards }, number) =
+            (&self.streams[stream], publication.number);
         let matches = |topic: Topic<'_>| {
             (topics.contains(topic.as_str()) || wildcards.iter().any(|filter| filter.matches(topic)))
                 && !self.withheld.iter().any(|filter| filter.matches(topic))

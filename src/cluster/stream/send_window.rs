@@ -32,7 +32,7 @@ const SHRINKS_ABOVE: Duration = Duration::from_millis(80);
 
 /// Limits the bytes that one stream has in flight on one link, by the delay of the acknowledgements.
 #[derive(Debug)]
-pub struct SendWindow {
+pub struct StreamSendWindow {
     window: usize,
     /// The shortest time until an acknowledgement so far.
     quickest: Option<Duration>,
@@ -50,9 +50,9 @@ pub struct SendWindow {
     pub is_far: bool,
 }
 
-impl Default for SendWindow {
+impl Default for StreamSendWindow {
     fn default() -> Self {
-        SendWindow {
+        StreamSendWindow {
             window: START,
             quickest: None,
             slowest: Duration::ZERO,
@@ -65,14 +65,14 @@ impl Default for SendWindow {
     }
 }
 
-impl SendWindow {
+impl StreamSendWindow {
     /// Returns to the initial window, because the link or path has changed.
     pub fn reset(&mut self) {
-        *self = SendWindow {
+        *self = StreamSendWindow {
             slowest: self.slowest,
             delay: self.delay,
             is_far: self.is_far,
-            ..SendWindow::default()
+            ..StreamSendWindow::default()
         };
     }
 
@@ -139,7 +139,7 @@ mod tests {
     fn run(bytes_per_sec: f64, round_trip: Duration) -> (f64, usize) {
         const MESSAGE: usize = 1000;
         let began = Instant::now();
-        let mut pace = SendWindow::default();
+        let mut pace = StreamSendWindow::default();
         let (mut sent, mut acked, mut most) = (0u64, 0u64, 0);
         // For each message in flight, the time when it has passed the slowest part of the link and is acknowledged.
         let mut under_way = std::collections::VecDeque::new();
@@ -181,7 +181,7 @@ mod tests {
 
     #[test]
     fn a_peer_that_acknowledges_what_it_likes_gets_a_window_within_its_bounds() {
-        let mut pace = SendWindow::default();
+        let mut pace = StreamSendWindow::default();
         let now = Instant::now();
         pace.handle_ack(u64::MAX, now);
         for number in 1..100 {

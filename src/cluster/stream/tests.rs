@@ -7,9 +7,9 @@ use std::time::{Duration, Instant};
 use parking_lot::Mutex;
 
 use super::budget::ForwardBudget;
-use super::inbound::{ForwardVerdict, HighWater};
+use super::inbound::{ForwardVerdict, InboundProgress};
 use super::limits::ForwardLimits;
-use super::outbound::{ForwardStream, Outgoing};
+use super::outbound::{ForwardStream, OutgoingStreamFrame};
 use crate::backlog::BacklogSize;
 use crate::backlog::Overflow;
 use crate::cluster::host::{Confirm, Receipt, confirm_all};
@@ -109,10 +109,10 @@ struct World {
     stream: ForwardStream,
     link: VecDeque<Frame>,
     acks: VecDeque<ForwardAck>,
-    high_water: HighWater,
+    high_water: InboundProgress,
     delivered: Vec<u64>,
     /// The stored state of both.
-    stored: (HighWater, Vec<u64>),
+    stored: (InboundProgress, Vec<u64>),
     publisher: Arc<Publisher>,
     pushed: u64,
     trimmed: u64,
@@ -128,9 +128,9 @@ impl World {
             budget,
             link: VecDeque::new(),
             acks: VecDeque::new(),
-            high_water: HighWater::default(),
+            high_water: InboundProgress::default(),
             delivered: Vec::new(),
-            stored: (HighWater::default(), Vec::new()),
+            stored: (InboundProgress::default(), Vec::new()),
             publisher: Arc::default(),
             pushed: 0,
             trimmed: 0,
@@ -163,11 +163,13 @@ impl World {
             Step::Send(count) => {
                 for _ in 0..count {
                     match self.stream.poll_send(self.now) {
-                        Some(Outgoing::Skip(to)) => self.link.push_back(Frame::Skip(to)),
-                        Some(Outgoing::Forward(forwarding)) => self.link.push_back(Frame::Forward {
-                            sequence: forwarding.place.sequence,
-                            number: number(forwarding.message),
-                        }),
+                        Some(OutgoingStreamFrame::Skip(to)) => self.link.push_back(Frame::Skip(to)),
+                        Some(OutgoingStreamFrame::Forward(forwarding)) => {
+                            self.link.push_back(Frame::Forward {
+                                sequence: forwarding.place.sequence,
+                                number: number(forwarding.message),
+                            })
+                        }
                         None => break,
                     }
                 }
@@ -200,7 +202,7 @@ impl World {
                 self.stream.handle_link_up(self.high_water.sequence(), self.now, &mut done);
             }
             Step::Restart => {
-                self.high_water = HighWater::default();
+                self.high_water = InboundProgress::default();
                 self.step(Step::Cut);
             }
             Step::Store => {
@@ -304,7 +306,7 @@ fn a_receiver_that_claims_every_number_there_is_breaks_nothing() {
     push(&mut stream);
     stream.handle_link_up(u64::MAX, Instant::now(), &mut Vec::new());
     push(&mut stream);
-    assert!(matches!(stream.poll_send(Instant::now()), Some(Outgoing::Forward(..))));
+    assert!(matches!(stream.poll_send(Instant::now()), Some(OutgoingStreamFrame::Forward(..))));
     assert!(stream.last() < u64::MAX);
 }
 

@@ -13,11 +13,11 @@ use rumormq_gossip::probe::Health;
 use rumormq_gossip::{IncarnationId, MemberState, Node, NodeName};
 
 use super::ClusterTransport;
-use crate::cluster::link_state::{RESOLUTION, Transport, TransportChoice};
+use crate::cluster::link_state::{LinkTransport, RESOLUTION, TransportChoice};
 use crate::cluster::membership::Link;
 use crate::machine::clock;
 pub use attempts::TargetStatus;
-use attempts::{Attempts, Urgency};
+use attempts::{DialAttempts, Urgency};
 use connect::CONNECT_MAX;
 pub use connect::{Dial, DialPlan};
 
@@ -73,8 +73,8 @@ pub struct MemberTarget {
 
 /// The nodes to dial, and when to try again. Limited by the number of seeds and members.
 #[derive(Debug)]
-pub struct Dialer {
-    targets: Mutex<BTreeMap<Target, Attempts>>,
+pub struct NodeDialer {
+    targets: Mutex<BTreeMap<NodeDialTarget, DialAttempts>>,
     /// The result of the last attempt at each seed. It has its own lock, and no other lock is taken while that is held.
     outcomes: Mutex<BTreeMap<String, DialOutcome>>,
     /// The least time between two attempts at members, and the time of the last one. No other lock is taken while this
@@ -83,7 +83,7 @@ pub struct Dialer {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) enum Target {
+pub(crate) enum NodeDialTarget {
     Seed(String),
     Member(NodeName),
 }
@@ -92,18 +92,25 @@ pub(crate) enum Target {
 pub(crate) const SEED: TargetStatus =
     TargetStatus { urgency: Urgency::Seed, heard: false, held: false, courtesy: Duration::ZERO };
 
-impl Dialer {
+impl NodeDialer {
     /// Creates a dialer that has not dialled any node yet.
-    pub fn new(seeds: &[String]) -> Dialer {
+    pub fn new(seeds: &[String]) -> NodeDialer {
         let now = clock::now();
-        let targets = seeds.iter().map(|seed| (Target::Seed(seed.clone()), Attempts::new(SEED, now)));
-        Dialer { targets: Mutex::new(targets.collect()), outcomes: Mutex::default(), pace: Mutex::default() }
+        let targets =
+            seeds.iter().map(|seed| (NodeDialTarget::Seed(seed.clone()), DialAttempts::new(SEED, now)));
+        NodeDialer {
+            targets: Mutex::new(targets.collect()),
+            outcomes: Mutex::default(),
+            pace: Mutex::default(),
+        }
     }
 
     /// Returns whether there is no other node to wait for: there are no seeds, or all of them are this node.
     pub fn is_alone(&self) -> bool {
         let targets = self.targets.lock();
-        targets.iter().all(|(target, attempts)| matches!(target, Target::Member(_)) || attempts.is_itself())
+        targets
+            .iter()
+            .all(|(target, attempts)| matches!(target, NodeDialTarget::Member(_)) || attempts.is_itself())
     }
 
     /// Returns the reason why there is no link to a seed, as text.
@@ -118,15 +125,17 @@ impl Dialer {
 
     /// Records the start of an attempt to dial `target`, and returns the number of earlier attempts. Returns `None` if
     /// no attempt is due.
-    pub(crate) fn begin(&self, target: &Target, status: TargetStatus, now: Instant) -> Option<usize> {
+    pub(crate) fn begin(&self, target: &NodeDialTarget, status: TargetStatus, now: Instant) -> Option<usize> {
         let mut targets = self.targets.lock();
-        let attempts = targets.entry(target.clone()).or_insert_with(|| Attempts::new(status, now));
+        let attempts = targets.entry(target.clone()).or_insert_with(|| DialAttempts::new(status, now));
         let (pause, last) = &mut *self.pace.lock();
         attempts.pause = *pause;
         match target {
-            Target::Seed(_) => attempts.begin(status, CONNECT_MAX, now),
-            Target::Member(_) if last.is_some_and(|at| now < at + *pause) => None,
-            Target::Member(_) => attempts.begin(status, CONNECT_MAX, now).inspect(|_| *last = Some(now)),
+            NodeDialTarget::Seed(_) => attempts.begin(status, CONNECT_MAX, now),
+            NodeDialTarget::Member(_) if last.is_some_and(|at| now < at + *pause) => None,
+            NodeDialTarget::Member(_) => {
+                attempts.begin(status, CONNECT_MAX, now).inspect(|_| *last = Some(now))
+            }
         }
     }
 
@@ -142,7 +151,7 @@ impl Dialer {
         self.targets
             .lock()
             .values()
-            .map(Attempts::due)
+            .map(DialAttempts::due)
             .chain(last.map(|at| at + pause))
             .filter(|at| *at > now)
             .min()
@@ -150,15 +159,15 @@ impl Dialer {
 
     /// Returns whether a member is being dialled.
     pub(super) fn dials(&self, name: &NodeName) -> bool {
-        self.targets.lock().contains_key(&Target::Member(name.clone()))
+        self.targets.lock().contains_key(&NodeDialTarget::Member(name.clone()))
     }
 
     /// Returns how many attempts at a member have failed in a row.
     pub(crate) fn failures(&self, name: &NodeName) -> u32 {
-        self.targets.lock().get(&Target::Member(name.clone())).map_or(0, Attempts::failures)
+        self.targets.lock().get(&NodeDialTarget::Member(name.clone())).map_or(0, DialAttempts::failures)
     }
 
-    pub(crate) fn end(&self, target: &Target, lasted: Duration, itself: bool) {
+    pub(crate) fn end(&self, target: &NodeDialTarget, lasted: Duration, itself: bool) {
         let random = f64::from(getrandom::u32().unwrap_or(u32::MAX / 2)) / f64::from(u32::MAX);
         if let Some(attempts) = self.targets.lock().get_mut(target) {
             attempts.end(lasted, itself, 0.75 + random / 2.0, clock::now());
@@ -169,16 +178,16 @@ impl Dialer {
     pub(crate) fn retain_seeds(&self, seeds: &[String]) {
         self.outcomes.lock().retain(|seed, _| seeds.contains(seed));
         self.targets.lock().retain(|target, attempts| match target {
-            Target::Seed(seed) => attempts.is_running() || seeds.contains(seed),
-            Target::Member(_) => true,
+            NodeDialTarget::Seed(seed) => attempts.is_running() || seeds.contains(seed),
+            NodeDialTarget::Member(_) => true,
         });
     }
 
     /// Forgets members that do not need to be dialled. If they need it again later, their attempts start from zero.
     pub(crate) fn forget(&self, keep: impl Fn(&NodeName) -> bool) {
         self.targets.lock().retain(|target, attempts| match target {
-            Target::Seed(_) => true,
-            Target::Member(name) => attempts.is_running() || keep(name),
+            NodeDialTarget::Seed(_) => true,
+            NodeDialTarget::Member(name) => attempts.is_running() || keep(name),
         });
     }
 
@@ -253,7 +262,7 @@ impl ClusterTransport {
         members
     }
 
-    pub(crate) fn dialer(&self) -> &Dialer {
+    pub(crate) fn dialer(&self) -> &NodeDialer {
         &self.dialer
     }
 
@@ -285,23 +294,23 @@ impl ClusterTransport {
         let (me, peer) =
             (&self.context.config.incarnation_id.name, self.context.peers.find(&incarnation_id.name));
         let link = peer.as_ref().and_then(|peer| peer.link());
-        let best = peer.as_ref().map_or(Transport::Tcp, |peer| peer.gauge.lock().best_transport());
+        let best = peer.as_ref().map_or(LinkTransport::Tcp, |peer| peer.gauge.lock().best_transport());
         let network = link.as_ref().map_or_else(|| self.conditions(), |link| link.pings.lock().network);
         // Silence counts only after eight round trips: on a congested network, a new connection would wait in the same
         // queue.
         let silent_since = |link: &Link| link.pings.lock().silent_since().map(|at| at + 8 * network.delay);
         // If only UDP has stopped working, a link over TCP must be there before the member is taken for dead.
         let may_lack_udp = |link: &Link| {
-            link.transport == Transport::Quic
+            link.transport == LinkTransport::Quic
                 && self.health(incarnation_id).is_some_and(|health| health != Health::Alive)
                 && now > link.heard() + COURTESY + 4 * network.delay
         };
         let needs_link = |link: &Link| {
             may_lack_udp(link)
                 || silent_since(link).is_some_and(|since| match link.transport {
-                    Transport::Tcp if has_moved => now > since + MUTE_AFTER,
-                    Transport::Tcp => is_mute(since, vouched, spell, now),
-                    Transport::Quic => now > since + QUIC_MUTE_AFTER,
+                    LinkTransport::Tcp if has_moved => now > since + MUTE_AFTER,
+                    LinkTransport::Tcp => is_mute(since, vouched, spell, now),
+                    LinkTransport::Quic => now > since + QUIC_MUTE_AFTER,
                 })
         };
         let held = link.as_ref().is_some_and(|link| link.dialled_by == *me);
@@ -317,7 +326,7 @@ impl ClusterTransport {
                 let wanted = link.forced.unwrap_or(best);
                 (wanted != link.transport
                     && (!network.is_thin || link.forced.is_some())
-                    && (wanted == Transport::Quic || held))
+                    && (wanted == LinkTransport::Quic || held))
                     .then_some(())?;
                 let status = TargetStatus {
                     urgency: Urgency::Reached,
@@ -355,7 +364,7 @@ impl ClusterTransport {
     }
 
     /// Returns the transports to try for a member whose datagrams arrive. `best` is preferred unless one is configured.
-    pub(crate) fn plan_for(&self, best: Transport) -> DialPlan {
+    pub(crate) fn plan_for(&self, best: LinkTransport) -> DialPlan {
         match self.context.config.transport {
             TransportChoice::Auto => DialPlan::Prefer(best),
             TransportChoice::Tcp | TransportChoice::Quic => self.seed_plan(),

@@ -27,7 +27,7 @@ const MEET_MAX: Duration = Duration::from_secs(2);
 
 /// The lifecycle state of a node: joining, ready for clients, or stopped.
 #[derive(Debug, Default)]
-pub(super) struct Life {
+pub(super) struct TransportLifecycle {
     /// Whether clients may be let in.
     ready: watch::Sender<bool>,
     /// Whether the node has received the state of its peers. After `join_grace`, it serves clients even without that.

@@ -13,7 +13,7 @@ use crate::cluster::addresses::{
     AddressBook, GossipSocket, Redirections, listening_at, read_addresses, write_addresses,
 };
 use crate::cluster::context::ClusterContext;
-use crate::cluster::link::{Addresses, Hello};
+use crate::cluster::link::{Addresses, LinkHello};
 use crate::cluster::wire::{LISTENS_AT, REACHED_AT};
 use crate::thin::ThinCollect;
 
@@ -79,7 +79,7 @@ impl Locator {
     }
 
     /// Handles a link whose other end has this address.
-    pub(crate) fn handle_link(&self, hello: &Hello, remote: SocketAddr, dialled: bool) {
+    pub(crate) fn handle_link(&self, hello: &LinkHello, remote: SocketAddr, dialled: bool) {
         // An incoming connection confirms only an address that the peer listens at, because its source may be a NAT or
         // a proxy. An IPv6 source is often temporary, so the first address in the same /64 is taken: peers list
         // temporary addresses last.

@@ -7,7 +7,7 @@ use std::time::{Duration, Instant};
 use rumormq_gossip::NodeName;
 
 use super::ClusterTransport;
-use crate::cluster::link::Hello;
+use crate::cluster::link::LinkHello;
 use crate::cluster::wire::REACHED_AT;
 use crate::store::MemberHints;
 use crate::thin::ThinCollect;
@@ -17,7 +17,7 @@ const TRIED_WITHIN: Duration = Duration::from_secs(15);
 
 impl ClusterTransport {
     /// Notes a complete handshake with a member, even if another link to it is preferred.
-    pub(crate) fn note_handshake(&self, hello: &Hello, remote: SocketAddr, dialled: bool) {
+    pub(crate) fn note_handshake(&self, hello: &LinkHello, remote: SocketAddr, dialled: bool) {
         let name = &hello.incarnation_id.name;
         self.known_peers.lock().note_link(name, dialled.then_some(remote));
         self.refusal_log.forget(&remote.ip().to_string());

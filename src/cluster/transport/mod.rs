@@ -40,18 +40,18 @@ use crate::machine::clock;
 use crate::store::KnownPeer;
 use crate::thin::ThinCollect;
 pub use clock_check::Downtime;
-use dialer::Dialer;
+use dialer::NodeDialer;
 pub use dialer::{Dial, DialOutcome, DialPlan, MemberTarget};
-pub(crate) use dialer::{SEED, Target};
+pub(crate) use dialer::{NodeDialTarget, SEED};
 pub use handshakes::Handshakes;
 pub use invited::InvitationHandler;
-use life::Life;
 pub use life::NameTaken;
+use life::TransportLifecycle;
 use link_demand::Demand;
 pub use locator::Locator;
 pub use refusal_log::Conflict;
 use refusal_log::RefusalLog;
-use secrets::Secrets;
+use secrets::LinkSecrets;
 pub use secrets::SecretsError;
 
 /// How many handshakes of links may run at the same time.
@@ -62,7 +62,7 @@ pub struct ClusterTransport {
     context: Arc<ClusterContext>,
     /// The addresses of all nodes.
     pub locator: Locator,
-    life: Life,
+    life: TransportLifecycle,
     membership: RwLock<Option<Membership>>,
     /// The members that this node has met. Only the locks of their sites and announcements are taken while this is
     /// held.
@@ -73,9 +73,9 @@ pub struct ClusterTransport {
     announced: Mutex<std::collections::BTreeMap<String, String>>,
     /// The UDP socket, from the start of the node on.
     quic: OnceLock<Arc<QuicEndpoint>>,
-    dialer: Dialer,
+    dialer: NodeDialer,
     demand: Demand,
-    secrets: RwLock<Secrets>,
+    secrets: RwLock<LinkSecrets>,
     handshakes: Handshakes,
     invitations: OnceLock<Weak<dyn InvitationHandler>>,
     /// The number of links opened so far, which gives each link its identifier.
@@ -98,16 +98,16 @@ impl ClusterTransport {
         );
         ClusterTransport {
             locator: Locator::new(context.clone()),
-            life: Life::default(),
+            life: TransportLifecycle::default(),
             membership: RwLock::default(),
             announced: Mutex::default(),
             quic: OnceLock::new(),
-            dialer: Dialer::new(&seeds(&context, &config.seeds, known_peers.addresses())),
+            dialer: NodeDialer::new(&seeds(&context, &config.seeds, known_peers.addresses())),
             known_peers: Mutex::new(known_peers),
             identity_changed: Notify::new(),
             topology_due: Notify::new(),
             demand: Demand::default(),
-            secrets: RwLock::new(Secrets::new(&config.cluster, keys, tls)),
+            secrets: RwLock::new(LinkSecrets::new(&config.cluster, keys, tls)),
             handshakes: Handshakes::new(HANDSHAKES_MAX.min(crate::machine::files_for_port())),
             invitations: OnceLock::new(),
             link_count: AtomicU64::new(0),

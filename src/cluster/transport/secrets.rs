@@ -21,15 +21,18 @@ pub enum SecretsError {
 }
 
 /// The keys from the cookie, and the TLS credentials, with which this node currently authenticates to others.
-pub(super) struct Secrets {
+pub(super) struct LinkSecrets {
     pub keys: Option<ClusterKeys>,
     credentials: Arc<LinkCredentials>,
 }
 
-impl Secrets {
-    pub fn new(cluster: &str, keys: Option<ClusterKeys>, tls: Option<Arc<LinkTls>>) -> Secrets {
+impl LinkSecrets {
+    pub fn new(cluster: &str, keys: Option<ClusterKeys>, tls: Option<Arc<LinkTls>>) -> LinkSecrets {
         let psks = keys.as_ref().map(ClusterKeys::link_psks).unwrap_or_default();
-        Secrets { keys, credentials: Arc::new(LinkCredentials { cluster: cluster.to_owned(), psks, tls }) }
+        LinkSecrets {
+            keys,
+            credentials: Arc::new(LinkCredentials { cluster: cluster.to_owned(), psks, tls }),
+        }
     }
 }
 
@@ -56,7 +59,7 @@ impl ClusterTransport {
         if tls.is_some() != present.credentials.tls.is_some() {
             return Err(SecretsError::Tls);
         }
-        *present = Secrets::new(&present.credentials.cluster, keys, tls);
+        *present = LinkSecrets::new(&present.credentials.cluster, keys, tls);
         drop(present);
         self.use_present_keys();
         self.context.changes.note();

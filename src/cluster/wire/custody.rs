@@ -10,10 +10,11 @@ use rumormq_gossip::{IncarnationId, NodeName, Stamp};
 use serde::{Deserialize, Serialize};
 
 use super::forward::Publication;
-use super::held::Held;
+use super::held::WireAnswer;
 use crate::backlog::UnseenLosses;
 use crate::custody::{
-    Accounted, FoundState, Outdated, Read, ReplicaEvidence, ReplicaId, Reply, StreamPosition,
+    Outdated, Read, RecoveredIncarnations, ReplicaEvidence, ReplicaId, SessionStreamPosition, StateOnDisk,
+    StreamReadReply,
 };
 use crate::message::PortableMessage;
 
@@ -57,7 +58,7 @@ pub enum CustodyMessage {
     /// A question with its number.
     Ask(u64, CustodyQuestion),
     /// The answer to the question with this number.
-    Held(u64, Held),
+    Held(u64, WireAnswer),
     /// The sender no longer needs the routes and claims of its earlier incarnations.
     Settled,
     /// The sender, a keeper, has published wills from a replica of the receiver, or has taken the replica over. The
@@ -94,7 +95,7 @@ pub enum CustodyMessage {
     SessionsLost(NodeName),
     /// The sender is about to finish its recovery after a restart, with this state on its disk. The receiver reports
     /// the lost sessions of the sender's earlier incarnations.
-    Accounted(Accounted, FoundState),
+    Accounted(RecoveredIncarnations, StateOnDisk),
     /// The last incarnations of members whose routes are not known. It is sent before an answer that names these
     /// members.
     LastStarts(Vec<IncarnationId>),
@@ -105,7 +106,7 @@ pub enum CustodyMessage {
     RoomForRecords(u64),
     /// How an incarnation has ended, and which replica it had. It is sent for each known incarnation of the node in
     /// question, and replaces `Evidence` after protocol 7.
-    StartEnded(IncarnationId, crate::custody::StartEvidence),
+    StartEnded(IncarnationId, crate::custody::IncarnationEvidence),
 }
 
 /// The reason why a node asks all others what they hold.
@@ -113,7 +114,7 @@ pub enum CustodyMessage {
 pub enum CustodyQuestion {
     /// The sender has restarted with this state on its disk. Keepers drop the replicas of its earlier incarnations as
     /// far as the disk covers them, and take them over otherwise.
-    Returned(FoundState),
+    Returned(StateOnDisk),
     /// The sender stops.
     Stops,
     /// The named node will not come back. Its keepers take over its replicas now.
@@ -145,7 +146,7 @@ pub struct TakenNotice {
     /// is outdated by the takeover.
     pub whole: Option<(u64, Outdated)>,
     /// How far the replica's sessions had received the stream of each origin.
-    pub positions: BTreeMap<IncarnationId, StreamPosition>,
+    pub positions: BTreeMap<IncarnationId, SessionStreamPosition>,
     /// The numbers of the replica's messages for shared subscriptions that the keeper delivers now, as ordered ranges.
     pub shares: Vec<std::ops::RangeInclusive<u64>>,
 }
@@ -200,7 +201,7 @@ pub enum ReadMessage {
     /// Asks for the next publishes that the sessions have missed.
     Read(u64, Read),
     /// The answer to `Read`. The final answer also lists the origins of its site that the sender reaches.
-    Reply(u64, Reply<PortableMessage>, Vec<u64>),
+    Reply(u64, StreamReadReply<PortableMessage>, Vec<u64>),
     /// Asks whether the receiver still works on the `Read` with this number.
     Probe(u64),
     /// The answer to `Probe` if the sender is not working on that `Read`.

@@ -18,7 +18,7 @@ use crate::topic::{SubscriptionFilter, Topic};
 
 /// The part of a forward before the payload. The payload is the rest of the frame.
 #[derive(Debug, PartialEq, Serialize, Deserialize)]
-struct Head<'a> {
+struct ForwardHead<'a> {
     /// The position in the stream. It is 0 for QoS 0, which is not in the stream.
     sequence: u64,
     publication: Publication,
@@ -137,7 +137,7 @@ pub struct Publication {
 
 /// The position of a publish in a stream.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct StreamPosition {
+pub struct ForwardPosition {
     /// The position in the stream. It is 0 for QoS 0.
     pub sequence: u64,
     /// The publish.
@@ -168,12 +168,12 @@ impl Share {
 /// Appends the frame that forwards a publish to another node.
 pub fn append(
     out: &mut Vec<u8>,
-    place: StreamPosition,
+    place: ForwardPosition,
     application: &ApplicationMessage<'_>,
     shares: Option<&Shares>,
     now: Instant,
 ) -> Result<(), FrameError> {
-    let head = Head {
+    let head = ForwardHead {
         only_shares: shares.is_some_and(|shares| shares.only),
         shares: shares.map_or(Vec::new(), Shares::forwarded),
         sequence: place.sequence,
@@ -203,13 +203,13 @@ pub fn append_skippable(out: &mut Vec<u8>, kind: u8, body: &impl Serialize) {
 
 fn append_postcard(out: &mut Vec<u8>, value: &impl Serialize) {
     // Writing to memory what serde can express does not fail.
-    let _ = postcard::to_extend(value, Tail(out));
+    let _ = postcard::to_extend(value, AppendToVec(out));
 }
 
 /// Appends to a buffer.
-struct Tail<'a>(&'a mut Vec<u8>);
+struct AppendToVec<'a>(&'a mut Vec<u8>);
 
-impl Extend<u8> for Tail<'_> {
+impl Extend<u8> for AppendToVec<'_> {
     fn extend<T: IntoIterator<Item = u8>>(&mut self, bytes: T) {
         self.0.extend(bytes);
     }
@@ -219,9 +219,9 @@ impl Extend<u8> for Tail<'_> {
 pub fn read<R>(
     body: &[u8],
     now: Instant,
-    deliver: impl FnOnce(StreamPosition, &ApplicationMessage<'_>, Addressees<'_>) -> R,
+    deliver: impl FnOnce(ForwardPosition, &ApplicationMessage<'_>, Addressees<'_>) -> R,
 ) -> Result<R, MalformedForward> {
-    let (head, payload) = postcard::take_from_bytes::<Head<'_>>(body).map_err(|_| MalformedForward)?;
+    let (head, payload) = postcard::take_from_bytes::<ForwardHead<'_>>(body).map_err(|_| MalformedForward)?;
     let qos = match head.qos {
         0 => QoS::AtMostOnce,
         1 => QoS::AtLeastOnce,
@@ -243,7 +243,7 @@ pub fn read<R>(
     };
     let addressees = Addressees { plain: !head.only_shares, shares: &head.shares, sequence: head.sequence };
     Ok(deliver(
-        StreamPosition { sequence: head.sequence, publication: head.publication },
+        ForwardPosition { sequence: head.sequence, publication: head.publication },
         &application,
         addressees,
     ))
@@ -256,7 +256,7 @@ mod tests {
     use proptest::prelude::*;
 
     use super::*;
-    use crate::cluster::wire::frame::Frame;
+    use crate::cluster::wire::frame::LinkFrame;
     use crate::codec::packet::PropertySet;
 
     /// Version 1 of the protocol writes these bytes. The payload follows the head without a gap, so the head never gets
@@ -279,7 +279,7 @@ mod tests {
         let list = [Share { share, key: 4, copy: 5 }].into_iter().collect();
         let shares = Shares { only: true, list };
         let mut out = Vec::new();
-        append(&mut out, StreamPosition { sequence: 2, publication }, &application, Some(&shares), now)
+        append(&mut out, ForwardPosition { sequence: 2, publication }, &application, Some(&shares), now)
             .unwrap();
         let head = *b"!\0\0\0\x05\0\x02\xac\x02\x01\x09\x01\x01\0\x03a/b\x01\0\x01\x01t\0\0\0\x01\x01\x01g\x03a/+\x04\x05";
         assert_eq!(out, [&head[..], b"xyz"].concat());
@@ -322,10 +322,10 @@ mod tests {
                     copy: *copy,
                 }).collect(),
             });
-            append(&mut out, StreamPosition { sequence, publication }, &application, shares.as_ref(), now).expect("it fits");
-            let (frame, _) = Frame::parse(&out).expect("a frame").expect("a whole one");
+            append(&mut out, ForwardPosition { sequence, publication }, &application, shares.as_ref(), now).expect("it fits");
+            let (frame, _) = LinkFrame::parse(&out).expect("a frame").expect("a whole one");
             read(frame.body, now, |place, read, addressees| {
-                assert_eq!(place, StreamPosition { sequence, publication });
+                assert_eq!(place, ForwardPosition { sequence, publication });
                 assert_eq!((read.topic, read.payload, read.qos, read.retain), (application.topic, &payload[..], qos, retain));
                 let read_groups: Vec<_> = addressees.shares.iter().map(|share| {
                     assert_eq!(share.filter, "a/+");
@@ -341,7 +341,7 @@ mod tests {
             let ack = ForwardAck { sequence, released: sequence.saturating_sub(lag), is_pinned };
             let mut out = Vec::new();
             ack.append(&mut out);
-            let (frame, _) = Frame::parse(&out).expect("a frame").expect("a whole one");
+            let (frame, _) = LinkFrame::parse(&out).expect("a frame").expect("a whole one");
             assert_eq!(ForwardAck::read(frame.body), Ok(ack));
         }
 

@@ -28,7 +28,7 @@ const LATE: u8 = 2;
 
 /// A frame, borrowed from the receive buffer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Frame<'a> {
+pub struct LinkFrame<'a> {
     /// The type of the frame.
     pub kind: u8,
     /// Whether a receiver that does not know `kind` skips the frame.
@@ -47,10 +47,10 @@ pub enum FrameError {
     TooLong(usize),
 }
 
-impl<'a> Frame<'a> {
+impl<'a> LinkFrame<'a> {
     /// Returns the first frame of `input` and its length there, or `None` while it is incomplete. The length is checked
     /// as soon as the head has arrived, so that the reader never waits for a frame that is too long.
-    pub fn parse(input: &'a [u8]) -> Result<Option<(Frame<'a>, usize)>, FrameError> {
+    pub fn parse(input: &'a [u8]) -> Result<Option<(LinkFrame<'a>, usize)>, FrameError> {
         let Some(([l0, l1, l2, l3, kind, flags], rest)) = input.split_first_chunk::<HEAD_LEN>() else {
             return Ok(None);
         };
@@ -60,7 +60,7 @@ impl<'a> Frame<'a> {
         }
         let frame = rest.get(..len).map(|body| {
             let skip_if_unknown = flags & SKIP_IF_UNKNOWN != 0;
-            let frame = Frame { kind: *kind, skip_if_unknown, late: flags & LATE != 0, body };
+            let frame = LinkFrame { kind: *kind, skip_if_unknown, late: flags & LATE != 0, body };
             (frame, HEAD_LEN + len)
         });
         Ok(frame)
@@ -129,12 +129,12 @@ mod tests {
             let mut rest = &out[..];
             for (kind, skip, body) in &frames {
                 for cut in 0..HEAD_LEN + body.len() {
-                    prop_assert_eq!(Frame::parse(&rest[..cut]), Ok(None));
-                    prop_assert!(Frame::missing(&rest[..cut]) > 0);
+                    prop_assert_eq!(LinkFrame::parse(&rest[..cut]), Ok(None));
+                    prop_assert!(LinkFrame::missing(&rest[..cut]) > 0);
                 }
-                let (frame, used) = Frame::parse(rest).unwrap().unwrap();
+                let (frame, used) = LinkFrame::parse(rest).unwrap().unwrap();
                 prop_assert_eq!((frame.kind, frame.skip_if_unknown, frame.body), (*kind, *skip, &body[..]));
-                prop_assert_eq!(Frame::missing(rest), 0);
+                prop_assert_eq!(LinkFrame::missing(rest), 0);
                 rest = &rest[used..];
             }
             prop_assert!(rest.is_empty());
@@ -142,7 +142,7 @@ mod tests {
 
         #[test]
         fn arbitrary_bytes_do_no_harm(input in vec(any::<u8>(), 0..200)) {
-            if let Ok(Some((frame, used))) = Frame::parse(&input) {
+            if let Ok(Some((frame, used))) = LinkFrame::parse(&input) {
                 prop_assert!(used <= input.len() && frame.body.len() == used - HEAD_LEN);
             }
         }
@@ -152,7 +152,7 @@ mod tests {
     fn a_length_beyond_the_limit_is_refused_by_its_head_alone() {
         let mut head = [0; HEAD_LEN];
         head[..4].copy_from_slice(&(MAX_BODY_LEN as u32 + 1).to_le_bytes());
-        assert_eq!(Frame::parse(&head), Err(FrameError::TooLong(MAX_BODY_LEN + 1)));
+        assert_eq!(LinkFrame::parse(&head), Err(FrameError::TooLong(MAX_BODY_LEN + 1)));
     }
 
     #[test]
@@ -162,6 +162,6 @@ mod tests {
         assert_eq!(result, Err(FrameError::TooLong(MAX_BODY_LEN + 1)));
         assert_eq!(out, [7]);
         append(&mut out, 1, false, |out| out.resize(out.len() + MAX_BODY_LEN, 0)).unwrap();
-        assert_eq!(Frame::parse(&out[1..]).unwrap().unwrap().1, out.len() - 1);
+        assert_eq!(LinkFrame::parse(&out[1..]).unwrap().unwrap().1, out.len() - 1);
     }
 }

@@ -7,15 +7,15 @@ use rumormq_gossip::NodeName;
 use serde::{Deserialize, Serialize};
 
 use crate::custody::{
-    ClaimsAnswer, Forgotten, HeirsAnswer, Holdings, LossesAnswer, NeededBlocks, NeedsAnswer, ReturnAnswer,
-    StopAnswer,
+    ClaimsAnswer, Forgotten, HeirsAnswer, LossesAnswer, NeededBlocks, NeedsAnswer, RecoveryAnswer,
+    StopAnswer, TakeoverAnswer,
 };
 use crate::store::KnownPeer;
 use crate::topic::SubscriptionFilter;
 
-/// The common wire format of the answers to all `CustodyQuestion`s. Each [`Answer`] gives the fields its own meaning.
+/// The common wire format of the answers to all `CustodyQuestion`s. Each [`CustodyAnswer`] gives the fields its own meaning.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Held {
+pub struct WireAnswer {
     is_busy: bool,
     numbers: BTreeSet<u64>,
     is_whole: bool,
@@ -27,37 +27,38 @@ pub struct Held {
 }
 
 /// The typed answer to one kind of `CustodyQuestion`, which converts to and from the common wire format.
-pub trait Answer {
+pub trait CustodyAnswer {
     /// Converts the answer to the common wire format.
-    fn write(self) -> Held;
+    fn write(self) -> WireAnswer;
 
     /// Converts the common wire format to this kind of answer.
-    fn read(held: Held) -> Self;
+    fn read(held: WireAnswer) -> Self;
 }
 
-impl Answer for Holdings {
-    fn write(self) -> Held {
-        Held { is_busy: self.is_busy, numbers: self.needs, ..Held::default() }
+impl CustodyAnswer for TakeoverAnswer {
+    fn write(self) -> WireAnswer {
+        WireAnswer { is_busy: self.is_busy, numbers: self.needs, ..WireAnswer::default() }
     }
 
-    fn read(held: Held) -> Holdings {
-        Holdings { is_busy: held.is_busy, needs: held.numbers }
+    fn read(held: WireAnswer) -> TakeoverAnswer {
+        TakeoverAnswer { is_busy: held.is_busy, needs: held.numbers }
     }
 }
 
-impl Answer for ReturnAnswer {
-    fn write(self) -> Held {
-        let ReturnAnswer { holdings, is_whole, keepers, has_awaited, reaches, unknown, groups } = self;
+impl CustodyAnswer for RecoveryAnswer {
+    fn write(self) -> WireAnswer {
+        let RecoveryAnswer { holdings, is_whole, keepers, has_awaited, reaches, unknown, groups } = self;
         let keepers = keepers.map(|names| names.iter().map(NodeName::to_string).collect());
-        Held { is_whole, keepers, has_awaited, reaches, unknown, groups, ..holdings.write() }
+        WireAnswer { is_whole, keepers, has_awaited, reaches, unknown, groups, ..holdings.write() }
     }
 
-    fn read(held: Held) -> ReturnAnswer {
-        let Held { is_busy, numbers: needs, is_whole, keepers, has_awaited, reaches, unknown, groups } = held;
+    fn read(held: WireAnswer) -> RecoveryAnswer {
+        let WireAnswer { is_busy, numbers: needs, is_whole, keepers, has_awaited, reaches, unknown, groups } =
+            held;
         let keepers =
             keepers.map(|names| names.iter().filter_map(|name| NodeName::parse(name).ok()).collect());
-        ReturnAnswer {
-            holdings: Holdings { is_busy, needs },
+        RecoveryAnswer {
+            holdings: TakeoverAnswer { is_busy, needs },
             is_whole,
             keepers,
             has_awaited,
@@ -68,72 +69,72 @@ impl Answer for ReturnAnswer {
     }
 }
 
-impl Answer for StopAnswer {
-    fn write(self) -> Held {
-        Held { is_busy: self.is_returning, is_whole: self.is_whole, ..Held::default() }
+impl CustodyAnswer for StopAnswer {
+    fn write(self) -> WireAnswer {
+        WireAnswer { is_busy: self.is_returning, is_whole: self.is_whole, ..WireAnswer::default() }
     }
 
-    fn read(held: Held) -> StopAnswer {
+    fn read(held: WireAnswer) -> StopAnswer {
         StopAnswer { is_returning: held.is_busy, is_whole: held.is_whole }
     }
 }
 
-impl Answer for NeedsAnswer {
-    fn write(self) -> Held {
-        Held { reaches: self.reaches, ..self.holdings.write() }
+impl CustodyAnswer for NeedsAnswer {
+    fn write(self) -> WireAnswer {
+        WireAnswer { reaches: self.reaches, ..self.holdings.write() }
     }
 
-    fn read(held: Held) -> NeedsAnswer {
-        NeedsAnswer { reaches: held.reaches, holdings: Holdings::read(held) }
+    fn read(held: WireAnswer) -> NeedsAnswer {
+        NeedsAnswer { reaches: held.reaches, holdings: TakeoverAnswer::read(held) }
     }
 }
 
-impl Answer for HeirsAnswer {
-    fn write(self) -> Held {
-        Held { is_busy: self.may_inherit, numbers: self.origins, ..Held::default() }
+impl CustodyAnswer for HeirsAnswer {
+    fn write(self) -> WireAnswer {
+        WireAnswer { is_busy: self.may_inherit, numbers: self.origins, ..WireAnswer::default() }
     }
 
-    fn read(held: Held) -> HeirsAnswer {
+    fn read(held: WireAnswer) -> HeirsAnswer {
         HeirsAnswer { origins: held.numbers, may_inherit: held.is_busy }
     }
 }
 
-impl Answer for NeededBlocks {
-    fn write(self) -> Held {
-        Held { numbers: self.0, ..Held::default() }
+impl CustodyAnswer for NeededBlocks {
+    fn write(self) -> WireAnswer {
+        WireAnswer { numbers: self.0, ..WireAnswer::default() }
     }
 
-    fn read(held: Held) -> NeededBlocks {
+    fn read(held: WireAnswer) -> NeededBlocks {
         NeededBlocks(held.numbers)
     }
 }
 
-impl Answer for LossesAnswer {
-    fn write(self) -> Held {
-        Held { is_busy: !self.has_taken, ..Held::default() }
+impl CustodyAnswer for LossesAnswer {
+    fn write(self) -> WireAnswer {
+        WireAnswer { is_busy: !self.has_taken, ..WireAnswer::default() }
     }
 
-    fn read(held: Held) -> LossesAnswer {
+    fn read(held: WireAnswer) -> LossesAnswer {
         LossesAnswer { has_taken: !held.is_busy }
     }
 }
 
-impl Answer for ClaimsAnswer {
-    fn write(self) -> Held {
-        Held { is_busy: !self.reaches_asker, numbers: [self.last].into(), ..Held::default() }
+impl CustodyAnswer for ClaimsAnswer {
+    fn write(self) -> WireAnswer {
+        WireAnswer { is_busy: !self.reaches_asker, numbers: [self.last].into(), ..WireAnswer::default() }
     }
 
-    fn read(held: Held) -> ClaimsAnswer {
+    fn read(held: WireAnswer) -> ClaimsAnswer {
         ClaimsAnswer { last: held.numbers.last().copied().unwrap_or(0), reaches_asker: !held.is_busy }
     }
 }
 
-impl Answer for Forgotten {
-    fn write(self) -> Held {
-        Held::default()
+impl CustodyAnswer for Forgotten {
+    fn write(self) -> WireAnswer {
+        WireAnswer::default()
     }
 
-    fn read(_: Held) -> Forgotten {
+    fn read(_: WireAnswer) -> Forgotten {
         Forgotten
     }
 }
@@ -144,12 +145,12 @@ mod tests {
 
     #[test]
     fn an_answer_keeps_its_bytes() {
-        let answer = ReturnAnswer {
-            holdings: Holdings { is_busy: true, needs: [7].into() },
+        let answer = RecoveryAnswer {
+            holdings: TakeoverAnswer { is_busy: true, needs: [7].into() },
             keepers: Some([NodeName::parse("k@h").unwrap()].into()),
             has_awaited: true,
             reaches: 2,
-            ..ReturnAnswer::default()
+            ..RecoveryAnswer::default()
         };
         assert_eq!(
             postcard::to_stdvec(&answer.write()).unwrap(),

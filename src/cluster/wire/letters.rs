@@ -150,7 +150,7 @@ mod tests {
     use rumormq_gossip::{Incarnation, NodeName};
 
     use super::*;
-    use crate::cluster::wire::frame::Frame;
+    use crate::cluster::wire::frame::LinkFrame;
 
     fn incarnation_id(incarnation: u64) -> IncarnationId {
         IncarnationId { name: NodeName::parse("a@h").expect("a name"), incarnation: Incarnation(incarnation) }
@@ -161,7 +161,7 @@ mod tests {
         let (mut queue, mut admitted) = (Vec::new(), Vec::new());
         out.send(&incarnation_id(1), &mut queue, usize::MAX);
         let mut rest = &queue[..];
-        while let Some((frame, length)) = Frame::parse(rest).expect("a frame") {
+        while let Some((frame, length)) = LinkFrame::parse(rest).expect("a frame") {
             let (head, content) = relay::read(frame.body).expect("a head");
             if arrives() && to.admit(&incarnation_id(9), head) {
                 admitted.extend_from_slice(content);

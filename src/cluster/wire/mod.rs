@@ -25,7 +25,7 @@ pub use announced::{
     WILLS_KEEPER, WORK_LEFT, ZONE, head_key, read_origins, write_origins,
 };
 pub use letters::{LetterHead, LettersIn, LettersOut};
-pub use purpose::{BytesByPurpose, Purpose};
+pub use purpose::{BytesByPurpose, TrafficPurpose};
 pub use rebalance::{MemberLoad, Rebalance};
 pub use share_reports::{ShareReport, ShareReportAck, ShareReports};
 

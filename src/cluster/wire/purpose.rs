@@ -1,11 +1,11 @@
 //! Sorts the bytes between nodes by their purpose.
 
-use super::frame::Frame;
+use super::frame::LinkFrame;
 use super::{LetterHead, kind, relay};
 
 /// The reason why a node sends bytes to another node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Purpose {
+pub enum TrafficPurpose {
     /// Gossip about members, pings and handshakes.
     Membership,
     /// The changes and digests of the replicated sets.
@@ -18,18 +18,23 @@ pub enum Purpose {
     Queries,
 }
 
-/// A number of bytes for each purpose, in the order of [`Purpose::ALL`].
+/// A number of bytes for each purpose, in the order of [`TrafficPurpose::ALL`].
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct BytesByPurpose(pub [u64; Purpose::ALL.len()]);
+pub struct BytesByPurpose(pub [u64; TrafficPurpose::ALL.len()]);
 
-impl Purpose {
+impl TrafficPurpose {
     /// All purposes.
-    pub const ALL: [Purpose; 5] =
-        [Purpose::Membership, Purpose::Repair, Purpose::Replicas, Purpose::Messages, Purpose::Queries];
+    pub const ALL: [TrafficPurpose; 5] = [
+        TrafficPurpose::Membership,
+        TrafficPurpose::Repair,
+        TrafficPurpose::Replicas,
+        TrafficPurpose::Messages,
+        TrafficPurpose::Queries,
+    ];
 
     /// Returns the purpose of a frame. A `LETTER` has the purpose of the frame that it wraps.
-    pub fn of(frame: Frame<'_>) -> Purpose {
-        let enclosed = || Some(Frame::parse(relay::read::<LetterHead>(frame.body)?.1).ok()??.0.kind);
+    pub fn of(frame: LinkFrame<'_>) -> TrafficPurpose {
+        let enclosed = || Some(LinkFrame::parse(relay::read::<LetterHead>(frame.body)?.1).ok()??.0.kind);
         let kind = if frame.kind == kind::LETTER { enclosed().unwrap_or(kind::LETTER) } else { frame.kind };
         match kind {
             kind::HELLO
@@ -37,29 +42,29 @@ impl Purpose {
             | kind::PONG
             | kind::GOODBYE
             | kind::INTRODUCTIONS
-            | kind::MEMBERSHIP => Purpose::Membership,
-            kind::GOSSIP | kind::FAR_GOSSIP => Purpose::Repair,
-            kind::HANDOVER | kind::LETTER | kind::LETTER_ACK => Purpose::Replicas,
-            kind::QUESTION | kind::ANSWER => Purpose::Queries,
-            _ => Purpose::Messages,
+            | kind::MEMBERSHIP => TrafficPurpose::Membership,
+            kind::GOSSIP | kind::FAR_GOSSIP => TrafficPurpose::Repair,
+            kind::HANDOVER | kind::LETTER | kind::LETTER_ACK => TrafficPurpose::Replicas,
+            kind::QUESTION | kind::ANSWER => TrafficPurpose::Queries,
+            _ => TrafficPurpose::Messages,
         }
     }
 
     /// Returns the purpose's name in metrics and reports.
     pub fn label(self) -> &'static str {
         match self {
-            Purpose::Membership => "membership",
-            Purpose::Repair => "repair",
-            Purpose::Replicas => "replicas",
-            Purpose::Messages => "messages",
-            Purpose::Queries => "queries",
+            TrafficPurpose::Membership => "membership",
+            TrafficPurpose::Repair => "repair",
+            TrafficPurpose::Replicas => "replicas",
+            TrafficPurpose::Messages => "messages",
+            TrafficPurpose::Queries => "queries",
         }
     }
 }
 
 impl BytesByPurpose {
     /// Adds bytes of one purpose.
-    pub fn add(&mut self, purpose: Purpose, bytes: usize) {
+    pub fn add(&mut self, purpose: TrafficPurpose, bytes: usize) {
         self.0[purpose as usize] += bytes as u64;
     }
 
@@ -95,11 +100,13 @@ mod tests {
 
     #[test]
     fn a_letter_has_the_purpose_of_its_content() {
-        for (kind, purpose) in [(kind::HANDOVER, Purpose::Replicas), (kind::ANSWER, Purpose::Queries)] {
+        for (kind, purpose) in
+            [(kind::HANDOVER, TrafficPurpose::Replicas), (kind::ANSWER, TrafficPurpose::Queries)]
+        {
             let (mut content, mut letter) = (Vec::new(), Vec::new());
             append_small(&mut content, kind, &7_u8);
             relay::append(&mut letter, kind::LETTER, &(300_u64, 2_u64), &content).unwrap();
-            assert_eq!(Purpose::of(Frame::parse(&letter).unwrap().unwrap().0), purpose);
+            assert_eq!(TrafficPurpose::of(LinkFrame::parse(&letter).unwrap().unwrap().0), purpose);
         }
     }
 

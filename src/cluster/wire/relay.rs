@@ -17,7 +17,7 @@ pub struct AskPosition {
 
 /// The answer to [`AskPosition`]. Every publish that was sent on this path before the question has arrived, or is lost.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Position {
+pub struct PositionReply {
     /// The token of the question.
     pub token: u64,
     /// The number of the last forward that was received without a gap.

@@ -11,9 +11,9 @@ const RETRY_AFTER: Duration = Duration::from_secs(1);
 pub struct DiskQueue {
     state: DiskState,
     queued: Option<u64>,
-    writing: Option<Running>,
+    writing: Option<RunningDiskJob>,
     unsynced: Option<u64>,
-    syncing: Option<Running>,
+    syncing: Option<RunningDiskJob>,
     /// The first and the last batch after whose write a sync is wanted.
     sync_after: Option<(u64, u64)>,
 }
@@ -40,7 +40,7 @@ pub enum DiskJob {
 }
 
 #[derive(Clone, Copy, Debug)]
-struct Running {
+struct RunningDiskJob {
     first: Option<u64>,
     began: Instant,
 }
@@ -98,7 +98,7 @@ impl DiskQueue {
             DiskState::Failing(retry_at) => now >= retry_at,
         };
         if is_due && self.writing.is_none() {
-            self.writing = Some(Running { first: self.queued.take(), began: now });
+            self.writing = Some(RunningDiskJob { first: self.queued.take(), began: now });
             return Some(if waits_for_sync || !self.works() {
                 DiskJob::WriteAndSync
             } else {
@@ -113,14 +113,14 @@ impl DiskQueue {
         }
         self.sync_after =
             self.sync_after.filter(|(_, last)| *last >= unwritten).map(|(_, last)| (last, last));
-        self.syncing = Some(Running { first: self.unsynced.take(), began: now });
+        self.syncing = Some(RunningDiskJob { first: self.unsynced.take(), began: now });
         Some(DiskJob::Sync)
     }
 
     /// Handles the end of a disk job. If a write has failed, the next write includes its changes.
     pub fn handle_done(&mut self, job: DiskJob, has_succeeded: bool, now: Instant) {
         let running = if job == DiskJob::Sync { self.syncing.take() } else { self.writing.take() };
-        let Running { first, began } = running.expect("the job was started");
+        let RunningDiskJob { first, began } = running.expect("the job was started");
         match (job, has_succeeded) {
             (DiskJob::Write, true) => self.unsynced = self.unsynced.or(first),
             (DiskJob::WriteAndSync, true) => (self.unsynced, self.state) = (None, DiskState::Working),

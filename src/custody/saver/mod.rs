@@ -20,12 +20,12 @@ mod tests;
 use std::time::Instant;
 
 pub use disk_queue::{DiskJob, DiskQueue, DiskState};
-pub use pending::Pending;
+pub use pending::PendingByBatch;
 pub use replica_window::{ForKeeper, KeeperState, KeeperWay, ReplicaPiece, ReplicaWindow};
 
 /// Tracks how far a node's batches of changes are written, replicated and synced.
 #[derive(Debug)]
-pub struct Saver {
+pub struct SaveTracker {
     /// The batches on their way to the disk, if there is one.
     pub disk: Option<DiskQueue>,
     /// The batches on their way to the keeper, if there is one.
@@ -33,7 +33,7 @@ pub struct Saver {
     /// How durable a batch has to be on disk before clients get their acknowledgements.
     pub promise: DiskPromise,
     collected: u64,
-    progress: Progress,
+    progress: SaveProgress,
 }
 
 /// How durable a batch of changes has to be on disk before clients get their acknowledgements.
@@ -49,24 +49,24 @@ pub enum DiskPromise {
 
 /// The number of the last batch of changes that has reached each stage of durability. No number ever decreases.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct Progress {
+pub struct SaveProgress {
     /// The last batch that was written to the kernel. While the disk fails, all batches count as written.
     pub written: u64,
-    /// The last batch that is durable enough to be acknowledged to clients, unless [`Saver::fails_clients`].
+    /// The last batch that is durable enough to be acknowledged to clients, unless [`SaveTracker::fails_clients`].
     pub safe: u64,
     /// The last batch that is synced to the disk, and is on the keeper if clients wait for that.
     pub stored: u64,
 }
 
-impl Saver {
+impl SaveTracker {
     /// Creates a saver without a keeper.
-    pub fn new(has_disk: bool) -> Saver {
-        Saver {
+    pub fn new(has_disk: bool) -> SaveTracker {
+        SaveTracker {
             disk: has_disk.then(DiskQueue::default),
             replica: None,
             promise: DiskPromise::Written,
             collected: 0,
-            progress: Progress::default(),
+            progress: SaveProgress::default(),
         }
     }
 
@@ -124,7 +124,7 @@ impl Saver {
     }
 
     /// Returns how far the batches are written, safe to acknowledge, and synced.
-    pub fn poll_progress(&mut self) -> Progress {
+    pub fn poll_progress(&mut self) -> SaveProgress {
         let before = |first: Option<u64>| first.map_or(self.collected, |first| first - 1);
         let working = self.disk.as_ref().filter(|disk| disk.works());
         let written = before(working.and_then(DiskQueue::first_unwritten));
@@ -132,7 +132,7 @@ impl Saver {
         let replicated = self.awaited_replica().map_or(self.collected, ReplicaWindow::replicated);
         let promised = if self.waits_for_sync() && working.is_some() { synced } else { written };
         let last = self.progress;
-        let progress = Progress {
+        let progress = SaveProgress {
             written: last.written.max(written),
             safe: last.safe.max(promised.min(replicated)),
             stored: last.stored.max(synced.min(replicated)),

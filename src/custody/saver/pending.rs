@@ -7,15 +7,15 @@ const VALUES_MAX: usize = 64;
 
 /// A queue of values that each wait until a numbered batch of changes is saved, oldest first.
 #[derive(Debug)]
-pub struct Pending<T> {
+pub struct PendingByBatch<T> {
     values: VecDeque<(u64, T)>,
     append: fn(&mut T, T),
 }
 
-impl<T> Pending<T> {
+impl<T> PendingByBatch<T> {
     /// Creates an empty queue. `append` adds the value of a later batch to that of an earlier one.
-    pub fn new(append: fn(&mut T, T)) -> Pending<T> {
-        Pending { values: VecDeque::new(), append }
+    pub fn new(append: fn(&mut T, T)) -> PendingByBatch<T> {
+        PendingByBatch { values: VecDeque::new(), append }
     }
 
     /// Adds the value of a batch.

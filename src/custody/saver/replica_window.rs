@@ -42,7 +42,7 @@ pub struct ReplicaWindow {
     last_batch: u64,
     /// The changes that wait for room in the send window: the number of their first batch, and their encoded bytes.
     unsent: Option<(u64, Vec<u8>)>,
-    parts: VecDeque<Part>,
+    parts: VecDeque<ReplicaPart>,
     /// How many pieces (frames of changes) the keeper has acknowledged. The next two fields count those sent and
     /// created.
     acknowledged: u64,
@@ -125,7 +125,7 @@ pub struct ReplicaPiece<'a> {
 }
 
 #[derive(Debug)]
-struct Part {
+struct ReplicaPart {
     first_batch: u64,
     pieces: std::ops::Range<u64>,
     piece_len: usize,
@@ -346,7 +346,7 @@ impl ReplicaWindow {
             let piece_len = self.thin.map_or(PIECE_MAX, |_| THIN_PIECE_MAX);
             let pieces = self.made..self.made + bytes.len().div_ceil(piece_len).max(1) as u64;
             self.made = pieces.end;
-            self.parts.push_back(Part { first_batch, pieces, piece_len, bytes });
+            self.parts.push_back(ReplicaPart { first_batch, pieces, piece_len, bytes });
             debug_assert!(self.parts.len() <= PARTS_MAX, "too many parts are unacknowledged");
         }
         assert!([self.acknowledged, self.sent, self.made].is_sorted(), "pieces are counted wrongly");

@@ -15,13 +15,13 @@ const OPEN: KeeperWay = KeeperWay {
 
 /// A saver with a clock.
 struct Stand {
-    saver: Saver,
+    saver: SaveTracker,
     now: Instant,
 }
 
 impl Stand {
     fn new(has_disk: bool) -> Stand {
-        Stand { saver: Saver::new(has_disk), now: Instant::now() }
+        Stand { saver: SaveTracker::new(has_disk), now: Instant::now() }
     }
 
     /// Returns a saver whose keeper has the batches 1 and 2, and for which clients wait.
@@ -86,7 +86,7 @@ impl Stand {
 
     /// Returns the last batches that are written, safe and stored.
     fn progress(&mut self) -> [u64; 3] {
-        let Progress { written, safe, stored } = self.saver.poll_progress();
+        let SaveProgress { written, safe, stored } = self.saver.poll_progress();
         [written, safe, stored]
     }
 }
@@ -225,7 +225,7 @@ proptest! {
 
 #[test]
 fn pending_values_leave_with_their_batches_and_are_bounded() {
-    let mut pending = Pending::new(|all: &mut Vec<u64>, later| all.extend(later));
+    let mut pending = PendingByBatch::new(|all: &mut Vec<u64>, later| all.extend(later));
     (1..=100).for_each(|batch| pending.push(batch, vec![batch]));
     assert_eq!((pending.take_through(0), pending.take_through(2)), (None, Some(vec![1, 2])));
     assert_eq!(pending.take_through(99), Some((3..64).collect()));

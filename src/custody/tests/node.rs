@@ -6,11 +6,11 @@ use std::time::{Duration, Instant};
 use rumormq_gossip::IncarnationId;
 
 use crate::custody::{
-    FoundState, Keeper, KeptCopy, Life, LifeTimes, Outdated, Pace, ReplicaHead, ReplicaId, ReplicaStage,
-    ReturnAnswer, Rounds,
+    Keeper, LifecycleTimeouts, NodeLifecycle, Outdated, RecoveryAnswer, ReplicaHead, ReplicaId, ReplicaStage,
+    ReplicaSummary, RoundPace, Rounds, StateOnDisk,
 };
 
-const TIMES: LifeTimes = LifeTimes {
+const TIMES: LifecycleTimeouts = LifecycleTimeouts {
     join_grace: Duration::from_secs(10),
     announcements: Duration::from_secs(2),
     forget_after: Duration::from_secs(7 * 86_400),
@@ -21,11 +21,11 @@ pub struct Node {
     pub me: IncarnationId,
     pub process: Process,
     pub disk: Disk,
-    pub found: FoundState,
+    pub found: StateOnDisk,
     /// The messages that it has only because it found them on its disk.
     pub restored: BTreeSet<u32>,
-    pub life: Life,
-    pub rounds: Rounds<ReturnAnswer>,
+    pub life: NodeLifecycle,
+    pub rounds: Rounds<RecoveryAnswer>,
     pub keeper: Keeper,
     /// The keeper that takes its batches, and the replica there.
     pub own_replica: Option<(IncarnationId, ReplicaId)>,
@@ -58,31 +58,31 @@ pub struct State {
 }
 
 pub struct Replica {
-    pub kept: KeptCopy,
+    pub kept: ReplicaSummary,
     pub state: State,
 }
 
 impl Node {
     pub fn start(me: IncarnationId, disk: Disk, now: Instant) -> Node {
-        let (mut life, batches) = (Life::new(TIMES), Vec::from_iter(disk.state.batches.clone()));
+        let (mut life, batches) = (NodeLifecycle::new(TIMES), Vec::from_iter(disk.state.batches.clone()));
         if !batches.is_empty() {
             life.handle_restored();
         }
         Node {
             me,
             process: Process::Runs,
-            found: FoundState { is_restored: life.is_restored(), batches },
+            found: StateOnDisk { is_restored: life.is_restored(), batches },
             restored: disk.state.messages.clone(),
             disk,
             life,
-            rounds: Rounds::new(Pace::PROMPT, now),
+            rounds: Rounds::new(RoundPace::PROMPT, now),
             keeper: Keeper::new(TIMES.forget_after),
             own_replica: None,
             keeps_publishes: false,
         }
     }
 
-    pub fn replicas(&self) -> Vec<KeptCopy> {
+    pub fn replicas(&self) -> Vec<ReplicaSummary> {
         self.disk.replicas.values().map(|replica| replica.kept.clone()).collect()
     }
 
@@ -105,7 +105,7 @@ impl Replica {
             has_to_report: false,
             is_partial: false,
         };
-        let kept = KeptCopy {
+        let kept = ReplicaSummary {
             id,
             head,
             nodes: vec![of.clone()],

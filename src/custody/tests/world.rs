@@ -7,8 +7,9 @@ use rumormq_gossip::{Incarnation, IncarnationId, NodeName};
 
 use super::node::{Disk, Node, Process, Replica};
 use crate::custody::{
-    Accounted, Answers, Duty, Holdings, KeeperNames, KeeperStep, KeptCopy, LifeStep, Outdated, Outlook,
-    Phase, ReplicaStage, ReturnAnswer, RoundStep, Settlement, Sighting, Takeover, Way,
+    KeeperDuty, KeeperNames, KeeperObservation, KeeperStep, LifecycleStep, NodePhase, Outdated, QuestionPath,
+    RecoveredIncarnations, RecoveryAnswer, RecoveryStage, RecoveryView, ReplicaStage, ReplicaSummary,
+    RoundAnswers, RoundStep, Takeover, TakeoverAnswer,
 };
 
 pub struct World {
@@ -92,7 +93,7 @@ impl World {
         match (node.process, fault) {
             (Process::Forgotten, _) => {}
             (Process::Strays, _) => self.meet_cluster(at),
-            (Process::Runs, Fault::Stop) if node.life.phase() == Phase::Stopping => {
+            (Process::Runs, Fault::Stop) if node.life.phase() == NodePhase::Stopping => {
                 node.process = Process::Stops
             }
             (_, Fault::Stop) => node.life.handle_stop(),
@@ -132,7 +133,7 @@ impl World {
         self.cut_off.clear();
         let members = Vec::from_iter(self.all().filter(|at| self.nodes[*at].process != Process::Forgotten));
         for &at in &members {
-            if self.nodes[at].process != Process::Runs || self.nodes[at].life.phase() == Phase::Stopping {
+            if self.nodes[at].process != Process::Runs || self.nodes[at].life.phase() == NodePhase::Stopping {
                 self.suffer(at, Fault::Restart);
             }
         }
@@ -141,7 +142,7 @@ impl World {
                 members.iter().for_each(|at| self.work(*at, task, Duration::from_millis(200)));
             }
             let is_calm = |Node { life, .. }: &Node| {
-                (life.phase(), life.settlement()) == (Phase::Serving, Settlement::Done)
+                (life.phase(), life.settlement()) == (NodePhase::Serving, RecoveryStage::Done)
             };
             members.iter().all(|at| is_calm(&self.nodes[*at]))
                 && self.routed.len() == members.len()
@@ -164,7 +165,7 @@ impl World {
             assert!(self.routed.contains_key(of), "the routes of {of} are gone, and its copy is untaken");
             let node = &self.nodes[self.index(&of.name)];
             let serves =
-                node.me != *of && node.process == Process::Runs && node.life.phase() == Phase::Serving;
+                node.me != *of && node.process == Process::Runs && node.life.phase() == NodePhase::Serving;
             assert!(
                 !serves || node.keeps_publishes,
                 "the sessions of {of} miss the publishes of {}",
@@ -267,7 +268,7 @@ impl World {
             [life.handle_work(Vec::new(), self.now), life.handle_announcements(false, true, self.now)]
                 .concat();
         self.live(at, steps);
-        if self.nodes[at].life.phase() == Phase::Serving {
+        if self.nodes[at].life.phase() == NodePhase::Serving {
             self.numbers += 1;
             self.nodes[at].disk.state.messages.insert(self.numbers);
             self.owed.insert(self.numbers);
@@ -280,7 +281,7 @@ impl World {
         let me = self.nodes[at].me.clone();
         *self.nodes[at].disk.state.batches.entry(me.clone()).or_default() += 1;
         let mut able = self.reachable(at);
-        able.retain(|other| self.nodes[*other].life.phase() != Phase::Stopping);
+        able.retain(|other| self.nodes[*other].life.phase() != NodePhase::Stopping);
         let working = self.nodes[at].own_replica.take().and_then(|(keeper, id)| {
             let keeper = *able.iter().find(|other| self.nodes[**other].me == keeper)?;
             self.nodes[keeper].disk.replicas.get(&id)?.kept.is_untaken().then_some((keeper, id))
@@ -310,45 +311,45 @@ impl World {
         if self.nodes[at].process == Process::Strays {
             given.insert(
                 incarnation_id("stranger@h"),
-                ReturnAnswer { is_whole: true, ..ReturnAnswer::default() },
+                RecoveryAnswer { is_whole: true, ..RecoveryAnswer::default() },
             );
             absent.clear();
         }
         let node = &mut self.nodes[at];
         absent.retain(|name| *name != node.me.name && given.keys().all(|from| from.name != *name));
-        let outlook = Outlook {
+        let outlook = RecoveryView {
             reached: given.len(),
             absent: absent.into_iter().map(|name| (name, true)).collect(),
             stored: node.found.batches.last().map(|(start, _)| start.clone()),
             replicates_sessions: true,
-            ..Outlook::default()
+            ..RecoveryView::default()
         };
         node.rounds.handle_asked(
-            given.keys().map(|to| (to.clone(), Way::Indirect)).collect(),
+            given.keys().map(|to| (to.clone(), QuestionPath::Indirect)).collect(),
             Duration::ZERO,
             now,
         );
         given.into_iter().for_each(|(from, answer)| node.rounds.handle_answer(from, answer));
-        let RoundStep::Done(answers) = node.rounds.poll_question(|_| Way::Indirect, now) else {
+        let RoundStep::Done(answers) = node.rounds.poll_question(|_| QuestionPath::Indirect, now) else {
             panic!("all have answered")
         };
         let steps = node.life.handle_round(&answers, outlook, now);
         self.live(at, steps);
     }
 
-    fn live(&mut self, at: usize, steps: Vec<LifeStep>) {
+    fn live(&mut self, at: usize, steps: Vec<LifecycleStep>) {
         let me = self.nodes[at].me.clone();
         for step in steps {
             match step {
-                LifeStep::KeepForEarlier => self.nodes[at].keeps_publishes = true,
-                LifeStep::Release(_) => self.nodes[at].keeps_publishes = false,
+                LifecycleStep::KeepForEarlier => self.nodes[at].keeps_publishes = true,
+                LifecycleStep::Release(_) => self.nodes[at].keeps_publishes = false,
                 _ if self.nodes[at].process == Process::Strays => {}
-                LifeStep::AwaitKeepers(names, _) => {
+                LifecycleStep::AwaitKeepers(names, _) => {
                     self.routed.entry(me.clone()).or_default().awaited =
                         names.iter().map(NodeName::to_string).collect();
                 }
-                LifeStep::Account(found, _) => self.account(at, &found),
-                LifeStep::Settle => {
+                LifecycleStep::Account(found, _) => self.account(at, &found),
+                LifecycleStep::Settle => {
                     for start in self.earlier_starts(&me) {
                         assert!(self.accounted.contains(&start), "{start} ends neither found nor announced");
                         self.routed.remove(&start);
@@ -359,7 +360,7 @@ impl World {
         }
     }
 
-    fn account(&mut self, at: usize, found: &Accounted) {
+    fn account(&mut self, at: usize, found: &RecoveredIncarnations) {
         let Node { me, found: disk, .. } = &self.nodes[at];
         for start in self.earlier_starts(me) {
             let (is_on_disk, is_announced) =
@@ -382,15 +383,15 @@ impl World {
             let node = &mut self.nodes[other];
             let replicas = node.replicas().into_iter().filter(|replica| replica.head.of.name == name);
             let awaited = replicas.filter(|replica| {
-                node.keeper.handle_given_up(replica, &me, node.life.phase() == Phase::Stopping)
+                node.keeper.handle_given_up(replica, &me, node.life.phase() == NodePhase::Stopping)
             });
             let is_busy = awaited.count() > 0;
-            (node.me.clone(), Holdings { is_busy, needs: BTreeSet::new() })
+            (node.me.clone(), TakeoverAnswer { is_busy, needs: BTreeSet::new() })
         };
         let (own, others) = (Some(answer(at).1), BTreeMap::from_iter(reachable.into_iter().map(answer)));
         keepers.retain(|keeper| *keeper != name && *keeper != me.name);
         takeover.handle_round(
-            &Answers { asked: others.keys().cloned().collect(), others, own },
+            &RoundAnswers { asked: others.keys().cloned().collect(), others, own },
             &BTreeSet::new(),
             &keepers,
         );
@@ -402,9 +403,9 @@ impl World {
 
     // A node as a keeper.
 
-    fn answer_return(&mut self, at: usize, asker: usize) -> ReturnAnswer {
+    fn answer_return(&mut self, at: usize, asker: usize) -> RecoveryAnswer {
         let (start, mut answer) =
-            (self.nodes[asker].me.clone(), ReturnAnswer { is_whole: true, ..ReturnAnswer::default() });
+            (self.nodes[asker].me.clone(), RecoveryAnswer { is_whole: true, ..RecoveryAnswer::default() });
         for replica in
             self.nodes[at].replicas().iter().filter(|it| it.head.of.name == start.name && it.head.of != start)
         {
@@ -419,12 +420,12 @@ impl World {
         for replica in self.nodes[at].replicas() {
             let (of, owner) = (&replica.head.of, self.index(&replica.head.of.name));
             let present = self.hears(at, owner).then(|| self.nodes[owner].me.clone());
-            let seen = Sighting {
+            let seen = KeeperObservation {
                 round_trip: Default::default(),
-                duty: if self.nodes[at].life.phase() == Phase::Stopping {
-                    Duty::Stores
+                duty: if self.nodes[at].life.phase() == NodePhase::Stopping {
+                    KeeperDuty::Stores
                 } else {
-                    Duty::Answers
+                    KeeperDuty::Answers
                 },
                 answers: present.as_ref() == Some(of),
                 present,
@@ -437,7 +438,7 @@ impl World {
         }
     }
 
-    fn carry_out(&mut self, at: usize, kept: &KeptCopy, step: KeeperStep) {
+    fn carry_out(&mut self, at: usize, kept: &ReplicaSummary, step: KeeperStep) {
         let owner = self.index(&kept.head.of.name);
         let [node, of] = self.nodes.get_disjoint_mut([at, owner]).expect("no node is its own keeper");
         let Some(replica) = node.disk.replicas.get_mut(&kept.id) else { return };

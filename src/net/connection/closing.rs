@@ -11,9 +11,9 @@ use super::{
     CLOSE_PUT_OFF_MAX, Connection, Phase, READ, READS_PER_POLL, SHORT_READ, try_write, wake_after_others,
 };
 use crate::broker::client::{Close, write_out};
-use crate::broker::connection::{ClientConnection, End};
-use crate::broker::context::Batch;
-use crate::broker::{DisconnectReason, Disconnected, Ending};
+use crate::broker::connection::{ClientConnection, PacketCloseReason};
+use crate::broker::context::TurnBatch;
+use crate::broker::{ConnectionEnding, DisconnectReason, Disconnected};
 use crate::codec;
 use crate::codec::packet::{ConnAck, Disconnect, Packet, Properties, PropertySet, ReasonCode};
 use crate::machine::clock;
@@ -44,7 +44,7 @@ impl<T: Transport> Connection<T> {
     }
 
     /// Handles a close that another task requested.
-    pub(super) fn handle_close(&mut self, why: Close, batch: &mut Batch) {
+    pub(super) fn handle_close(&mut self, why: Close, batch: &mut TurnBatch) {
         let reason = match why {
             Close::TakenOver { between_frames: true } => Some(ReasonCode::SessionTakenOver),
             Close::TakenOver { between_frames: false } | Close::DiskFailed => None,
@@ -59,11 +59,11 @@ impl<T: Transport> Connection<T> {
             Close::ShuttingDown => Some(self.broker.intake.reason_to_go(ReasonCode::ServerShuttingDown)),
             Close::Leaving => Some(self.broker.intake.reason_to_move(ReasonCode::ServerShuttingDown)),
         };
-        self.end(reason.map_or(Stop::Lost, |reason| Stop::End(End::Violation(reason))), batch);
+        self.end(reason.map_or(Stop::Lost, |reason| Stop::End(PacketCloseReason::Violation(reason))), batch);
     }
 
     /// Sends the last packet that the protocol allows, and tells the broker.
-    pub(super) fn end(&mut self, stop: Stop, batch: &mut Batch) {
+    pub(super) fn end(&mut self, stop: Stop, batch: &mut TurnBatch) {
         let mut rest = Outbox::default();
         match std::mem::replace(&mut self.phase, Phase::Connecting) {
             Phase::Open(open) => {
@@ -97,8 +97,8 @@ impl<T: Transport> Connection<T> {
                     }
                 }
                 let ending = match stop {
-                    Stop::End(End::Disconnected(ending)) => ending,
-                    _ => Ending { publish_will: true, expiry_secs: None, cause: stop.cause() },
+                    Stop::End(PacketCloseReason::Disconnected(ending)) => ending,
+                    _ => ConnectionEnding { publish_will: true, expiry_secs: None, cause: stop.cause() },
                 };
                 let peer = self.transport.peer();
                 tracing::debug!(

@@ -8,8 +8,8 @@ use tokio::io::{AsyncRead, ReadBuf};
 use super::{Connection, NEVER, Open, Phase, READ, try_write};
 use crate::broker::client::{Attachment, write_out};
 use crate::broker::connection::ClientConnection;
-use crate::broker::context::Batch;
-use crate::broker::{ConnectProgress, Connected, Refused, Request, asks_for_compression};
+use crate::broker::context::TurnBatch;
+use crate::broker::{ConnectProgress, ConnectRefused, ConnectRequest, Connected, asks_for_compression};
 use crate::codec;
 use crate::codec::packet::{Connect, ProtocolVersion, ReasonCode};
 use crate::custody;
@@ -29,7 +29,7 @@ impl<T: Transport> Connection<T> {
         &mut self,
         connect: &Connect<'_>,
         frame: &[u8],
-        batch: &mut Batch,
+        batch: &mut TurnBatch,
     ) -> Result<(), Stop> {
         let peer = self.transport.peer();
         self.broker.context.trace_connect(connect, peer);
@@ -41,15 +41,20 @@ impl<T: Transport> Connection<T> {
         result
     }
 
-    fn begin_connect(&mut self, connect: &Connect<'_>, frame: &[u8], batch: &mut Batch) -> Result<(), Stop> {
+    fn begin_connect(
+        &mut self,
+        connect: &Connect<'_>,
+        frame: &[u8],
+        batch: &mut TurnBatch,
+    ) -> Result<(), Stop> {
         let version = connect.version;
         if connect.properties.maximum_packet_size.is_some_and(|size| size.get() < CONNACK_MIN) {
             return Err(Stop::Lost); // No CONNACK would fit [MQTT-3.1.2-24].
         }
         let max_packet_size = connect.properties.maximum_packet_size.map_or(u32::MAX, |size| size.get());
         let refused = |reason| Stop::Refused(ConnectRefusal { reason, version, max_packet_size });
-        let is_going =
-            self.broker.intake.sends_elsewhere() || self.broker.context.phase() == custody::Phase::Stopping;
+        let is_going = self.broker.intake.sends_elsewhere()
+            || self.broker.context.phase() == custody::NodePhase::Stopping;
         if self.permit.admits_consumer && self.broker.sessions.has_backlog(connect.client_id) {
             self.permit.open();
         }
@@ -72,7 +77,7 @@ impl<T: Transport> Connection<T> {
         };
         let certificate = certificate.as_ref().and_then(|certificate| certificate.name.as_deref());
         let internal = self.transport.is_internal();
-        let request = Request { connect, frame, attachment, certificate, internal };
+        let request = ConnectRequest { connect, frame, attachment, certificate, internal };
         match self.broker.connector.connect(request, batch) {
             Ok(ConnectProgress::Open(connected)) => self.open(version, connected, batch),
             Ok(ConnectProgress::Pending(pending)) => {
@@ -82,18 +87,18 @@ impl<T: Transport> Connection<T> {
                 self.timer.as_mut().reset(due);
                 self.phase = Phase::Pending(pending);
             }
-            Err(Refused(reason)) => return Err(refused(reason)),
+            Err(ConnectRefused(reason)) => return Err(refused(reason)),
         }
         Ok(())
     }
 
     /// Continues a connect that waits.
-    pub(super) fn poll_connect(&mut self, cx: &mut Context<'_>, batch: &mut Batch) -> Result<(), Stop> {
+    pub(super) fn poll_connect(&mut self, cx: &mut Context<'_>, batch: &mut TurnBatch) -> Result<(), Stop> {
         let Phase::Pending(pending) = &mut self.phase else { return Ok(()) };
         let version = pending.version();
         // A node that stops has closed its clients' connections, and soon stores nothing any more.
-        let progress = match self.broker.context.phase() == custody::Phase::Stopping {
-            true => Poll::Ready(Err(Refused(self.broker.intake.reason_to_go(ReasonCode::ServerBusy)))),
+        let progress = match self.broker.context.phase() == custody::NodePhase::Stopping {
+            true => Poll::Ready(Err(ConnectRefused(self.broker.intake.reason_to_go(ReasonCode::ServerBusy)))),
             false => self.broker.connector.poll_connect(pending, cx, batch),
         };
         match progress {
@@ -101,7 +106,7 @@ impl<T: Transport> Connection<T> {
                 self.open(version, connected, batch);
                 self.hold()?;
             }
-            Poll::Ready(Err(Refused(reason))) => {
+            Poll::Ready(Err(ConnectRefused(reason))) => {
                 let max_packet_size = pending.max_packet_size();
                 return Err(Stop::Refused(ConnectRefusal { reason, version, max_packet_size }));
             }
@@ -117,13 +122,13 @@ impl<T: Transport> Connection<T> {
     /// Notices that a client has closed its connection while its CONNECT waits for an answer: then no client is left
     /// for the session. Bytes after CONNECT are kept until the answer. If they contain a complete packet, the client is
     /// served even if it has closed since, because it need not wait for CONNACK [MQTT-3.1.4-5].
-    pub(super) fn poll_given_up(&mut self, cx: &mut Context<'_>, batch: &mut Batch) -> Result<(), Stop> {
+    pub(super) fn poll_given_up(&mut self, cx: &mut Context<'_>, batch: &mut TurnBatch) -> Result<(), Stop> {
         let is_waiting = matches!(&self.phase, Phase::Pending(pending) if !pending.awaits_auth());
         if is_waiting { self.read_ahead(cx, batch) } else { Ok(()) }
     }
 
     /// Reads a few bytes without handling them, to see whether the end of the connection follows.
-    pub(super) fn read_ahead(&mut self, cx: &mut Context<'_>, batch: &mut Batch) -> Result<(), Stop> {
+    pub(super) fn read_ahead(&mut self, cx: &mut Context<'_>, batch: &mut TurnBatch) -> Result<(), Stop> {
         while !self.has_ended && self.partial.len() < BEHIND_CONNECT_MAX {
             let room = BEHIND_CONNECT_MAX - self.partial.len();
             let read = READ.with_borrow_mut(|memory| {
@@ -152,7 +157,7 @@ impl<T: Transport> Connection<T> {
         Ok(())
     }
 
-    fn open(&mut self, version: ProtocolVersion, connected: Connected, batch: &mut Batch) {
+    fn open(&mut self, version: ProtocolVersion, connected: Connected, batch: &mut TurnBatch) {
         if connected.edge.is_some() {
             self.transport.tune_for_wan_link();
         }

@@ -23,9 +23,9 @@ use super::progress::PacketProgress;
 use super::stop::Stop;
 use super::transport::Transport;
 use crate::broker::client::{Client, OutputSource, Signal};
-use crate::broker::connection::{ClientConnection, End, Hold};
-use crate::broker::context::Batch;
-use crate::broker::{Broker, DisconnectReason, Ending, Limits, PendingConnect};
+use crate::broker::connection::{ClientConnection, PacketCloseReason, ReadPauseReason};
+use crate::broker::context::TurnBatch;
+use crate::broker::{Broker, ConnectionEnding, DisconnectReason, Limits, PendingConnect};
 use crate::codec::packet::{ProtocolVersion, ReasonCode};
 use crate::machine::clock;
 use crate::session::outbox::Outbox;
@@ -134,7 +134,7 @@ impl<T: Transport> Connection<T> {
     }
 
     /// Does everything that can be done now. Ready when the connection is over.
-    fn drive(&mut self, cx: &mut Context<'_>, batch: &mut Batch) -> Poll<()> {
+    fn drive(&mut self, cx: &mut Context<'_>, batch: &mut TurnBatch) -> Poll<()> {
         // The messages that these waited for have been received by now.
         let followers = self.signal.followers();
         if let (Phase::Open(open), true) = (&mut self.phase, followers > 0) {
@@ -231,7 +231,7 @@ impl<T: Transport> Connection<T> {
 
     /// Waits while the node learns what has happened during its standstill.
     #[cold]
-    fn poll_waking(&mut self, cx: &mut Context<'_>, batch: &mut Batch) -> Poll<()> {
+    fn poll_waking(&mut self, cx: &mut Context<'_>, batch: &mut TurnBatch) -> Poll<()> {
         batch.flush();
         let goes_on = match &self.phase {
             // A CONNECT that its client has given up would take the session from the client's present connection.
@@ -262,7 +262,7 @@ impl<T: Transport> Connection<T> {
     }
 
     /// Writes what the socket refused from other tasks, what they could not write, and what the transport buffers.
-    fn poll_drain(&mut self, cx: &mut Context<'_>, batch: &mut Batch) {
+    fn poll_drain(&mut self, cx: &mut Context<'_>, batch: &mut TurnBatch) {
         let transport = &mut self.transport;
         if let Phase::Open(open) = &self.phase
             && let ClientConnection { client, epoch, .. } = &open.client
@@ -277,7 +277,7 @@ impl<T: Transport> Connection<T> {
 
     /// Returns whether the driver must not read from the client at the moment. The task is woken when it may read
     /// again.
-    fn is_throttled(&mut self, cx: &mut Context<'_>, batch: &mut Batch) -> bool {
+    fn is_throttled(&mut self, cx: &mut Context<'_>, batch: &mut TurnBatch) -> bool {
         let open = match &mut self.phase {
             Phase::Open(open) => open,
             Phase::Pending(pending) => return !pending.awaits_auth(),
@@ -297,20 +297,23 @@ impl<T: Transport> Connection<T> {
             return true;
         }
         self.waits = self.waits && self.broker.route_barrier.wait_until_caught_up(&self.signal);
-        let hold =
-            if self.waits { Some(Hold::OtherNodes) } else { open.client.before_read(&self.broker, batch) };
+        let hold = if self.waits {
+            Some(ReadPauseReason::OtherNodes)
+        } else {
+            open.client.before_read(&self.broker, batch)
+        };
         match hold {
-            Some(Hold::OtherNodes) => self.last_read = batch.now, // A client that is not read from is not silent.
+            Some(ReadPauseReason::OtherNodes) => self.last_read = batch.now, // A client that is not read from is not silent.
             // Answers are dropped from now on, so they cannot pile up.
-            Some(Hold::UnreadAnswers) if self.signal.has_write_failed() => return false,
+            Some(ReadPauseReason::UnreadAnswers) if self.signal.has_write_failed() => return false,
             // A client that does not read has gone, or will not send an acknowledgement soon.
-            Some(Hold::UnreadAnswers) => self.signal.release_followers(usize::MAX),
+            Some(ReadPauseReason::UnreadAnswers) => self.signal.release_followers(usize::MAX),
             None => {}
         }
         hold.is_some()
     }
 
-    fn poll_timer(&mut self, cx: &mut Context<'_>, batch: &mut Batch) -> Poll<()> {
+    fn poll_timer(&mut self, cx: &mut Context<'_>, batch: &mut TurnBatch) -> Poll<()> {
         while self.timer.as_mut().poll(cx).is_ready() {
             let open = match &mut self.phase {
                 Phase::Open(open) => open,
@@ -342,7 +345,7 @@ impl<T: Transport> Connection<T> {
                 continue;
             }
             if due <= now {
-                self.end(Stop::End(End::Violation(ReasonCode::KeepAliveTimeout)), batch);
+                self.end(Stop::End(PacketCloseReason::Violation(ReasonCode::KeepAliveTimeout)), batch);
                 batch.flush();
                 return self.poll_closing(cx);
             }
@@ -396,7 +399,7 @@ impl<T: Transport> Future for Connection<T> {
     fn poll(mut self: Pin<&mut Self>, cx: &mut Context<'_>) -> Poll<()> {
         let this = &mut *self;
         this.signal.waker.register(cx.waker());
-        let mut batch = Batch::new(clock::now());
+        let mut batch = TurnBatch::new(clock::now());
         batch.take_on(std::mem::take(&mut this.touched));
         let done = this.drive(cx, &mut batch);
         if done.is_ready() {
@@ -416,8 +419,8 @@ impl<T> Drop for Connection<T> {
     fn drop(&mut self) {
         let _ = self.broker.intake.connecting.change(self.held, 0);
         if let Phase::Open(open) = &self.phase {
-            let mut batch = Batch::new(clock::now());
-            let ending = Ending { publish_will: true, expiry_secs: None, cause: "shutdown" };
+            let mut batch = TurnBatch::new(clock::now());
+            let ending = ConnectionEnding { publish_will: true, expiry_secs: None, cause: "shutdown" };
             self.broker.connector.disconnect(&open.client.client, open.client.epoch, ending, &mut batch);
             batch.flush();
             self.broker.context.count_disconnect(DisconnectReason::ShuttingDown);

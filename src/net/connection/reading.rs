@@ -9,8 +9,8 @@ use bytes::{Buf, Bytes, BytesMut};
 use tokio::io::{AsyncRead, AsyncReadExt, ReadBuf};
 
 use super::{Connection, Phase, READ, READ_BUFFER, SHORT_READ};
-use crate::broker::context::Batch;
-use crate::broker::{PendingConnect, Refused};
+use crate::broker::context::TurnBatch;
+use crate::broker::{ConnectRefused, PendingConnect};
 use crate::codec::packet::{Packet, ProtocolVersion, ReasonCode};
 use crate::codec::{self, DecodeError, PlainAck};
 use crate::net::progress::PacketProgress;
@@ -24,7 +24,11 @@ const LARGE_FRAME: usize = SHORT_READ / 2;
 const BULK_FRAMES: RangeInclusive<usize> = 4 << 10..=LARGE_FRAME;
 
 impl<T: Transport> Connection<T> {
-    pub(super) fn poll_read(&mut self, cx: &mut Context<'_>, batch: &mut Batch) -> Poll<Result<(), Stop>> {
+    pub(super) fn poll_read(
+        &mut self,
+        cx: &mut Context<'_>,
+        batch: &mut TurnBatch,
+    ) -> Poll<Result<(), Stop>> {
         if std::mem::take(&mut self.held_back) {
             // The memory is that of a whole read, which may be several times as much as a packet in it.
             self.handle_partial(false, batch)?;
@@ -65,7 +69,7 @@ impl<T: Transport> Connection<T> {
     }
 
     /// Returns how much of the thread's buffer the next read may fill.
-    fn read_size(&self, batch: &Batch) -> usize {
+    fn read_size(&self, batch: &TurnBatch) -> usize {
         if !self.sends_bulk {
             return SHORT_READ;
         }
@@ -76,7 +80,7 @@ impl<T: Transport> Connection<T> {
 
     /// Continues to read a packet that is too large for the thread's buffer. It is read in place, so that its payload
     /// can be kept without copying.
-    fn poll_read_large(&mut self, cx: &mut Context<'_>, batch: &mut Batch) -> Poll<Result<(), Stop>> {
+    fn poll_read_large(&mut self, cx: &mut Context<'_>, batch: &mut TurnBatch) -> Poll<Result<(), Stop>> {
         let length = self.frame_len(&self.partial)?.unwrap_or(0);
         let missing = length.saturating_sub(self.partial.len());
         // Before CONNECT is accepted, a connection gets no more memory than the client has already sent.
@@ -92,7 +96,7 @@ impl<T: Transport> Connection<T> {
     }
 
     /// Handles the complete packets in `partial`. `may_share` says whether a large payload may keep its memory.
-    fn handle_partial(&mut self, may_share: bool, batch: &mut Batch) -> Result<(), Stop> {
+    fn handle_partial(&mut self, may_share: bool, batch: &mut TurnBatch) -> Result<(), Stop> {
         if self.frame_len(&self.partial)?.is_none_or(|length| self.partial.len() < length) {
             return Ok(());
         }
@@ -114,7 +118,7 @@ impl<T: Transport> Connection<T> {
         &mut self,
         mut input: &'a [u8],
         memory: Option<&Bytes>,
-        batch: &mut Batch,
+        batch: &mut TurnBatch,
     ) -> Result<&'a [u8], Stop> {
         while let Some((frame, rest)) =
             self.frame_len(input)?.and_then(|length| input.split_at_checked(length))
@@ -138,7 +142,7 @@ impl<T: Transport> Connection<T> {
     /// Handles acknowledgements at the beginning of `input` together, and returns the rest. Returns `None` if the first
     /// packet has to be handled by itself.
     #[inline]
-    fn handle_plain_acks<'a>(&mut self, input: &'a [u8], batch: &mut Batch) -> Option<&'a [u8]> {
+    fn handle_plain_acks<'a>(&mut self, input: &'a [u8], batch: &mut TurnBatch) -> Option<&'a [u8]> {
         PlainAck::split(input)?;
         let rest = match &self.phase {
             Phase::Open(open) if open.pace.is_none() => {
@@ -212,7 +216,12 @@ impl<T: Transport> Connection<T> {
         tracing::info!(remote_address = peer, "client refused: {what}");
     }
 
-    fn handle_frame(&mut self, frame: &[u8], backing: Option<&Bytes>, batch: &mut Batch) -> Result<(), Stop> {
+    fn handle_frame(
+        &mut self,
+        frame: &[u8],
+        backing: Option<&Bytes>,
+        batch: &mut TurnBatch,
+    ) -> Result<(), Stop> {
         let result = self.handle_packet(frame, backing, batch);
         if !matches!(result, Err(Stop::Wait)) {
             batch.count_packet(frame[0]);
@@ -221,7 +230,7 @@ impl<T: Transport> Connection<T> {
         result
     }
 
-    fn note_whole_packet(&mut self, batch: &Batch) {
+    fn note_whole_packet(&mut self, batch: &TurnBatch) {
         self.last_read = batch.now;
         self.progress = PacketProgress::default();
     }
@@ -230,7 +239,7 @@ impl<T: Transport> Connection<T> {
         &mut self,
         frame: &[u8],
         backing: Option<&Bytes>,
-        batch: &mut Batch,
+        batch: &mut TurnBatch,
     ) -> Result<(), Stop> {
         match &mut self.phase {
             Phase::Open(open) => {
@@ -261,7 +270,7 @@ impl<T: Transport> Connection<T> {
                         .broker
                         .connector
                         .handle_connect_auth(pending, &auth)
-                        .map_err(|Refused(reason)| refuse(reason)),
+                        .map_err(|ConnectRefused(reason)| refuse(reason)),
                     Packet::Disconnect(_) => Err(Stop::Lost),
                     _ => Err(refuse(ReasonCode::ProtocolError)), // [MQTT-3.1.2-30]
                 }

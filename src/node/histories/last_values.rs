@@ -6,7 +6,7 @@ use std::hash::BuildHasher;
 use bytes::Bytes;
 
 use super::pull::Pull;
-use crate::broker::Reader;
+use crate::broker::HistoryReader;
 use crate::history::{Content, Found, LEAD_MAX, LOST, POSSIBLY_LOST, Position, Record};
 use crate::machine::{FastHasher, clock};
 
@@ -26,7 +26,7 @@ pub(super) struct NewestStamps(HashMap<u64, u64>, FastHasher);
 impl LastSearch {
     /// Returns the newest of the records that no call has found yet, the oldest first, and their bytes. Returns `None` if the
     /// reader has ended.
-    pub async fn next(&mut self, reader: &Reader) -> Option<(Vec<Found>, usize)> {
+    pub async fn next(&mut self, reader: &HistoryReader) -> Option<(Vec<Found>, usize)> {
         let (mut newest, mut bytes, mut gap, mut is_full) =
             (HashMap::<Vec<u8>, (u64, Bytes)>::new(), 0, None, false);
         // The caller has paused, and now holds memory that other readers wait for.

@@ -16,8 +16,8 @@ use tokio::sync::Semaphore;
 
 use crate::broker::Broker;
 use crate::cluster::Cluster;
-use crate::cluster::requests::{Format, Request, RequestClass};
-use crate::custody::Phase;
+use crate::cluster::requests::{InterNodeRequest, RequestClass, RequestFormat};
+use crate::custody::NodePhase;
 use crate::history::{Answer, Query};
 pub(super) use views::{of_node, sum};
 
@@ -45,10 +45,10 @@ pub(super) struct HistoryReading {
 #[derive(Serialize, Deserialize)]
 struct GetRecords(Query, String);
 
-impl Request for GetRecords {
+impl InterNodeRequest for GetRecords {
     type Response = Reply;
-    const FORMAT: Format = Format::Postcard(b"H\x01");
-    const RESPONSE_FORMAT: Format = Format::Postcard(b"H");
+    const FORMAT: RequestFormat = RequestFormat::Postcard(b"H\x01");
+    const RESPONSE_FORMAT: RequestFormat = RequestFormat::Postcard(b"H");
     const CLASS: RequestClass = RequestClass::History;
 }
 
@@ -93,7 +93,7 @@ impl HistoryReading {
     }
 
     fn records(&self, query: &Query, is_far: bool) -> Reply {
-        match self.cluster.context.phase() < Phase::Serving {
+        match self.cluster.context.phase() < NodePhase::Serving {
             true => Reply::Starting,
             false => Reply::Records(self.broker.histories.answer(query, is_far)),
         }

@@ -11,7 +11,7 @@ use tokio::time::{sleep, timeout};
 use super::HistoryReading;
 use super::last_values::{LAST_MAX, LastSearch, NewestStamps};
 use super::pull::Pull;
-use crate::broker::{Reader, Turn};
+use crate::broker::{HistoryReader, ReplayOutcome};
 use crate::history::Start;
 use crate::history::{Found, History, HistoryCounts, Keep, Position};
 use crate::machine::spawn_in;
@@ -35,7 +35,7 @@ impl HistoryReading {
     }
 
     /// Returns when the reader has ended.
-    async fn read(self: Arc<Self>, mut reader: Reader) -> Option<()> {
+    async fn read(self: Arc<Self>, mut reader: HistoryReader) -> Option<()> {
         let history = self.history_of(&reader).await?;
         history.counts.readers.fetch_add(1, Relaxed);
         let _counted = Counted(history.counts.clone());
@@ -79,7 +79,12 @@ impl HistoryReading {
     }
 
     /// Gives a reader those of the records that it may get.
-    async fn deliver(&self, reader: &mut Reader, history: &History, mut records: Vec<Found>) -> Option<()> {
+    async fn deliver(
+        &self,
+        reader: &mut HistoryReader,
+        history: &History,
+        mut records: Vec<Found>,
+    ) -> Option<()> {
         for found in &mut records {
             while !self.broker.histories.screen(reader, history, found) {
                 reader.room.notified().await;
@@ -89,16 +94,16 @@ impl HistoryReading {
         let mut records = records.into_iter();
         loop {
             match self.broker.histories.deliver(reader, history, || records.next()) {
-                Turn::Done => return Some(()),
-                Turn::Ended => return None,
-                Turn::UsedUp => tokio::task::yield_now().await,
-                Turn::Full => _ = timeout(LOOK_EVERY, reader.room.notified()).await,
+                ReplayOutcome::Done => return Some(()),
+                ReplayOutcome::Ended => return None,
+                ReplayOutcome::UsedUp => tokio::task::yield_now().await,
+                ReplayOutcome::Full => _ = timeout(LOOK_EVERY, reader.room.notified()).await,
             }
         }
     }
 
     /// Returns the history of a reader. It waits while that is not declared.
-    async fn history_of(&self, reader: &Reader) -> Option<Arc<History>> {
+    async fn history_of(&self, reader: &HistoryReader) -> Option<Arc<History>> {
         let mut has_warned = false;
         loop {
             if let Some(history) = self.broker.router.history(&reader.history) {
@@ -119,7 +124,11 @@ impl HistoryReading {
 }
 
 /// Waits for permits, as long as a reader has not ended.
-async fn permits<'a>(semaphore: &'a Semaphore, count: usize, reader: &Reader) -> Option<SemaphorePermit<'a>> {
+async fn permits<'a>(
+    semaphore: &'a Semaphore,
+    count: usize,
+    reader: &HistoryReader,
+) -> Option<SemaphorePermit<'a>> {
     let mut acquired = std::pin::pin!(semaphore.acquire_many(count as u32));
     loop {
         match timeout(LOOK_EVERY, &mut acquired).await {

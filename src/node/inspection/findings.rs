@@ -18,7 +18,7 @@ use crate::admin::view::{
 use crate::broker::{KnownEdge, Revision};
 use crate::cluster::membership::Stall;
 use crate::cluster::sites::SiteName;
-use crate::cluster::wire::Purpose;
+use crate::cluster::wire::TrafficPurpose;
 use crate::thin::{ThinCollect, ThinSort};
 
 /// The drops that clients and access rules ask for: QoS 0 for a client that is offline, expiry, and denial.
@@ -195,7 +195,7 @@ impl<'a> Findings<'a> {
         let all: Vec<_> =
             self.reports().filter_map(|it| Some((&*it.stats.node, it.bottleneck.as_ref()?))).collect();
         let Some((from, worst)) = all.iter().max_by_key(|(_, it)| it.delay_ms) else { return };
-        let mut rates = Purpose::ALL.map(|purpose| {
+        let mut rates = TrafficPurpose::ALL.map(|purpose| {
             let each = all.iter().filter_map(|(_, it)| it.bytes_per_second.get(purpose.label()).copied());
             (purpose, each.fold(0, u64::saturating_add))
         });
@@ -206,11 +206,17 @@ impl<'a> Findings<'a> {
             (percent > 0).then(|| format!(", {percent} % for {}", purpose.label()))
         });
         let remedy = match rates[0].0 {
-            Purpose::Messages => "Publish less, or connect subscribers to the node of their publishers.",
-            Purpose::Replicas => "Use fewer persistent sessions, or give distant nodes their own --site.",
-            Purpose::Repair => "Change subscriptions and retained messages less often.",
-            Purpose::Queries => "Close the console, and postpone exports, traces and reads of histories.",
-            Purpose::Membership => {
+            TrafficPurpose::Messages => {
+                "Publish less, or connect subscribers to the node of their publishers."
+            }
+            TrafficPurpose::Replicas => {
+                "Use fewer persistent sessions, or give distant nodes their own --site."
+            }
+            TrafficPurpose::Repair => "Change subscriptions and retained messages less often.",
+            TrafficPurpose::Queries => {
+                "Close the console, and postpone exports, traces and reads of histories."
+            }
+            TrafficPurpose::Membership => {
                 "Look for other traffic on the network, and for nodes that keep reconnecting."
             }
         };

@@ -9,7 +9,7 @@ use futures_util::stream::FuturesUnordered;
 use super::exchange::{JoinAnswer, JoinChannel, JoinRefusal, JoinRequest};
 use super::invitation::Invitation;
 use crate::backoff::Backoff;
-use crate::cluster::link::Connection;
+use crate::cluster::link::NodeConnection;
 use crate::log_throttle::LogThrottle;
 use crate::machine::{clock, socket};
 
@@ -101,7 +101,7 @@ async fn ask_all(
 }
 
 async fn open(address: &str, invitation: &Invitation) -> io::Result<Result<JoinChannel, JoinRefusal>> {
-    let Connection { stream, .. } =
+    let NodeConnection { stream, .. } =
         tokio::time::timeout(CONNECT_MAX, socket::connect_by_name(address)).await??.into();
     JoinChannel::open(stream, invitation).await
 }

@@ -7,7 +7,7 @@ use rumormq_gossip::{MemberState, NodeName};
 
 use crate::admin::view::{BottleneckView, LinkView, PathView};
 use crate::cluster::link_state::PathStatus;
-use crate::cluster::wire::Purpose;
+use crate::cluster::wire::TrafficPurpose;
 use crate::cluster::{Cluster, ClusterStatus};
 use crate::thin::{ThinCollect, ThinSort};
 
@@ -29,7 +29,7 @@ pub(in crate::node) fn paths(cluster: &Cluster, snapshot: &ClusterStatus) -> Mem
 /// Returns the worst link on which messages wait because the network is full.
 pub(in crate::node) fn bottleneck(cluster: &Cluster, now: Instant) -> Option<BottleneckView> {
     let (to, bottleneck) = cluster.context.bottleneck(now)?;
-    let purposes = Purpose::ALL.iter().map(|purpose| purpose.label().to_owned());
+    let purposes = TrafficPurpose::ALL.iter().map(|purpose| purpose.label().to_owned());
     Some(BottleneckView {
         to: to.to_string(),
         delay_ms: bottleneck.delay.as_millis() as u64,

@@ -9,7 +9,7 @@ use serde_bytes::ByteBuf;
 
 use crate::admin::view::TargetGroup;
 use crate::cluster::Cluster;
-use crate::cluster::requests::{Format, Request, RequestClass, Unanswered};
+use crate::cluster::requests::{InterNodeRequest, RequestClass, RequestFormat, Unanswered};
 use crate::thin::ThinCollect;
 
 /// The most bytes of a page.
@@ -21,10 +21,10 @@ const LEVEL: i32 = 6;
 #[derive(Serialize, Deserialize)]
 pub(in crate::node) struct GetMetrics;
 
-impl Request for GetMetrics {
+impl InterNodeRequest for GetMetrics {
     type Response = ByteBuf;
-    const FORMAT: Format = Format::Name("metrics");
-    const RESPONSE_FORMAT: Format = Format::Postcard(&[]);
+    const FORMAT: RequestFormat = RequestFormat::Name("metrics");
+    const RESPONSE_FORMAT: RequestFormat = RequestFormat::Postcard(&[]);
     const CLASS: RequestClass = RequestClass::Metrics;
 
     /// Prometheus waits ten seconds by default.

@@ -1,4 +1,4 @@
-//! The task that feeds the [`Saver`] with batches, answers and time, and does what it says.
+//! The task that feeds the [`SaveTracker`] with batches, answers and time, and does what it says.
 
 use std::future::pending;
 use std::sync::Arc;
@@ -8,12 +8,14 @@ use tokio::sync::{mpsc, oneshot};
 
 use super::disk::{DiskWriter, Done};
 use super::{CHECK_EVERY, Request};
-use crate::broker::{Broker, FullSync, Saving, Stored, Waiting, write_blocks, write_changes};
+use crate::broker::{
+    BatchCompletion, BatchWaiters, Broker, CollectedBatch, FullSync, write_blocks, write_changes,
+};
 use crate::cluster::activity::{ActivityWatch, report_missed};
-use crate::cluster::observe::Work;
+use crate::cluster::observe::LongWorkKind;
 use crate::cluster::replicas::{KeeperChoice, ReplicaAnswer, ReplicaScope, ReplicaTarget};
 use crate::cluster::{Cluster, wakeups};
-use crate::custody::saver::{DiskState, ForKeeper, KeeperState, Pending, ReplicaWindow, Saver};
+use crate::custody::saver::{DiskState, ForKeeper, KeeperState, PendingByBatch, ReplicaWindow, SaveTracker};
 use crate::machine::clock::Clocks;
 use crate::machine::{clock, spawn};
 use crate::store::Changes;
@@ -28,7 +30,7 @@ const SWEEP_EVERY: Duration = Duration::from_secs(1);
 const STEP_MAX: Duration = Duration::from_secs(30);
 
 pub(super) struct Driver {
-    saver: Saver,
+    saver: SaveTracker,
     disk: Option<DiskWriter>,
     /// The replica on the keeper, with the older state that it has still to get.
     replica: Option<(ReplicaTarget, FullSync)>,
@@ -39,10 +41,10 @@ pub(super) struct Driver {
     /// The states that the broker and the cluster were last told.
     shown: (Option<DiskState>, Option<KeeperState>),
     /// The work that waits until batches are written, safe, stored, and on the keeper.
-    origins: Pending<Waiting>,
-    waiting: Pending<Waiting>,
-    stored: Pending<Stored>,
-    flushes: Pending<Vec<oneshot::Sender<()>>>,
+    origins: PendingByBatch<BatchWaiters>,
+    waiting: PendingByBatch<BatchWaiters>,
+    stored: PendingByBatch<BatchCompletion>,
+    flushes: PendingByBatch<Vec<oneshot::Sender<()>>>,
     tick_at: Instant,
     /// Whether the next tick is only a sweep.
     is_asleep: bool,
@@ -67,16 +69,16 @@ impl Driver {
         cluster: Arc<Cluster>,
     ) -> Driver {
         let mut driver = Driver {
-            saver: Saver::new(disk.is_some()),
+            saver: SaveTracker::new(disk.is_some()),
             disk,
             replica: None,
             scope,
             has_ended: false,
             shown: (None, None),
-            origins: Pending::new(Waiting::append),
-            waiting: Pending::new(Waiting::append),
-            stored: Pending::new(Stored::append),
-            flushes: Pending::new(|all, later| all.extend(later)),
+            origins: PendingByBatch::new(BatchWaiters::append),
+            waiting: PendingByBatch::new(BatchWaiters::append),
+            stored: PendingByBatch::new(BatchCompletion::append),
+            flushes: PendingByBatch::new(|all, later| all.extend(later)),
             tick_at: clocks.now,
             is_asleep: false,
             activity: broker.context.activity.watch(),
@@ -158,7 +160,7 @@ impl Driver {
         if is_tick {
             (self.tick_at, self.is_asleep) = (wakeups::next(now, SWEEP_EVERY), true);
             let uncopied = self.replica.as_ref().map_or(0, |(_, full_sync)| full_sync.sessions());
-            self.cluster.context.work.note(Work::Replica, uncopied, now);
+            self.cluster.context.work.note(LongWorkKind::Replica, uncopied, now);
             self.request_sync();
         }
         let replica_due = self.send_pieces(now);
@@ -237,8 +239,8 @@ impl Driver {
         }
     }
 
-    fn handle_batch(&mut self, changes: Changes, saving: Saving) {
-        let Saving { number, origins, waiting, stored, mut passed_on, is_passing, blocks } = saving;
+    fn handle_batch(&mut self, changes: Changes, saving: CollectedBatch) {
+        let CollectedBatch { number, origins, waiting, stored, mut passed_on, is_passing, blocks } = saving;
         let for_keeper = self.replica.as_ref().map(|(_, full_sync)| {
             let (mut bytes, has_sessions) =
                 (write_changes(&changes, self.scope), self.scope == ReplicaScope::Sessions);

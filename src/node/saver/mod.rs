@@ -15,11 +15,11 @@ use tokio::task::JoinHandle;
 use super::blocking::blocking;
 use super::budget::with_disk;
 use super::configuration::Configuration;
-use crate::backlog::{Budget, Exit, LossReason, Publishes, Receiver};
+use crate::backlog::{BacklogBudget, BacklogReceiver, Exit, LossReason, Publishes};
 use crate::broker::Broker;
 use crate::cluster::Cluster;
 use crate::cluster::replicas::ReplicaScope;
-use crate::custody::Patience;
+use crate::custody::ProgressDeadline;
 use crate::machine::{clock, spawn};
 use crate::store::{DataDir, Fsync, StateFile, StoreError, Sync};
 use disk::DiskWriter;
@@ -67,7 +67,7 @@ impl Saver {
     pub(super) async fn start(
         directory: Option<Directory>,
         scope: ReplicaScope,
-        budget: Budget,
+        budget: BacklogBudget,
         broker: Arc<Broker>,
         cluster: Arc<Cluster>,
         configuration: Arc<Configuration>,
@@ -83,7 +83,7 @@ impl Saver {
                 Some(load(directory, budget, broker.clone(), configuration).await?)
             }
             None => {
-                broker.context.blocks.set_budget(Budget { disk: None, ..budget });
+                broker.context.blocks.set_budget(BacklogBudget { disk: None, ..budget });
                 None
             }
         };
@@ -97,7 +97,7 @@ impl Saver {
     /// Saves all changes, and waits until all that the node answers for is on another node. After `deadline`, it waits
     /// only while replicas make progress.
     pub(super) async fn flush(&self, cluster: &Cluster, deadline: Instant) {
-        let mut patience = Patience::new(deadline, STALL_MAX);
+        let mut patience = ProgressDeadline::new(deadline, STALL_MAX);
         loop {
             self.ask(Request::Flush).await;
             if cluster.replicas.is_whole() || !patience.lasts(cluster.context.work_left(), clock::now()) {
@@ -141,7 +141,7 @@ impl Saver {
 
 async fn load(
     directory: Directory,
-    budget: Budget,
+    budget: BacklogBudget,
     broker: Arc<Broker>,
     configuration: Arc<Configuration>,
 ) -> Result<DiskWriter, StoreError> {
@@ -154,9 +154,11 @@ async fn load(
         let restored = clock::held_back(skipped, || to.restore(&state, || configuration.update(None)))?;
         for damage in state.damage() {
             tracing::error!(%damage, "the data directory is damaged, and the node goes on without what was hit: check the disk");
-            to.context.blocks.note_exit(Exit::PossibleLoss(LossReason::Damage), Receiver::Unknown, || {
-                Publishes::unnamed(1)
-            });
+            to.context.blocks.note_exit(
+                Exit::PossibleLoss(LossReason::Damage),
+                BacklogReceiver::Unknown,
+                || Publishes::unnamed(1),
+            );
         }
         if restored.unreadable > 0 {
             tracing::error!(

@@ -8,7 +8,7 @@ use proptest::prelude::*;
 
 use super::script::moved;
 use crate::codec::packet::QoS;
-use crate::custody::{OwnStream, Read, ReadEntry, SessionPart, StreamPosition};
+use crate::custody::{OwnStream, Read, ReadEntry, SessionPart, SessionStreamPosition};
 use crate::message::{ApplicationMessage, PublishId};
 use crate::session::frames::Frames;
 use crate::session::{Delivered, Delivery, MessageSource, Session};
@@ -94,7 +94,7 @@ impl World {
             }
             Step::Move(to) => {
                 let from = self.streams[self.owner].0[..received as usize].last().map_or(0, |last| last + 1);
-                let after = BTreeMap::from([(ORIGIN, StreamPosition { sequence: received, from })]);
+                let after = BTreeMap::from([(ORIGIN, SessionStreamPosition { sequence: received, from })]);
                 let mut own =
                     SessionPart { former: node.to_owned(), claim: self.claim, filters: filters(), after };
                 self.session = moved(&self.session, &mut own, &[], Instant::now());

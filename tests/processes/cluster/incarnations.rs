@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::time::{Duration, UNIX_EPOCH};
 
-use rumormq::cluster::link::{Addresses, Established, Hello, LinkCredentials, SPOKEN, shake_hands};
+use rumormq::cluster::link::{Addresses, Established, LinkCredentials, LinkHello, SPOKEN, shake_hands};
 use rumormq_gossip::{Digest, Incarnation, IncarnationId, NodeName};
 use support::processes::{Launch, await_converged};
 use tokio::net::{TcpListener, TcpStream};
@@ -19,7 +19,7 @@ fn greet(runtime: &Runtime, listener: &TcpListener, remembered: &[IncarnationId]
         applied: remembered.iter().map(|incarnation_id| (incarnation_id.clone(), Vec::new())).collect(),
         ..Digest::default()
     };
-    let hello = Hello {
+    let hello = LinkHello {
         site: Default::default(),
         transport: Default::default(),
         listens_at: Vec::new(),

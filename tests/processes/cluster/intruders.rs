@@ -5,7 +5,7 @@ use std::net::{Shutdown, SocketAddr, TcpStream, UdpSocket};
 use std::time::Duration;
 
 use rumormq::cluster::link::{
-    Addresses, HANDSHAKE_LEN, Hello, Initiator, Preamble, SPOKEN, SecureChannel, prologue,
+    Addresses, HANDSHAKE_LEN, Initiator, LinkHello, Preamble, SPOKEN, SecureChannel, prologue,
 };
 use rumormq::cluster::wire::{frame, kind};
 use rumormq_gossip::seal::{ClusterKeys, Cookie};
@@ -63,8 +63,8 @@ fn keys(cluster: &str, cookie: &str) -> ClusterKeys {
     ClusterKeys::derive(cluster, &[Cookie::new(cookie.as_bytes()).expect("long enough")]).expect("keys")
 }
 
-fn hello(name: &str, cluster: &str) -> Hello {
-    Hello {
+fn hello(name: &str, cluster: &str) -> LinkHello {
+    LinkHello {
         site: Default::default(),
         transport: Default::default(),
         listens_at: Vec::new(),
@@ -82,7 +82,7 @@ fn hello(name: &str, cluster: &str) -> Hello {
     }
 }
 
-fn hello_frame(hello: &Hello) -> Vec<u8> {
+fn hello_frame(hello: &LinkHello) -> Vec<u8> {
     let mut bytes = Vec::new();
     frame::append(&mut bytes, kind::HELLO, false, |out| hello.encode(out)).expect("it fits");
     bytes

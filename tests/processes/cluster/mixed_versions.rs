@@ -9,7 +9,7 @@ use std::collections::BTreeMap;
 use std::io::{Read, Write};
 use std::net::TcpStream;
 
-use rumormq::cluster::link::{Addresses, Hello, Preamble, ProtocolRange, SPOKEN};
+use rumormq::cluster::link::{Addresses, LinkHello, Preamble, ProtocolRange, SPOKEN};
 use rumormq::cluster::wire::{frame, kind};
 use rumormq::codec::packet::{Packet, Publish, QoS};
 use rumormq_gossip::{Incarnation, IncarnationId, NodeName};
@@ -250,7 +250,7 @@ fn each_version_reads_the_report_of_the_other() {
 
 /// Connects as a peer with these protocol versions, and sends a greeting.
 fn greet(node: &Process, protocol: ProtocolRange) -> TcpStream {
-    let hello = Hello {
+    let hello = LinkHello {
         site: Default::default(),
         transport: Default::default(),
         listens_at: Vec::new(),
@@ -318,8 +318,8 @@ fn both_nodes_report_that_they_have_no_common_version() {
         let mut answer = Vec::new();
         stream.read_to_end(&mut answer).expect("it closes");
         let (frame, _) =
-            frame::Frame::parse(&answer[Preamble::LEN..]).expect("a frame").expect("a whole one");
-        assert_eq!(Hello::decode(frame.body).expect("a greeting").protocol, SPOKEN);
+            frame::LinkFrame::parse(&answer[Preamble::LEN..]).expect("a frame").expect("a whole one");
+        assert_eq!(LinkHello::decode(frame.body).expect("a greeting").protocol, SPOKEN);
         awaits("it is counted", PATIENCE, || node.rejected("link_no_common_protocol") == 1.0);
     }
     let own = format!("this node {} to {}", SPOKEN.min, SPOKEN.max);

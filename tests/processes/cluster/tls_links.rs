@@ -5,7 +5,7 @@ use std::path::Path;
 use std::sync::Arc;
 
 use rumormq::cluster::link::{
-    Addresses, Established, HandshakeError, Hello, LinkCredentials, LinkTls, LinkTlsFiles, SPOKEN,
+    Addresses, Established, HandshakeError, LinkCredentials, LinkHello, LinkTls, LinkTlsFiles, SPOKEN,
     shake_hands,
 };
 use rumormq::codec::packet::QoS::{AtMostOnce, ExactlyOnce};
@@ -43,8 +43,8 @@ fn name(name: &str) -> NodeName {
     NodeName::parse(name).expect("a name")
 }
 
-fn hello(node: &str) -> Hello {
-    Hello {
+fn hello(node: &str) -> LinkHello {
+    LinkHello {
         site: Default::default(),
         transport: Default::default(),
         listens_at: Vec::new(),

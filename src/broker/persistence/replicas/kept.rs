@@ -11,15 +11,15 @@ use parking_lot::{Mutex, MutexGuard};
 use rumormq_gossip::IncarnationId;
 
 use super::replica::{ON_DISK, ReplicatedState, key_in};
-use super::{BLOCKS, Change, FOLLOWED, KEPT, PUBLISHED, append, place_of};
+use super::{BLOCKS, FOLLOWED, KEPT, PUBLISHED, ReplicatedChange, append, place_of};
 use crate::backlog::{BlockRef, Blocks};
 use crate::broker::persistence::batches::BATCHES;
 use crate::broker::persistence::entries::{read_number, write};
 use crate::broker::persistence::wills::WILLS;
-use crate::cluster::host::Copied;
 use crate::cluster::host::MalformedSession;
+use crate::cluster::host::ReplicatedSession;
 use crate::cluster::origin_of;
-use crate::custody::{KeptCopy, ReplicaHead, ReplicaId, ReplicaStage};
+use crate::custody::{ReplicaHead, ReplicaId, ReplicaStage, ReplicaSummary};
 use crate::store::{Changes, Key, PackedMap, StateFile, StoreError, Table};
 use crate::thin::ThinSort;
 
@@ -33,10 +33,10 @@ const DEPTH_MAX: usize = 8;
 
 /// The replicas on this node. No other lock is taken while this one is held.
 #[derive(Debug)]
-pub(in crate::broker) struct ReplicatedStates(Mutex<Kept>);
+pub(in crate::broker) struct ReplicatedStates(Mutex<HeldReplicas>);
 
 #[derive(Debug, Default)]
-pub struct Kept {
+pub struct HeldReplicas {
     blocks: Arc<Blocks>,
     replicas: BTreeMap<ReplicaId, ReplicatedState>,
     /// The replicas that this node passes on to its own keeper. While a transfer is incomplete, the value is the last
@@ -56,10 +56,10 @@ pub struct Kept {
 
 impl ReplicatedStates {
     pub(in crate::broker) fn new(blocks: Arc<Blocks>) -> ReplicatedStates {
-        ReplicatedStates(Mutex::new(Kept { blocks, ..Kept::default() }))
+        ReplicatedStates(Mutex::new(HeldReplicas { blocks, ..HeldReplicas::default() }))
     }
 
-    pub(super) fn lock(&self) -> MutexGuard<'_, Kept> {
+    pub(super) fn lock(&self) -> MutexGuard<'_, HeldReplicas> {
         self.0.lock()
     }
 
@@ -117,7 +117,7 @@ impl ReplicatedStates {
     }
 }
 
-impl Kept {
+impl HeldReplicas {
     pub fn get(&self, id: ReplicaId) -> Option<&ReplicatedState> {
         self.replicas.get(&id)
     }
@@ -137,8 +137,8 @@ impl Kept {
     }
 
     /// Describes all replicas. A replica that was passed on inside another one comes after that one.
-    pub fn list(&self) -> Vec<KeptCopy> {
-        let describe = |(id, replica): (&ReplicaId, &ReplicatedState)| KeptCopy {
+    pub fn list(&self) -> Vec<ReplicaSummary> {
+        let describe = |(id, replica): (&ReplicaId, &ReplicatedState)| ReplicaSummary {
             id: *id,
             head: replica.head.clone(),
             nodes: self.nodes(replica),
@@ -150,17 +150,17 @@ impl Kept {
             has_published: replica.has(PUBLISHED),
             has_declined: replica.runs.declined().next().is_some(),
         };
-        let mut list: Vec<KeptCopy> = self.replicas.iter().map(describe).collect();
+        let mut list: Vec<ReplicaSummary> = self.replicas.iter().map(describe).collect();
         list.thin_sort_by_key(|replica| replica.nodes.len());
         list
     }
 
     /// Returns the replicas that have a session of this client.
-    pub fn replicated(&self, client: &str) -> Vec<Copied> {
+    pub fn replicated(&self, client: &str) -> Vec<ReplicatedSession> {
         let replicated = self.replicas.iter().filter(|(_, replica)| !replica.head.is_arriving).filter_map(
             |(id, replica)| {
                 let (claim, connected) = replica.claims(client)?;
-                Some(Copied {
+                Some(ReplicatedSession {
                     replica: *id,
                     nodes: self.nodes(replica),
                     claim,
@@ -205,7 +205,7 @@ impl Kept {
         // The batch is read first, so that the replica has all of it or nothing.
         let mut changes = Vec::new();
         while !bytes.is_empty() {
-            let (change, rest): (Change<'_>, _) =
+            let (change, rest): (ReplicatedChange<'_>, _) =
                 postcard::take_from_bytes(bytes).map_err(|_| MalformedSession)?;
             changes.push(change);
             bytes = rest;
@@ -213,11 +213,11 @@ impl Kept {
 
         // Insert the new blocks of message bodies first, so that the entries that refer to them do not fetch them.
         let new = changes.extract_if(.., |change| change.0 == const { place_of(BLOCKS) });
-        let new = new.filter_map(|Change(_, name, bytes)| {
+        let new = new.filter_map(|ReplicatedChange(_, name, bytes)| {
             Some(self.blocks.insert(read_number(name)?, Bytes::copy_from_slice(bytes?)))
         });
         let _kept_meanwhile: Vec<BlockRef> = new.collect();
-        for Change(place, key, value) in changes {
+        for ReplicatedChange(place, key, value) in changes {
             match place == const { place_of(KEPT) } {
                 true => self.apply_passed(id, key, value),
                 false => self.set(id, Key::joined(&[place], key), value),

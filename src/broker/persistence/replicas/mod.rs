@@ -29,7 +29,7 @@ use super::wills::{SavedWill, WILLS};
 use crate::broker::record::SessionHead;
 use crate::cluster::replicas::ReplicaScope;
 use crate::store::{Changes, Table};
-pub use kept::Kept;
+pub use kept::HeldReplicas;
 pub(in crate::broker) use kept::ReplicatedStates;
 
 /// The table of the replicas on this node. A key is the replica's number, the index of a table in [`TABLES`], and a key
@@ -73,7 +73,7 @@ const TABLES: [Table; 19] = [
 /// A change as it is sent: the index of its table in [`TABLES`], the key, and the value. Without a value, the key is
 /// removed.
 #[derive(Serialize, Deserialize)]
-struct Change<'a>(
+struct ReplicatedChange<'a>(
     u8,
     #[serde(with = "serde_bytes")] &'a [u8],
     #[serde(with = "serde_bytes", borrow)] Option<&'a [u8]>,
@@ -114,7 +114,7 @@ pub fn write_blocks(bytes: &mut Vec<u8>, blocks: &[(u64, Bytes)]) {
 fn append(bytes: &mut Vec<u8>, table: Table, key: &[u8], value: Option<&[u8]>) {
     let place = place_of(table);
     if place < u8::MAX {
-        *bytes = write_after(std::mem::take(bytes), &Change(place, key, value));
+        *bytes = write_after(std::mem::take(bytes), &ReplicatedChange(place, key, value));
     }
 }
 

@@ -21,7 +21,7 @@ use crate::broker::persistence::sessions::{
 use crate::broker::persistence::shares::SHARED_RUNS;
 use crate::broker::persistence::stored_session::{StoredQueued, StoredSession};
 use crate::broker::record::{SessionHead, SessionImage};
-use crate::custody::{Outdated, ReplicaHead, StreamPosition};
+use crate::custody::{Outdated, ReplicaHead, SessionStreamPosition};
 use crate::machine::clock::Clocks;
 use crate::message::Message;
 use crate::session::image::Accept;
@@ -300,7 +300,7 @@ impl ReplicatedState {
         [RUNS, QUEUED, PROGRESS, SESSIONS].into_iter().flat_map(keys).collect()
     }
 
-    pub fn positions(&self) -> BTreeMap<IncarnationId, StreamPosition> {
+    pub fn positions(&self) -> BTreeMap<IncarnationId, SessionStreamPosition> {
         let read = |(key, value)| Some((postcard::from_bytes(key).ok()?, postcard::from_bytes(value).ok()?));
         self.values(POSITIONS, &[]).filter_map(read).collect()
     }

@@ -10,7 +10,7 @@ use rumormq_gossip::{IncarnationId, NodeName};
 
 use super::replica::{ReplicatedState, is_of_history};
 use super::runs::backlog_of;
-use crate::broker::persistence::Storage;
+use crate::broker::persistence::BrokerStorage;
 use crate::store::Key;
 use crate::thin::ThinSort;
 
@@ -38,7 +38,7 @@ pub struct ReplicatedRecords {
     pub all: usize,
 }
 
-impl Storage {
+impl BrokerStorage {
     /// Frees about `bytes` by dropping the oldest message bodies of the largest backlogs in replicas. Only replicas
     /// from a node that `answers` are affected, because other bodies may exist nowhere else. Returns the bytes freed.
     pub(in crate::broker) fn decline_blocks(
@@ -50,7 +50,7 @@ impl Storage {
         self.decline(bytes, blocks.budget().of_blocks(blocks.usage()).0 / RESERVED_PART, answers, |_| true)
     }
 
-    /// Like [`Storage::decline_blocks`], but frees space only from replicated history records, and may drop all of
+    /// Like [`BrokerStorage::decline_blocks`], but frees space only from replicated history records, and may drop all of
     /// them.
     pub(in crate::broker) fn decline_records(
         &self,

@@ -8,7 +8,7 @@ use parking_lot::MutexGuard;
 use rumormq_gossip::{IncarnationId, Stamp};
 
 use super::PUBLISHED;
-use super::kept::Kept;
+use super::kept::HeldReplicas;
 use super::replica::key_in;
 use crate::broker::persistence::batches::BATCHES;
 use crate::broker::persistence::entries::write;
@@ -19,7 +19,7 @@ use crate::broker::persistence::positions::POSITIONS;
 use crate::broker::persistence::saved_message::SavedDelayed;
 use crate::broker::persistence::shares::{SHARED_RUNS, SHARES, StoredGroups};
 use crate::broker::persistence::wills::{SavedWill, WILLS};
-use crate::broker::persistence::{DELAYED, Storage};
+use crate::broker::persistence::{BrokerStorage, DELAYED};
 use crate::broker::record::PendingWill;
 use crate::cluster::forward::StreamName;
 use crate::cluster::shared::NamedBacklogs;
@@ -30,7 +30,7 @@ use crate::machine::clock::Clocks;
 use crate::message::PortableMessage;
 use crate::session::image::Accept;
 
-impl Storage {
+impl BrokerStorage {
     /// Takes over the messages that a replica's node had still to forward to other nodes. See
     /// [`ReplicaHost::inherit_streams`](crate::cluster::host::ReplicaHost::inherit_streams).
     pub(crate) fn inherit_streams(&self, id: ReplicaId) {
@@ -140,7 +140,7 @@ impl Storage {
     }
 
     /// Locks the replicas of other nodes' states.
-    pub(crate) fn replicas(&self) -> MutexGuard<'_, Kept> {
+    pub(crate) fn replicas(&self) -> MutexGuard<'_, HeldReplicas> {
         self.replicas.lock()
     }
 
@@ -150,7 +150,7 @@ impl Storage {
     }
 }
 
-impl Kept {
+impl HeldReplicas {
     /// Returns up to `max` wills that this keeper has published from a replica, and has not yet reported to the
     /// replicated node.
     pub fn published_wills(&self, replica: ReplicaId, max: usize) -> Vec<PublishedWill> {

@@ -12,8 +12,8 @@ use tokio::sync::Notify;
 use super::Peer;
 use crate::cluster::hop::HopQueue;
 use crate::cluster::link::{Pings, QUIET_PROTOCOL};
-use crate::cluster::link_state::{LinkProof, Transport};
-use crate::cluster::observe::{Congestion, SentBytes};
+use crate::cluster::link_state::{LinkProof, LinkTransport};
+use crate::cluster::observe::{Congestion, SentByteCounters};
 use crate::cluster::wire::relay::RoutedHead;
 use crate::machine::socket::PacketCount;
 use crate::pki::revocation::CertificateId;
@@ -38,9 +38,9 @@ pub struct Link {
     /// The protocol version of the link.
     pub protocol: u16,
     /// The protocol under the link.
-    pub transport: Transport,
+    pub transport: LinkTransport,
     /// The transport that the settings of its ends force, if any.
-    pub forced: Option<Transport>,
+    pub forced: Option<LinkTransport>,
     /// The packets that were sent and lost.
     pub packets: PacketCount,
     /// The peer's certificate with TLS, and those that lead to its authority.
@@ -70,18 +70,18 @@ pub struct Link {
     /// Wakes the task that runs the timers of `pings`.
     pub wake_watch: Notify,
     /// The peers whose relayed path begins with this link.
-    pub carried: Carried,
+    pub carried: RelayedPeers,
     /// The routed frames that wait for the writer. No other lock is taken while this is held.
     pub(in crate::cluster) passing: Mutex<HopQueue>,
     /// The counters of the bytes that the node sends on all links.
-    pub sent: SentBytes,
+    pub sent: SentByteCounters,
     /// The recent late answers to pings. No other lock is taken while this is held.
     pub congestion: Mutex<Congestion>,
 }
 
 /// The peers that are reached through the other end of a link.
 #[derive(Debug, Default)]
-pub struct Carried {
+pub struct RelayedPeers {
     any: AtomicBool,
     /// Guards the list. A peer's lock may be taken while it is held, but not the other way round.
     peers: Mutex<Vec<Weak<Peer>>>,
@@ -201,7 +201,7 @@ impl Link {
     }
 }
 
-impl Carried {
+impl RelayedPeers {
     /// Adds a peer.
     pub(super) fn insert(&self, peer: &Arc<Peer>) {
         let mut peers = self.peers.lock();

@@ -15,11 +15,11 @@ use super::link::Link;
 use super::{Peer, PeerState};
 use crate::cluster::host::confirm_all;
 use crate::cluster::link_state::{Delay, PathStatus};
-use crate::cluster::sites::Convoy;
+use crate::cluster::sites::SiteStreamPacer;
 use crate::cluster::wire::forward::append_small;
-use crate::cluster::wire::frame::Frame;
+use crate::cluster::wire::frame::LinkFrame;
 use crate::cluster::wire::kind;
-use crate::cluster::wire::relay::{AskPosition, Position, RoutedHead};
+use crate::cluster::wire::relay::{AskPosition, PositionReply, RoutedHead};
 
 /// The peer is asked again for its position if nothing comes back for this time, besides the measured delays. The time
 /// doubles with each further question, [`RETRIES_MAX`] times.
@@ -31,7 +31,7 @@ const RETRIES_MAX: u32 = 3;
 
 /// A path to a peer through other nodes.
 #[derive(Debug)]
-pub struct Route {
+pub struct RelayPath {
     /// The first link or WAN link of the path.
     pub via: Arc<Link>,
     /// The incarnations at both ends.
@@ -43,13 +43,13 @@ pub struct Route {
     /// Whether all links of the path answer pings.
     pub is_sound: bool,
     /// For a peer in another site: keeps the streams to the nodes of that site in step.
-    pub convoy: Option<Arc<Convoy>>,
+    pub convoy: Option<Arc<SiteStreamPacer>>,
 }
 
 /// A relayed path that is in use, with its waiting frames.
 #[derive(Debug)]
-pub(super) struct Routed {
-    pub route: Route,
+pub(super) struct ActiveRelayPath {
+    pub route: RelayPath,
     /// Frames that wait for the writer of the first link.
     pub queue: Vec<u8>,
     /// QoS 0 messages that wait for the writer of the first link.
@@ -68,7 +68,7 @@ impl Peer {
     /// there is one. Returns whether the relays have changed.
     pub fn review_route(
         self: &Arc<Peer>,
-        route: Option<Route>,
+        route: Option<RelayPath>,
         delay: Delay,
         is_alive: bool,
         now: Instant,
@@ -76,7 +76,7 @@ impl Peer {
         let (mut state, mut done) = (self.state.lock(), Vec::new());
         let is_retimed = delay.total() < state.stream.delay().total() && state.next_question().is_some();
         state.stream.set_delay(delay, self.is_far());
-        let way = |route: &Route| (route.via.id, route.head.clone(), route.path);
+        let way = |route: &RelayPath| (route.via.id, route.head.clone(), route.path);
         let is_changed = state.routed.as_ref().map(|routed| way(&routed.route)) != route.as_ref().map(way);
         let is_moved =
             state.routed.as_ref().map(|it| &it.route.through) != route.as_ref().map(|it| &it.through);
@@ -118,13 +118,13 @@ impl Peer {
         state
             .routed
             .as_ref()
-            .map(|Routed { route, .. }| (route.head.to.clone(), route.via.incarnation_id.clone()))
+            .map(|ActiveRelayPath { route, .. }| (route.head.to.clone(), route.via.incarnation_id.clone()))
     }
 
     /// Returns the ids of the first link and of the path to the peer. Callers compare them to notice a change of path.
     pub fn way(&self) -> Option<(u64, u64)> {
         let state = self.state.lock();
-        let routed = state.routed.as_ref().map(|Routed { route, .. }| (route.via.id, route.path));
+        let routed = state.routed.as_ref().map(|ActiveRelayPath { route, .. }| (route.via.id, route.path));
         routed.or(state.link.as_ref().map(|link| (link.id, 0)))
     }
 
@@ -159,7 +159,7 @@ impl Peer {
     }
 
     /// Handles the peer's answer, on a relayed path, about how much of the stream it has. Sending resumes from there.
-    pub fn handle_position(&self, from: &IncarnationId, position: Position, now: Instant) {
+    pub fn handle_position(&self, from: &IncarnationId, position: PositionReply, now: Instant) {
         let (mut state, mut done) = (self.state.lock(), Vec::new());
         let Some(routed) = &mut state.routed else { return };
         let is_newest = *routed.tokens.end() == position.token;
@@ -192,7 +192,7 @@ impl Peer {
             return false;
         }
         self.fill(&mut state, now);
-        if let Some(Routed { route, queue, at_most_once, .. }) = &mut state.routed {
+        if let Some(ActiveRelayPath { route, queue, at_most_once, .. }) = &mut state.routed {
             let waiting = [queue, at_most_once].into_iter().filter(|frames| !frames.is_empty());
             out.extend(waiting.map(|frames| (route.head.clone(), std::mem::take(frames))));
             self.progress.notify();
@@ -207,13 +207,13 @@ impl PeerState {
         self.routed.as_ref().map(|routed| &routed.route.via).or(self.link.as_ref())
     }
 
-    fn begin_route(&mut self, route: Route, now: Instant) {
+    fn begin_route(&mut self, route: RelayPath, now: Instant) {
         let mut queue = Vec::new();
         if let Some(former) = self.routed.take().filter(|former| former.route.head.to == route.head.to) {
             carry_over(&former.queue, &mut queue);
         }
         let (at_most_once, tokens) = (Vec::new(), self.last_token + 1..=self.last_token + 1);
-        self.routed = Some(Routed {
+        self.routed = Some(ActiveRelayPath {
             route,
             queue,
             at_most_once,
@@ -243,7 +243,7 @@ impl PeerState {
     /// Asks the peer for its stream position, if that has not been done on this path. A peer in another site is asked
     /// only once there is anything to send, which for most pairs of nodes is never.
     pub(super) fn ask_if_needed(&mut self, now: Instant) {
-        if let Some(Routed { asked: None, route, .. }) = &self.routed
+        if let Some(ActiveRelayPath { asked: None, route, .. }) = &self.routed
             && (route.convoy.is_none() || self.stream.last() > 0 || !self.share_reports.is_empty())
         {
             self.ask(0, now);
@@ -258,7 +258,7 @@ impl PeerState {
 
     /// Returns when the peer is asked again for its position, and how often it was asked in vain.
     pub(super) fn next_question(&self) -> Option<(Instant, u32)> {
-        let Some(Routed { asked: Some((at, times)), answered_in, .. }) = &self.routed else {
+        let Some(ActiveRelayPath { asked: Some((at, times)), answered_in, .. }) = &self.routed else {
             return None;
         };
         let (at, times) = (*at, if self.progress > *at { 0 } else { *times });
@@ -296,7 +296,7 @@ impl PeerState {
 
 /// Copies the handover and goodbye frames from the queue of a former path to `to`, because nothing else repeats them.
 fn carry_over(mut queue: &[u8], to: &mut Vec<u8>) {
-    while let Ok(Some((frame, length))) = Frame::parse(queue) {
+    while let Ok(Some((frame, length))) = LinkFrame::parse(queue) {
         let (frames, rest) = queue.split_at(length);
         if matches!(frame.kind, kind::HANDOVER | kind::GOODBYE) {
             to.extend_from_slice(frames);

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use super::{Group, NamedBacklogs};
+use super::{NamedBacklog, NamedBacklogs};
 use crate::cluster::host::GroupEntry;
 use crate::message::Message;
 use crate::topic::SubscriptionFilter;
@@ -47,7 +47,7 @@ impl NamedBacklogs {
     /// Takes the oldest jobs out of a queue's backlog for workers, as long as they are in memory and `takes` accepts
     /// them. The jobs stay stored.
     pub fn lend(&mut self, share: &Arc<SubscriptionFilter>, mut takes: impl FnMut(&GroupEntry) -> bool) {
-        self.change_group(&share.into(), |Group { backlog, lent, .. }| {
+        self.change_group(&share.into(), |NamedBacklog { backlog, lent, .. }| {
             while backlog.loaded_from(0).next().is_some_and(&mut takes) {
                 lent.extend(backlog.pop().map(|entry| (entry.place, entry)));
             }
@@ -80,7 +80,7 @@ impl NamedBacklogs {
     /// Puts jobs that were taken out for workers back into the backlog, at their original positions.
     pub fn take_back(&mut self, share: &Arc<SubscriptionFilter>, mut places: Vec<u64>) {
         places.sort_unstable();
-        self.change_group(&share.into(), |Group { backlog, lent, .. }| {
+        self.change_group(&share.into(), |NamedBacklog { backlog, lent, .. }| {
             backlog.insert_loose(places.iter().filter_map(|place| lent.remove(place)).collect());
         });
     }
@@ -118,7 +118,7 @@ impl NamedBacklogs {
         };
         unsaved.has_unawaited = false;
         for (share, from) in std::mem::take(&mut unsaved.fresh) {
-            let Some(Group { backlog, lent, .. }) = self.groups.get_mut(&share) else { continue };
+            let Some(NamedBacklog { backlog, lent, .. }) = self.groups.get_mut(&share) else { continue };
             let lent = lent.range_mut(from..).map(|(_, entry)| entry);
             let fresh = lent.chain(backlog.loose_mut(backlog.index_of(from)));
             fresh

@@ -17,7 +17,8 @@ use std::sync::Arc;
 use std::time::Instant;
 
 use crate::backlog::{
-    Backlog, Blocks, Exit, Item, LossReason, Publishes, Receiver, Run, RunChanges, SavedRuns, interleave,
+    Backlog, BacklogItem, BacklogReceiver, Blocks, Exit, LossReason, Publishes, Run, RunChanges, SavedRuns,
+    interleave,
 };
 use crate::cluster::host::{DiskPlace, GroupEntry, SharedMessage};
 use crate::history::{Part, Tracks};
@@ -35,19 +36,19 @@ const PLACES: u64 = 1 << 16;
 #[derive(Debug)]
 pub struct NamedBacklogs {
     blocks: Arc<Blocks>,
-    groups: BTreeMap<Arc<SubscriptionFilter>, Group>,
-    parts: BTreeMap<Arc<Part>, Group>,
+    groups: BTreeMap<Arc<SubscriptionFilter>, NamedBacklog>,
+    parts: BTreeMap<Arc<Part>, NamedBacklog>,
     /// The highest position that any backlog has reserved.
     last_place: u64,
     /// The number and the bytes of the messages in all backlogs.
     size: (usize, usize),
     /// The changes that are not saved yet. `None` if the node stores nothing.
-    unsaved: Option<Unsaved>,
+    unsaved: Option<UnsavedBacklogs>,
     tracks: Tracks,
 }
 
 #[derive(Debug, Default)]
-struct Group {
+struct NamedBacklog {
     backlog: Backlog<GroupEntry>,
     /// The jobs that are with workers or paused, by their positions in the backlog.
     lent: BTreeMap<u64, GroupEntry>,
@@ -61,7 +62,7 @@ struct Group {
 
 /// The changes to the backlogs since they were last saved.
 #[derive(Debug, Default)]
-struct Unsaved {
+struct UnsavedBacklogs {
     /// Messages to write, by their numbers on disk. They may be on their way to another node by now.
     added: BTreeMap<u64, (BacklogKey, GroupEntry)>,
     /// The numbers of messages that need not be on disk any more.
@@ -164,7 +165,7 @@ impl NamedBacklogs {
         })
     }
 
-    fn group(&mut self, key: &BacklogKey) -> &mut Group {
+    fn group(&mut self, key: &BacklogKey) -> &mut NamedBacklog {
         group_in((&mut self.groups, &mut self.parts), key)
     }
 
@@ -185,13 +186,13 @@ impl NamedBacklogs {
         self.change_group(key, |group| change(&mut group.backlog))
     }
 
-    fn change_group<T>(&mut self, key: &BacklogKey, change: impl FnOnce(&mut Group) -> T) -> T {
+    fn change_group<T>(&mut self, key: &BacklogKey, change: impl FnOnce(&mut NamedBacklog) -> T) -> T {
         let group = group_in((&mut self.groups, &mut self.parts), key);
         let is_owed = matches!(key, BacklogKey::Owed(_));
         let size = |backlog: &Backlog<_>| if is_owed { (backlog.len(), backlog.bytes()) } else { (0, 0) };
         let before = size(&group.backlog);
         let result = change(group);
-        let Group { backlog, saved, .. } = group;
+        let NamedBacklog { backlog, saved, .. } = group;
         let after = size(backlog);
         self.size = (self.size.0 - before.0 + after.0, self.size.1 - before.1 + after.1);
         backlog.charge(&self.blocks);
@@ -290,7 +291,7 @@ impl NamedBacklogs {
         let goes =
             |key: &BacklogKey| !places.is_empty() && !matches!(key, BacklogKey::Owed(share) if stays(share));
         for key in self.keys().into_iter().filter(goes) {
-            self.change_group(&key, |Group { backlog, lent, .. }| {
+            self.change_group(&key, |NamedBacklog { backlog, lent, .. }| {
                 lent.retain(|place, _| !is_taken(*place));
                 // Usually the whole backlog was taken over. Removing from the front avoids decoding the paged-out runs.
                 let oldest = backlog.first_number().filter(|first| is_taken(*first)).and_then(range_from);
@@ -307,7 +308,7 @@ impl NamedBacklogs {
     /// received the oldest message, or else as a certain loss.
     pub fn loss_of_oldest(&self, share: &SubscriptionFilter, reason: LossReason) -> Exit {
         let has_returned =
-            |it: &Group| it.backlog.first_number().is_some_and(|first| first <= it.returned_through);
+            |it: &NamedBacklog| it.backlog.first_number().is_some_and(|first| first <= it.returned_through);
         match self.groups.get(share).is_some_and(has_returned) {
             true => Exit::PossibleLoss(reason),
             false => Exit::Loss(reason),
@@ -350,15 +351,20 @@ impl NamedBacklogs {
     /// Notes that a group has no member. Its backlog is lost at `ends_at`, unless an earlier call has said when.
     pub fn note_no_member(&mut self, share: &Arc<SubscriptionFilter>, ends_at: Instant, now: Instant) {
         if self.groups.get_mut(share).is_some_and(|group| *group.ends_at.get_or_insert(ends_at) <= now) {
-            let [returned, lost] =
-                self.change_group(&share.into(), |Group { backlog, returned_through: last, .. }| {
+            let [returned, lost] = self.change_group(
+                &share.into(),
+                |NamedBacklog { backlog, returned_through: last, .. }| {
                     let all = [0..=*last, *last + 1..=u64::MAX].map(|places| backlog.publishes(places));
                     backlog.remove_through(u64::MAX - 1, drop);
                     all
-                });
-            self.blocks
-                .note_exit(Exit::PossibleLoss(LossReason::NoMember), Receiver::Group(share), || returned);
-            self.blocks.note_exit(Exit::Loss(LossReason::NoMember), Receiver::Group(share), || lost);
+                },
+            );
+            self.blocks.note_exit(
+                Exit::PossibleLoss(LossReason::NoMember),
+                BacklogReceiver::Group(share),
+                || returned,
+            );
+            self.blocks.note_exit(Exit::Loss(LossReason::NoMember), BacklogReceiver::Group(share), || lost);
             self.note_member(share);
         }
     }
@@ -373,8 +379,9 @@ impl NamedBacklogs {
 
     /// Forgets the groups that have nothing here, and for which `is_in_use` returns `false`.
     pub fn forget_idle(&mut self, is_in_use: impl Fn(&SubscriptionFilter) -> bool) {
-        let has_any =
-            |it: &Group| !it.backlog.is_empty() || !it.lent.is_empty() || it.saved.iter().next().is_some();
+        let has_any = |it: &NamedBacklog| {
+            !it.backlog.is_empty() || !it.lent.is_empty() || it.saved.iter().next().is_some()
+        };
         self.groups.retain(|share, it| has_any(it) || is_in_use(share));
         self.parts.retain(|_, it| has_any(it));
     }
@@ -392,8 +399,10 @@ impl NamedBacklogs {
             interleave(stored.loose.into_values().map(|(_, entry)| entry), stored.runs).peekable();
         while let Some(item) = items.next() {
             match item {
-                Item::Loose(entry) => _ = self.insert_at(key, GroupEntry::new(entry.message, entry.key, 0)),
-                Item::Stub(first) => {
+                BacklogItem::Loose(entry) => {
+                    _ = self.insert_at(key, GroupEntry::new(entry.message, entry.key, 0))
+                }
+                BacklogItem::Stub(first) => {
                     let mut stubs = first.with_following(&mut items);
                     stubs.iter_mut().for_each(|stub| stub.number = self.next_place(key));
                     self.change_at(key, |backlog| backlog.push_stubs(stubs));
@@ -436,7 +445,7 @@ impl NamedBacklogs {
         held.filter(|it| it.entry.on_disk.is_some())
             .for_each(|it| unsaved.add((&it.share).into(), &mut it.entry));
         for key in keys {
-            let Group { backlog, lent, .. } = group_in((&mut self.groups, &mut self.parts), &key);
+            let NamedBacklog { backlog, lent, .. } = group_in((&mut self.groups, &mut self.parts), &key);
             backlog.loose_mut(0).chain(lent.values_mut()).for_each(|entry| unsaved.add(key.clone(), entry));
             unsaved.groups.insert(key);
         }
@@ -471,7 +480,7 @@ impl NamedBacklogs {
         }
         let resends_runs = std::mem::take(&mut unsaved.resends_runs);
         for key in std::mem::take(&mut unsaved.groups) {
-            let Group { backlog, saved, .. } = group_in((&mut self.groups, &mut self.parts), &key);
+            let NamedBacklog { backlog, saved, .. } = group_in((&mut self.groups, &mut self.parts), &key);
             let mut changes = saved.update(backlog);
             if resends_runs {
                 changes.added = saved.iter().cloned().collect();
@@ -481,19 +490,19 @@ impl NamedBacklogs {
     }
 }
 
-type Groups<K> = BTreeMap<Arc<K>, Group>;
+type BacklogsByKey<K> = BTreeMap<Arc<K>, NamedBacklog>;
 
 fn group_in<'a>(
-    (groups, parts): (&'a mut Groups<SubscriptionFilter>, &'a mut Groups<Part>),
+    (groups, parts): (&'a mut BacklogsByKey<SubscriptionFilter>, &'a mut BacklogsByKey<Part>),
     key: &BacklogKey,
-) -> &'a mut Group {
+) -> &'a mut NamedBacklog {
     match key {
         BacklogKey::Owed(share) => groups.entry(share.clone()).or_default(),
         BacklogKey::Records(part) => parts.entry(part.clone()).or_default(),
     }
 }
 
-impl Unsaved {
+impl UnsavedBacklogs {
     /// Notes that a message is to be written, and gives it a number on disk unless it has one.
     fn add(&mut self, key: BacklogKey, entry: &mut GroupEntry) {
         let number = entry.on_disk.as_ref().and_then(|place| place.0.number()).unwrap_or_else(|| {

@@ -4,7 +4,7 @@ use std::time::Instant;
 
 use super::ForwardStream;
 use crate::backlog::Overflow;
-use crate::backlog::{Entry, Exit, LossReason, Publishes, Receiver};
+use crate::backlog::{BacklogEntry, BacklogReceiver, Exit, LossReason, Publishes};
 use crate::cluster::host::Receipt;
 use crate::cluster::stream::limits::ForwardLimits;
 use crate::cluster::stream::log::Forward;
@@ -62,7 +62,11 @@ impl ForwardStream {
     /// Reports the forwards for the node `to` that were dropped for a limit or their age as possibly lost.
     pub fn note_loss(&mut self, reason: LossReason, to: &str) {
         let dropped = std::mem::take(&mut self.dropped);
-        self.charge.budget().blocks().note_exit(Exit::PossibleLoss(reason), Receiver::Node(to), || dropped);
+        self.charge.budget().blocks().note_exit(
+            Exit::PossibleLoss(reason),
+            BacklogReceiver::Node(to),
+            || dropped,
+        );
     }
 
     /// Returns the bytes of all forwards, accepted or not.

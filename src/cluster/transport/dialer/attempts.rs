@@ -38,7 +38,7 @@ impl Urgency {
 
 /// The backoff state for dialling one seed or member.
 #[derive(Debug)]
-pub struct Attempts {
+pub struct DialAttempts {
     not_before: Instant,
     ended: Option<Instant>,
     failures: u32,
@@ -70,10 +70,10 @@ pub struct TargetStatus {
     pub courtesy: Duration,
 }
 
-impl Attempts {
+impl DialAttempts {
     /// Creates the state of a target that was not dialled yet.
-    pub fn new(status: TargetStatus, now: Instant) -> Attempts {
-        Attempts {
+    pub fn new(status: TargetStatus, now: Instant) -> DialAttempts {
+        DialAttempts {
             not_before: now + status.courtesy,
             ended: None,
             failures: 0,
@@ -158,7 +158,7 @@ mod tests {
 
     /// Checks every 100 ms, with attempts that fail at once. Returns the times of the attempts in milliseconds.
     fn attempts(
-        attempts: &mut Attempts,
+        attempts: &mut DialAttempts,
         start: Instant,
         status: impl Fn(u64) -> TargetStatus,
         until_ms: u64,
@@ -178,10 +178,10 @@ mod tests {
     fn pauses_grow_to_one_second_for_live_and_five_for_dead_members() {
         let start = Instant::now();
         let live = |_| target(Urgency::Live, false);
-        let begun = attempts(&mut Attempts::new(live(0), start), start, live, 5000);
+        let begun = attempts(&mut DialAttempts::new(live(0), start), start, live, 5000);
         assert_eq!(begun, [0, 100, 300, 700, 1500, 2500, 3500, 4500]);
         let dead = |_| target(Urgency::Dead, false);
-        let begun = attempts(&mut Attempts::new(dead(0), start), start, dead, 20_000);
+        let begun = attempts(&mut DialAttempts::new(dead(0), start), start, dead, 20_000);
         assert_eq!(begun, [0, 100, 300, 700, 1500, 3100, 6300, 11_300, 16_300]);
     }
 
@@ -189,7 +189,7 @@ mod tests {
     fn better_news_of_a_member_ends_the_pause() {
         let start = Instant::now();
         let back = |ms| target(if ms < 9000 { Urgency::Dead } else { Urgency::Live }, ms >= 8000);
-        let begun = attempts(&mut Attempts::new(back(0), start), start, back, 9000);
+        let begun = attempts(&mut DialAttempts::new(back(0), start), start, back, 9000);
         assert_eq!(begun, [0, 100, 300, 700, 1500, 3100, 6300, 8000, 8100, 8300, 8700, 9000]);
     }
 
@@ -198,7 +198,7 @@ mod tests {
         let start = Instant::now();
         let (free, held) =
             (target(Urgency::Live, true), TargetStatus { held: true, ..target(Urgency::Live, true) });
-        let mut attempts = Attempts::new(free, start);
+        let mut attempts = DialAttempts::new(free, start);
         assert!(attempts.begin(free, LIMIT, start).is_some());
         assert_eq!(attempts.begin(free, LIMIT, start + LIMIT), None, "it is under way");
         assert!(attempts.begin(held, LIMIT, start + LIMIT).is_some(), "it is a link");
@@ -215,7 +215,7 @@ mod tests {
         let start = Instant::now();
         let courteous =
             |heard| TargetStatus { courtesy: Duration::from_millis(500), ..target(Urgency::Live, heard) };
-        let mut attempts = Attempts::new(courteous(false), start);
+        let mut attempts = DialAttempts::new(courteous(false), start);
         assert_eq!(attempts.begin(courteous(false), LIMIT, start + Duration::from_millis(400)), None);
         assert_eq!(
             attempts.begin(courteous(true), LIMIT, start + Duration::from_millis(500)),

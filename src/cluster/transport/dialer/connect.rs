@@ -8,8 +8,8 @@ use std::time::Duration;
 use tokio::task::JoinSet;
 use tokio::time::{Instant, sleep, sleep_until};
 
-use crate::cluster::link::Connection;
-use crate::cluster::link_state::{Transport, TransportChoice, UNMEASURED};
+use crate::cluster::link::NodeConnection;
+use crate::cluster::link_state::{LinkTransport, TransportChoice, UNMEASURED};
 use crate::cluster::transport::ClusterTransport;
 use crate::machine::socket::{self, SocketStream};
 use crate::machine::spawn_in;
@@ -31,9 +31,9 @@ pub enum DialPlan {
     /// Only TCP.
     Tcp,
     /// This transport, and after a moment also the other one. The first connection that opens is used.
-    Prefer(Transport),
+    Prefer(LinkTransport),
     /// Only this transport, to replace a working link that uses the other one.
-    Change(Transport),
+    Change(LinkTransport),
 }
 
 /// One attempt to open a connection.
@@ -57,15 +57,15 @@ impl ClusterTransport {
     /// Returns how to dial a seed, of which nothing is known.
     pub(crate) fn seed_plan(&self) -> DialPlan {
         match self.context.config.transport {
-            TransportChoice::Quic => DialPlan::Prefer(Transport::Quic),
+            TransportChoice::Quic => DialPlan::Prefer(LinkTransport::Quic),
             TransportChoice::Auto | TransportChoice::Tcp => DialPlan::Tcp,
         }
     }
 
     /// Connects to a node.
-    pub(crate) async fn connect(&self, address: SocketAddr, dial: Dial) -> io::Result<Connection> {
+    pub(crate) async fn connect(&self, address: SocketAddr, dial: Dial) -> io::Result<NodeConnection> {
         let first = match dial.plan {
-            DialPlan::Tcp => return self.connect_by(Transport::Tcp, address, dial).await,
+            DialPlan::Tcp => return self.connect_by(LinkTransport::Tcp, address, dial).await,
             DialPlan::Change(transport) => return self.connect_by(transport, address, dial).await,
             DialPlan::Prefer(first) => first,
         };
@@ -78,7 +78,8 @@ impl ClusterTransport {
             .await;
             self.connect_by(transport, address, dial).await
         };
-        let (mut tcp, mut quic) = (pin!(after_turn(Transport::Tcp)), pin!(after_turn(Transport::Quic)));
+        let (mut tcp, mut quic) =
+            (pin!(after_turn(LinkTransport::Tcp)), pin!(after_turn(LinkTransport::Quic)));
         // If both transports fail, the TCP error is returned, because only that one names a cause.
         tokio::select! {
             opened = &mut quic => match opened {
@@ -94,18 +95,18 @@ impl ClusterTransport {
 
     async fn connect_by(
         &self,
-        transport: Transport,
+        transport: LinkTransport,
         address: SocketAddr,
         dial: Dial,
-    ) -> io::Result<Connection> {
+    ) -> io::Result<NodeConnection> {
         let delay = self.conditions().delay.max(dial.round_trip.unwrap_or_default());
         match (transport, self.quic.get()) {
-            (Transport::Tcp, _) => Ok(connect_tcp(address, delay, dial).await?.into()),
-            (Transport::Quic, Some(quic)) => Ok(self
+            (LinkTransport::Tcp, _) => Ok(connect_tcp(address, delay, dial).await?.into()),
+            (LinkTransport::Quic, Some(quic)) => Ok(self
                 .within(CONNECT_MAX, 2 * CONNECT_ROUND_TRIPS, dial.delay(), quic.connect(address, delay))
                 .await??
                 .into()),
-            (Transport::Quic, None) => Err(io::ErrorKind::NotConnected.into()),
+            (LinkTransport::Quic, None) => Err(io::ErrorKind::NotConnected.into()),
         }
     }
 }
